@@ -19,7 +19,7 @@ class AddressTest {
         "[::1], ::1, 7",
         "fe80::1, fe80::1, 7"
     })
-    void isReadInTheUsualForms(String text, String host, int port) {
+    void parsesCommonAddressForms(String text, String host, int port) {
         assertThat(Address.parse(text, 7)).isEqualTo(new Address(host, port));
     }
 
@@ -35,7 +35,7 @@ class AddressTest {
                 "http://a:1",
                 "a b:1"
             })
-    void sayWhatIsWrong(String text) {
+    void rejectsInvalidAddresses(String text) {
         assertThatThrownBy(() -> Address.parse(text, 7))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("address");
@@ -47,7 +47,7 @@ class AddressTest {
     }
 
     @Test
-    void anIpv6AddressCanBeConnectedTo() {
+    void createsChannelForIpv6Address() {
         try (NettyConnector connector = new NettyConnector(1, false)) {
             ManagedChannel channel = connector.apply(new Address("::1", 80)).channel();
             assertThat(channel.authority()).isEqualTo("[::1]:80");

@@ -17,7 +17,7 @@ class ArchitectureTest {
             .importPackages("io.kvcluster.client");
 
     @Test
-    void theLibraryKnowsNothingOfItsUsers() {
+    void packagesFollowTheLayering() {
         layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
                 .layer("library")
@@ -53,7 +53,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheLibrarySpeaksGrpc() {
+    void onlyTheLibraryDependsOnGrpc() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("io.kvcluster.client")
@@ -74,7 +74,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theModuleStandsOnRingAndProtoAlone() {
+    void dependsOnlyOnRingAndProtoModules() {
         classes()
                 .that()
                 .resideInAPackage("io.kvcluster..")

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ConditionalBatchTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("seat");
-    private static final BatchItem CLAIM =
+    private static final BatchItem PUT_IF_ABSENT =
             new BatchItem.If(new Condition.Absent(), new BatchItem.Put(KEY, ByteString.copyFromUtf8("ada")));
 
     @AutoClose
@@ -20,7 +20,8 @@ class ConditionalBatchTest {
 
     @Test
     void aMismatchHasTheCurrentVersion() {
-        List<BatchOutcome> results = client.conditionalBatch(List.of(CLAIM, CLAIM), RequestOptions.DEFAULT);
+        List<BatchOutcome> results =
+                client.conditionalBatch(List.of(PUT_IF_ABSENT, PUT_IF_ABSENT), RequestOptions.DEFAULT);
 
         long version = ((WriteOutcome.Applied) results.getFirst().outcome()).version();
         assertThat(results.getFirst().mismatch()).isEmpty();
@@ -29,7 +30,8 @@ class ConditionalBatchTest {
 
     @Test
     void aPlainBatchReportsAMismatchAsNotApplied() {
-        assertThat(client.batch(List.of(CLAIM, CLAIM), RequestOptions.DEFAULT).getLast())
+        assertThat(client.batch(List.of(PUT_IF_ABSENT, PUT_IF_ABSENT), RequestOptions.DEFAULT)
+                        .getLast())
                 .isInstanceOfSatisfying(
                         WriteOutcome.NotApplied.class,
                         refused -> assertThat(refused.reason()).isEqualTo("VERSION_MISMATCH"));

@@ -34,12 +34,12 @@ public final class FakeCluster implements AutoCloseable {
     private final AtomicLong versions = new AtomicLong(1000);
     private final List<FakeNode> nodes = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
-    private final int factor;
+    private final int replicationFactor;
     private volatile Ring ring;
 
-    private FakeCluster(int size, int factor, boolean loopback) {
+    private FakeCluster(int size, int replicationFactor, boolean loopback) {
         this.loopback = loopback;
-        this.factor = factor;
+        this.replicationFactor = replicationFactor;
         for (int i = 0; i < size; i++) {
             nodes.add(new FakeNode(this, i));
             servers.add(null);
@@ -108,7 +108,7 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     /** Advances the epoch and rotates the replicas of each partition by one position. */
-    void turnRing() {
+    void rotateReplicas() {
         ring = Ring.require(table(ring.epoch() + 1, ring.hash(), (int) ring.epoch()));
     }
 
@@ -119,8 +119,8 @@ public final class FakeCluster implements AutoCloseable {
         Partition.Builder moving = table.getPartitionsBuilder(partition).setChangedEpoch(table.getEpoch());
         moving.setMove(Move.newBuilder()
                 .addAllReplicas(moving.getReplicasList().reversed())
-                .setRead(factor)
-                .setWrite(factor)
+                .setRead(replicationFactor)
+                .setWrite(replicationFactor)
                 .setPhase(MovePhase.COPY)
                 .setCopyEpoch(table.getEpoch()));
         ring = Ring.require(
@@ -187,7 +187,7 @@ public final class FakeCluster implements AutoCloseable {
         return loopback ? "127.0.0.1:" + nodes.get(node).port : nodes.get(node).name();
     }
 
-    private RingTable table(long epoch, String previousHash, int turn) {
+    private RingTable table(long epoch, String previousHash, int rotation) {
         RingTable.Builder table = RingTable.newBuilder()
                 .setCluster("fake")
                 .setClusterId("6f1d2c3b-0000-4000-8000-" + id.substring(24))
@@ -210,10 +210,10 @@ public final class FakeCluster implements AutoCloseable {
         }
         for (int p = 0; p < 16; p++) {
             Partition.Builder partition = Partition.newBuilder().setChangedEpoch(epoch);
-            for (int r = 0; r < factor; r++) {
-                partition.addReplicas((p + turn + r) % nodes.size());
+            for (int r = 0; r < replicationFactor; r++) {
+                partition.addReplicas((p + rotation + r) % nodes.size());
             }
-            table.addPartitions(partition.setRead(factor / 2 + 1).setWrite(factor / 2 + 1));
+            table.addPartitions(partition.setRead(replicationFactor / 2 + 1).setWrite(replicationFactor / 2 + 1));
         }
         return table.setHash(RingJson.hash(table.build())).build();
     }
@@ -234,6 +234,6 @@ public final class FakeCluster implements AutoCloseable {
     public void close() {
         servers.forEach(Server::shutdownNow);
         servers.forEach(FakeCluster::await);
-        nodes.forEach(FakeNode::releaseAll);
+        nodes.forEach(FakeNode::failHangingCalls);
     }
 }

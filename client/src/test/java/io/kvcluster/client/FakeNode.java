@@ -64,13 +64,13 @@ public final class FakeNode {
         record Refuse(Status.Code code, Reason reason) implements Behaviour {}
 
         /** Rejects the request with NOT_LEADER and names the given member as the leader. */
-        record Follow(String leader) implements Behaviour {}
+        record RedirectToLeader(String leader) implements Behaviour {}
 
         /** Applies the request, then fails with the given code and reason. */
         record ApplyAndFail(Status.Code code, Reason reason) implements Behaviour {}
 
         /** Fails with a plain gRPC status that has no kvcluster error details. */
-        record Bare(Status status) implements Behaviour {}
+        record FailWithPlainStatus(Status status) implements Behaviour {}
 
         /** Never responds. The request is still applied if {@code apply} is true. */
         record Hang(boolean apply) implements Behaviour {}
@@ -98,7 +98,7 @@ public final class FakeNode {
     private volatile boolean up = true;
     private volatile String ownAddress = "";
     private volatile Supplier<Behaviour> behaviour = () -> SERVE;
-    private volatile boolean readsToo = true;
+    private volatile boolean behaviourAppliesToGets = true;
     private volatile boolean earlierRelease;
     private volatile boolean withholdsRing;
     private volatile Consumer<ListKeysResponse.Builder> listings = _ -> {};
@@ -132,8 +132,8 @@ public final class FakeNode {
     }
 
     /** Sets the supplier that selects the behaviour of each key request. It may be called on any thread. */
-    public void behave(Supplier<Behaviour> next) {
-        readsToo = true;
+    public void setBehaviour(Supplier<Behaviour> next) {
+        behaviourAppliesToGets = true;
         behaviour = next;
     }
 
@@ -153,19 +153,19 @@ public final class FakeNode {
     }
 
     public void always(Behaviour one) {
-        behave(() -> one);
+        setBehaviour(() -> one);
     }
 
     /** Applies the behaviour to every key request except single gets, which are served normally. */
     void alwaysWrites(Behaviour one) {
         behaviour = () -> one;
-        readsToo = false;
+        behaviourAppliesToGets = false;
     }
 
     /** Uses the given behaviours in order, one per key request, then serves normally. */
     public void script(Behaviour... behaviours) {
         Queue<Behaviour> queue = new ConcurrentLinkedQueue<>(java.util.List.of(behaviours));
-        behave(() -> Optional.ofNullable(queue.poll()).orElse(SERVE));
+        setBehaviour(() -> Optional.ofNullable(queue.poll()).orElse(SERVE));
     }
 
     /** Returns the number of gets, puts, deletes, batches and key listings so far. */
@@ -188,12 +188,12 @@ public final class FakeNode {
     }
 
     /** Sets the address that this node reports for itself. Other nodes still report its real address. */
-    public void nameItself(String address) {
+    public void advertiseAddress(String address) {
         ownAddress = address;
     }
 
     /** Sets whether GetNodes reports this node as up. The node serves requests either way. */
-    public void showAs(boolean nowUp) {
+    public void setReportedUp(boolean nowUp) {
         up = nowUp;
     }
 
@@ -215,7 +215,7 @@ public final class FakeNode {
         return map;
     }
 
-    void releaseAll() {
+    void failHangingCalls() {
         hanging.forEach(observer -> {
             try {
                 observer.onError(Status.UNAVAILABLE.asException());
@@ -273,15 +273,15 @@ public final class FakeNode {
     private <R> void serve(StreamObserver<R> observer, Behaviour one, Supplier<Optional<R>> work) {
         requests.incrementAndGet();
         switch (one) {
-            case Behaviour.Serve _ -> answer(observer, work.get());
+            case Behaviour.Serve _ -> respond(observer, work.get());
             case Behaviour.Refuse(Status.Code code, Reason reason) -> observer.onError(error(code, reason));
-            case Behaviour.Follow(String leader) ->
+            case Behaviour.RedirectToLeader(String leader) ->
                 observer.onError(error(Status.Code.UNAVAILABLE, Reason.NOT_LEADER, Map.of("leader", leader)));
             case Behaviour.ApplyAndFail(Status.Code code, Reason reason) -> {
                 var _ = work.get();
                 observer.onError(error(code, reason));
             }
-            case Behaviour.Bare(Status status) -> observer.onError(status.asException());
+            case Behaviour.FailWithPlainStatus(Status status) -> observer.onError(status.asException());
             case Behaviour.Hang(boolean apply) -> {
                 if (apply) {
                     var _ = work.get();
@@ -291,7 +291,7 @@ public final class FakeNode {
         }
     }
 
-    private <R> void answer(StreamObserver<R> observer, Optional<R> answer) {
+    private <R> void respond(StreamObserver<R> observer, Optional<R> answer) {
         if (answer.isPresent()) {
             observer.onNext(answer.get());
             observer.onCompleted();
@@ -324,7 +324,7 @@ public final class FakeNode {
         public void get(GetRequest request, StreamObserver<GetResponse> observer) {
             serve(
                     observer,
-                    readsToo ? behaviour.get() : SERVE,
+                    behaviourAppliesToGets ? behaviour.get() : SERVE,
                     () -> read(request.getKey(), request.getConsistency(), request.getRingEpoch()));
         }
 
@@ -333,7 +333,7 @@ public final class FakeNode {
             puts.incrementAndGet();
             lastKey = request.getKey();
             lastTtlMillis = request.getTtlMillis();
-            if (!holds(
+            if (!checkCondition(
                     request.hasIfVersion(),
                     request.getIfVersion(),
                     request.getIfExists(),
@@ -352,7 +352,7 @@ public final class FakeNode {
 
         @Override
         public void delete(DeleteRequest request, StreamObserver<WriteResponse> observer) {
-            if (!holds(
+            if (!checkCondition(
                     request.hasIfVersion(),
                     request.getIfVersion(),
                     request.getIfExists(),
@@ -375,7 +375,7 @@ public final class FakeNode {
                             request.getKey(), Optional.empty(), request.getConsistency(), request.getRingEpoch())));
         }
 
-        private boolean holds(
+        private boolean checkCondition(
                 boolean asked, long version, boolean exists, ByteString key, StreamObserver<WriteResponse> observer) {
             long present = version(key);
             boolean holds = (!asked || present == version) && (!exists || present != 0);
@@ -529,7 +529,7 @@ public final class FakeNode {
             batches.incrementAndGet();
             BatchResponse.Builder response = BatchResponse.newBuilder();
             for (BatchOperation operation : request.getOperationsList()) {
-                response.addResults(one(operation, request));
+                response.addResults(serveBatchOperation(operation, request));
             }
             requests.incrementAndGet();
             observer.onNext(response.build());
@@ -537,7 +537,7 @@ public final class FakeNode {
         }
 
         /** Runs one operation of a batch. The behaviour is selected separately for each operation. */
-        private BatchResult one(BatchOperation operation, BatchRequest request) {
+        private BatchResult serveBatchOperation(BatchOperation operation, BatchRequest request) {
             BatchResult.Builder result = BatchResult.newBuilder();
             boolean asks = operation.getPut().hasIfVersion();
             if (asks
@@ -550,15 +550,16 @@ public final class FakeNode {
             return switch (behaviour.get()) {
                 case Behaviour.Refuse(Status.Code _, Reason reason) ->
                     result.setFailure(failure(reason, true)).build();
-                case Behaviour.Follow(String leader) ->
+                case Behaviour.RedirectToLeader(String leader) ->
                     result.setFailure(
                                     failure(Reason.NOT_LEADER, true).toBuilder().setLeader(leader))
                             .build();
                 case Behaviour.ApplyAndFail(Status.Code _, Reason reason) -> {
-                    done(operation, request);
+                    applyOperation(operation, request);
                     yield result.setFailure(failure(reason, false)).build();
                 }
-                case Behaviour.Serve _, Behaviour.Bare _, Behaviour.Hang _ -> done(operation, request);
+                case Behaviour.Serve _, Behaviour.FailWithPlainStatus _, Behaviour.Hang _ ->
+                    applyOperation(operation, request);
             };
         }
 
@@ -571,7 +572,7 @@ public final class FakeNode {
                     .build();
         }
 
-        private BatchResult done(BatchOperation operation, BatchRequest request) {
+        private BatchResult applyOperation(BatchOperation operation, BatchRequest request) {
             BatchResult.Builder result = BatchResult.newBuilder();
             Consistency level = request.getConsistency();
             long epoch = request.getRingEpoch();

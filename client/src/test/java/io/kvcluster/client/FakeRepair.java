@@ -16,7 +16,7 @@ import java.util.List;
 
 /** The repair service of a fake node. Each status request that includes partitions completes eight more of them. */
 public final class FakeRepair extends RepairServiceGrpc.RepairServiceImplBase {
-    private static final int PER_LOOK = 8;
+    private static final int PARTITIONS_PER_POLL = 8;
 
     private final FakeNode node;
     private final List<RepairRequest> requests = new ArrayList<>();
@@ -24,7 +24,7 @@ public final class FakeRepair extends RepairServiceGrpc.RepairServiceImplBase {
     private boolean full;
     private int scrubbed;
     private int exchanges;
-    private boolean stuck;
+    private boolean stalled;
     private long root = 1;
 
     FakeRepair(FakeNode node) {
@@ -32,12 +32,12 @@ public final class FakeRepair extends RepairServiceGrpc.RepairServiceImplBase {
     }
 
     /** Stops the repair from making further progress. */
-    public synchronized void stick() {
-        stuck = true;
+    public synchronized void stall() {
+        stalled = true;
     }
 
     /** Makes this node report Merkle roots that differ from those of the other nodes. */
-    public synchronized void differ() {
+    public synchronized void diverge() {
         root = 2;
     }
 
@@ -73,8 +73,8 @@ public final class FakeRepair extends RepairServiceGrpc.RepairServiceImplBase {
 
     @Override
     public synchronized void getRepair(GetRepairRequest request, StreamObserver<GetRepairResponse> client) {
-        if (request.getWithPartitions() && !stuck) {
-            for (int i = 0; i < PER_LOOK && !waiting.isEmpty(); i++) {
+        if (request.getWithPartitions() && !stalled) {
+            for (int i = 0; i < PARTITIONS_PER_POLL && !waiting.isEmpty(); i++) {
                 waiting.removeFirst();
                 exchanges += 2;
                 scrubbed += full ? 1 : 0;
@@ -96,14 +96,14 @@ public final class FakeRepair extends RepairServiceGrpc.RepairServiceImplBase {
                                 .setRecords(10L * scrubbed)));
         if (request.getWithPartitions()) {
             node.partitions().forEach((partition, others) -> {
-                PartitionRepair.Builder told = PartitionRepair.newBuilder()
+                PartitionRepair.Builder partitionRepair = PartitionRepair.newBuilder()
                         .setPartition(partition)
                         .setTree(true)
                         .setRoot(root)
                         .setScrubbing(full && waiting.contains(partition));
-                others.forEach(other -> told.addPairs(
+                others.forEach(other -> partitionRepair.addPairs(
                         PartitionRepair.Pair.newBuilder().setStoreId(other).setDirty(waiting.contains(partition))));
-                response.addPartitions(told);
+                response.addPartitions(partitionRepair);
             });
         }
         client.onNext(response.build());

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class KvClientConfigTest {
     @Test
-    void oneNetworkThreadServesAMachineWithFewProcessors() {
+    void usesOneNetworkThreadWithFewCpus() {
         assertThat(KvClientConfig.networkThreads(1)).isEqualTo(1);
         assertThat(KvClientConfig.networkThreads(2)).isEqualTo(1);
         assertThat(KvClientConfig.networkThreads(3)).isEqualTo(2);

@@ -1,9 +1,9 @@
 package io.kvcluster.client;
 
 import static io.kvcluster.client.FakeNode.Behaviour.ApplyAndFail;
-import static io.kvcluster.client.FakeNode.Behaviour.Bare;
-import static io.kvcluster.client.FakeNode.Behaviour.Follow;
+import static io.kvcluster.client.FakeNode.Behaviour.FailWithPlainStatus;
 import static io.kvcluster.client.FakeNode.Behaviour.Hang;
+import static io.kvcluster.client.FakeNode.Behaviour.RedirectToLeader;
 import static io.kvcluster.client.FakeNode.Behaviour.Refuse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class KvClientTest {
     private static final RequestOptions QUORUM = RequestOptions.DEFAULT.at(Level.QUORUM);
-    private static final GetOutcome NOTHING = new GetOutcome.NotFound(ByteString.EMPTY);
+    private static final GetOutcome NOT_FOUND = new GetOutcome.NotFound(ByteString.EMPTY);
     private static final RequestOptions SHORT = QUORUM.within(Duration.ofMillis(300));
 
     private final FakeCluster cluster = FakeCluster.inProcess(3);
@@ -37,7 +37,7 @@ class KvClientTest {
     }
 
     @Test
-    void whatIsPutIsFoundAndWhatIsDeletedIsNot() {
+    void putsGetsAndDeletesAKey() {
         assertThat(client.put(bytes("k"), bytes("v"), QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
         assertThat(client.get(bytes("k"), QUORUM)).isInstanceOfSatisfying(GetOutcome.Found.class, found -> {
             assertThat(found.value()).isEqualTo(bytes("v"));
@@ -45,12 +45,12 @@ class KvClientTest {
             assertThat(found.servedBy().level()).isEqualTo(Level.QUORUM);
         });
         assertThat(client.delete(bytes("k"), QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
-        assertThat(client.get(bytes("k"), QUORUM)).isEqualTo(NOTHING);
+        assertThat(client.get(bytes("k"), QUORUM)).isEqualTo(NOT_FOUND);
     }
 
     @Test
     void keysGoToTheirPrimary() {
-        connected();
+        awaitConnected();
         int[] before = cluster.nodes().stream().mapToInt(FakeNode::puts).toArray();
         int[] expected = new int[3];
         for (int i = 0; i < 90; i++) {
@@ -63,11 +63,11 @@ class KvClientTest {
     }
 
     @Test
-    void aNewerRingIsLearnedFromAnAnswer() {
-        connected();
+    void refreshesRingWhenResponseHasNewerEpoch() {
+        awaitConnected();
         String key = "moved";
         FakeNode before = cluster.primaryOf(key);
-        cluster.turnRing();
+        cluster.rotateReplicas();
         assertThat(cluster.primaryOf(key)).isNotSameAs(before);
         assertThat(client.put(bytes(key), bytes("v"), QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
         await().until(() -> client.ring().map(Ring::epoch).equals(java.util.Optional.of(2L)));
@@ -77,8 +77,8 @@ class KvClientTest {
     }
 
     @Test
-    void anAddressThatANodeUsesOnlyForItselfIsReplacedByWhatOthersKnow() {
-        cluster.nodes().forEach(node -> node.nameItself("inside-" + node.index));
+    void replacesSelfAdvertisedAddressWithOneReportedByPeers() {
+        cluster.nodes().forEach(node -> node.advertiseAddress("inside-" + node.index));
         try (KvClient outside = cluster.client(cluster.seed(0))) {
             assertThat(outside.awaitConnected(Duration.ofSeconds(10))).isTrue();
             assertThat(outside.unconnected()).isEmpty();
@@ -86,7 +86,7 @@ class KvClientTest {
     }
 
     @Test
-    void aSeedServesAloneWhenNoOtherAddressIsReachable() {
+    void usesSeedWhenNoOtherAddressIsReachable() {
         try (KvClient outside = KvClient.connect(
                 KvClientConfig.of(new Address("service", 50051)),
                 address -> cluster.connect(
@@ -141,8 +141,8 @@ class KvClientTest {
                 "WRONG_EPOCH",
                 "CANNOT_SAY"
             })
-    void aWriteThatWasNotAppliedIsTriedElsewhere(Reason reason) {
-        connected();
+    void retriesUnappliedWriteOnAnotherNode(Reason reason) {
+        awaitConnected();
         FakeNode primary = cluster.primaryOf("k");
         Status.Code code = reason == Reason.OVERLOADED ? Status.Code.RESOURCE_EXHAUSTED : Status.Code.UNAVAILABLE;
         primary.always(new Refuse(code, reason));
@@ -151,11 +151,13 @@ class KvClientTest {
     }
 
     @Test
-    void theLeaderThatARefusalNamesIsAskedAtOnceAndFirstFromThenOn() {
-        connected();
+    void followsLeaderRedirectAndRemembersLeader() {
+        awaitConnected();
         List<FakeNode> replicas = cluster.replicasOf(bytes("k"));
         FakeNode leader = replicas.getLast();
-        cluster.nodes().stream().filter(node -> node != leader).forEach(node -> node.always(new Follow(leader.name())));
+        cluster.nodes().stream()
+                .filter(node -> node != leader)
+                .forEach(node -> node.always(new RedirectToLeader(leader.name())));
         for (int i = 0; i < 5; i++) {
             assertThat(client.put(bytes("k"), bytes("v" + i), QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
             assertThat(client.batch(List.of(new BatchItem.Put(bytes("k"), bytes("b" + i))), QUORUM))
@@ -169,11 +171,13 @@ class KvClientTest {
     }
 
     @Test
-    void twoNodesThatNameEachOtherAreNotAskedWithoutPause() {
-        connected();
+    void backsOffInLeaderRedirectLoop() {
+        awaitConnected();
         List<FakeNode> nodes = cluster.nodes();
         for (int i = 0; i < nodes.size(); i++) {
-            nodes.get(i).always(new Follow(nodes.get((i + 1) % nodes.size()).name()));
+            nodes.get(i)
+                    .always(new RedirectToLeader(
+                            nodes.get((i + 1) % nodes.size()).name()));
         }
         assertThat(client.put(bytes("k"), bytes("v"), QUORUM.within(Duration.ofSeconds(2))))
                 .isInstanceOfSatisfying(
@@ -183,7 +187,7 @@ class KvClientTest {
     }
 
     @Test
-    void aWriteThatIsRefusedEverywhereEndsNotAppliedWithTheLastReason() {
+    void writeRejectedByAllNodesIsNotAppliedWithLastReason() {
         cluster.nodes().forEach(node -> node.always(new Refuse(Status.Code.UNAVAILABLE, Reason.NOT_ENOUGH_REPLICAS)));
         assertThat(client.put(bytes("k"), bytes("v"), QUORUM.within(Duration.ofSeconds(2))))
                 .isInstanceOfSatisfying(WriteOutcome.NotApplied.class, outcome -> {
@@ -198,7 +202,7 @@ class KvClientTest {
             value = Status.Code.class,
             names = {"DEADLINE_EXCEEDED", "UNKNOWN", "INTERNAL"})
     void aWriteThatMayHaveBeenAppliedIsNeverRepeated(Status.Code code) {
-        connected();
+        awaitConnected();
         cluster.nodes().forEach(node -> node.always(new ApplyAndFail(code, Reason.TIMEOUT)));
         int before = cluster.nodes().stream().mapToInt(FakeNode::puts).sum();
         assertThat(client.put(bytes("k"), bytes("v"), QUORUM))
@@ -209,9 +213,9 @@ class KvClientTest {
     }
 
     @Test
-    void aBareUnavailableAfterTheRequestLeftIsUnknown() {
-        connected();
-        cluster.nodes().forEach(node -> node.always(new Bare(Status.UNAVAILABLE)));
+    void plainUnavailableAfterSendingHasUnknownOutcome() {
+        awaitConnected();
+        cluster.nodes().forEach(node -> node.always(new FailWithPlainStatus(Status.UNAVAILABLE)));
         assertThat(client.put(bytes("k"), bytes("v"), QUORUM))
                 .isInstanceOfSatisfying(
                         WriteOutcome.Unknown.class,
@@ -220,8 +224,8 @@ class KvClientTest {
     }
 
     @Test
-    void aWriteInFlightAtTheDeathOfItsNodeIsUnknown() {
-        connected();
+    void inFlightWriteHasUnknownOutcomeWhenNodeCrashes() {
+        awaitConnected();
         FakeNode primary = cluster.primaryOf("k");
         primary.always(new Hang(true));
         CompletableFuture<WriteOutcome> put = client.putAsync(bytes("k"), bytes("v"), QUORUM);
@@ -231,22 +235,22 @@ class KvClientTest {
     }
 
     @Test
-    void aWriteWithoutAnswerIsUnknownAtItsDeadline() {
+    void writeWithoutResponseHasUnknownOutcomeAtDeadline() {
         cluster.nodes().forEach(node -> node.always(new Hang(false)));
         assertThat(client.put(bytes("k"), bytes("v"), SHORT)).isInstanceOf(WriteOutcome.Unknown.class);
     }
 
     @Test
-    void aReadWithoutAnswerIsRepeatedOnAnotherReplicaWithinItsDeadline() {
-        connected();
+    void retriesUnansweredReadOnAnotherReplicaWithinDeadline() {
+        awaitConnected();
         client.put(bytes("k"), bytes("v"), QUORUM);
         cluster.primaryOf("k").always(new Hang(false));
         assertThat(client.get(bytes("k"), QUORUM.within(Duration.ofSeconds(2)))).isInstanceOf(GetOutcome.Found.class);
     }
 
     @Test
-    void aSilentNodeIsLeftAloneUntilItAnswersAgain() {
-        connected();
+    void avoidsUnresponsiveNodeUntilItResponds() {
+        awaitConnected();
         FakeNode primary = cluster.primaryOf("k");
         primary.always(new Hang(false));
         assertThat(client.put(bytes("k"), bytes("1"), SHORT)).isInstanceOf(WriteOutcome.Unknown.class);
@@ -261,8 +265,8 @@ class KvClientTest {
 
     /** Models a process that has just started. A write that it left unanswered would have an unknown outcome. */
     @Test
-    void aNodeThatTellsOfTheRingButServesNoReadGetsNoWrite() {
-        connected();
+    void sendsNoWritesToNodeThatServesRingButNotReads() {
+        awaitConnected();
         FakeNode primary = cluster.primaryOf("k");
         primary.always(new Hang(false));
         assertThat(client.put(bytes("k"), bytes("0"), SHORT)).isInstanceOf(WriteOutcome.Unknown.class);
@@ -277,8 +281,8 @@ class KvClientTest {
 
     /** The node serves the client's probe reads quickly, but never responds to writes. */
     @Test
-    void aNodeThatIsTrustedAgainKeepsOneRequestWaitingAndNotAll() {
-        connected();
+    void recentlySuspectNodeStallsAtMostOneRequest() {
+        awaitConnected();
         cluster.primaryOf("k").alwaysWrites(new Hang(false));
         assertThat(client.put(bytes("k"), bytes("0"), SHORT)).isInstanceOf(WriteOutcome.Unknown.class);
         await().until(() -> {
@@ -296,7 +300,7 @@ class KvClientTest {
 
     @Test
     void aNodeThatComesBackIsUsedAgain() {
-        connected();
+        awaitConnected();
         FakeNode primary = cluster.primaryOf("k");
         cluster.kill(primary.index);
         assertThat(client.put(bytes("k"), bytes("1"), QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
@@ -309,8 +313,8 @@ class KvClientTest {
     }
 
     @Test
-    void theRequestsOwnFaultsAreNotRetried() {
-        connected();
+    void doesNotRetryInvalidRequests() {
+        awaitConnected();
         cluster.nodes().forEach(node -> node.always(new Refuse(Status.Code.INVALID_ARGUMENT, Reason.VALUE_TOO_LARGE)));
         int before = cluster.nodes().stream().mapToInt(FakeNode::puts).sum();
         assertThat(client.put(bytes("k"), bytes("v"), QUORUM))
@@ -319,7 +323,7 @@ class KvClientTest {
     }
 
     @Test
-    void aReasonThatThisClientDoesNotKnowIsJudgedByItsCode() {
+    void unavailableWithoutReasonIsNotAppliedOnlyIfNeverSent() {
         assertThat(CallFailure.of(Status.UNAVAILABLE, new io.grpc.Metadata(), true, "node")
                         .nothingApplied())
                 .isFalse();
@@ -329,8 +333,8 @@ class KvClientTest {
     }
 
     @Test
-    void aBatchGoesToEachKeysReplicaAndKeepsTheOrderOfItsAnswers() {
-        connected();
+    void splitsBatchByReplicaAndPreservesResultOrder() {
+        awaitConnected();
         List<BatchItem> items = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             items.add(new BatchItem.Put(bytes("key" + i), bytes("v" + i)));
@@ -349,8 +353,8 @@ class KvClientTest {
     }
 
     @Test
-    void aBatchIsCutToTheLimitsOfTheService() {
-        connected();
+    void splitsBatchToFitServerLimits() {
+        awaitConnected();
         List<BatchItem> items = IntStream.range(0, 9)
                 .<BatchItem>mapToObj(i -> new BatchItem.Put(bytes("k"), ByteString.copyFrom(new byte[1 << 20])))
                 .toList();
@@ -363,7 +367,7 @@ class KvClientTest {
 
     @Test
     void operationsOfOneKeyInABatchHappenInTheirOrder() {
-        connected();
+        awaitConnected();
         cluster.primaryOf("k").script(new Refuse(Status.Code.UNAVAILABLE, Reason.NOT_ENOUGH_REPLICAS));
         List<Outcome> outcomes = client.batch(
                 List.of(
@@ -378,8 +382,8 @@ class KvClientTest {
     }
 
     @Test
-    void inABatchOnlyWhatWasNotAppliedIsRepeated() {
-        connected();
+    void doesNotRetryBatchOperationWithUnknownOutcome() {
+        awaitConnected();
         FakeNode primary = cluster.primaryOf("k");
         primary.always(new ApplyAndFail(Status.Code.UNKNOWN, Reason.TIMEOUT));
         assertThat(client.batch(List.of(new BatchItem.Put(bytes("k"), bytes("v"))), QUORUM)
@@ -389,22 +393,22 @@ class KvClientTest {
     }
 
     @Test
-    void oneNodeCanBeAskedForWhatIsOnItsOwnDisk() {
-        connected();
+    void readsLocalReplicaOfSpecificNode() {
+        awaitConnected();
         client.put(bytes("k"), bytes("v"), QUORUM);
         FakeNode loser = cluster.node(2);
         loser.map().remove(bytes("k"));
         RequestOptions local = QUORUM.at(Level.LOCAL);
         assertThat(client.getFromAsync(loser.storeId(), bytes("k"), local).join())
-                .isEqualTo(NOTHING);
+                .isEqualTo(NOT_FOUND);
         assertThat(client.getFromAsync(cluster.node(1).storeId(), bytes("k"), local)
                         .join())
                 .isInstanceOf(GetOutcome.Found.class);
     }
 
     @Test
-    void moreThanTheAllowedInFlightIsRefusedAtOnce() {
-        connected();
+    void rejectsRequestsAboveInFlightLimitImmediately() {
+        awaitConnected();
         cluster.nodes().forEach(node -> node.always(new Hang(false)));
         try (KvClient narrow =
                 KvClient.connect(KvClientConfig.of(cluster.seed(0)).withMaxInFlight(1), cluster::connect)) {
@@ -418,7 +422,7 @@ class KvClientTest {
     }
 
     @Test
-    void closingEndsWhatIsInFlight() {
+    void closeCompletesInFlightRequests() {
         cluster.nodes().forEach(node -> node.always(new Hang(false)));
         KvClient other = cluster.client();
         CompletableFuture<WriteOutcome> put = other.putAsync(bytes("k"), bytes("v"), QUORUM);
@@ -429,14 +433,14 @@ class KvClientTest {
     }
 
     @Test
-    void aNewerRingIsLearnedFromAReadThatFoundNothing() {
-        connected();
-        cluster.turnRing();
-        assertThat(client.get(bytes("never written"), QUORUM)).isEqualTo(NOTHING);
+    void refreshesRingWhenNotFoundResponseHasNewerEpoch() {
+        awaitConnected();
+        cluster.rotateReplicas();
+        assertThat(client.get(bytes("never written"), QUORUM)).isEqualTo(NOT_FOUND);
         await().until(() -> client.ring().map(Ring::epoch).equals(java.util.Optional.of(2L)));
     }
 
-    private void connected() {
+    private void awaitConnected() {
         assertThat(client.awaitConnected(Duration.ofSeconds(10))).isTrue();
     }
 

@@ -14,18 +14,18 @@ import org.junit.jupiter.api.Test;
 class PendingRequestsTest {
     private final PendingRequests table = new PendingRequests();
 
-    private static PendingRequest asked(long deadline) {
+    private static PendingRequest pendingRequest(long deadline) {
         return new PendingRequest(SessionRequest.newBuilder(), SessionAnswer.OutcomeCase.GOT, deadline, _ -> {});
     }
 
     @Test
-    void behavesAsAMapWhoseIdsAreNeverUsedTwice() {
+    void behavesAsMapAndNeverReusesIds() {
         Map<Long, PendingRequest> twin = new HashMap<>();
         List<Long> gone = new ArrayList<>();
         Random random = new Random(1);
         for (int step = 0; step < 20_000; step++) {
             if (random.nextInt(5) < 3 || twin.isEmpty()) {
-                PendingRequest one = asked(random.nextInt(100));
+                PendingRequest one = pendingRequest(random.nextInt(100));
                 long id = table.add(one);
                 assertThat(id).isNotZero();
                 assertThat(twin.put(id, one)).isNull();

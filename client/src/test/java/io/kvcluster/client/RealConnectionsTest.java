@@ -15,7 +15,7 @@ class RealConnectionsTest {
     private static final RequestOptions QUORUM = RequestOptions.DEFAULT.at(Level.QUORUM);
 
     @Test
-    void aBrokenConnectionLeavesTheWriteUnknownARefusedOneDoesNotAndAReturningNodeIsFound() {
+    void distinguishesBrokenFromRefusedConnectionAndReconnects() {
         try (FakeCluster cluster = FakeCluster.onLoopback(1);
                 KvClient client = KvClient.connect(KvClientConfig.of(cluster.seed(0)))) {
             FakeNode node = cluster.node(0);
@@ -42,14 +42,14 @@ class RealConnectionsTest {
 
     /** Models a NAT that drops a flow without notifying either side. */
     @Test
-    void aConnectionThatSilentlyCarriesNothingIsReplacedWithinSeconds() throws IOException {
+    void replacesBlackholedConnectionWithinSeconds() throws IOException {
         try (FakeCluster cluster = FakeCluster.onLoopback(1);
-                ForgetfulProxy proxy = new ForgetfulProxy(cluster.seed(0))) {
-            cluster.node(0).nameItself(proxy.address().toString());
+                BlackholeProxy proxy = new BlackholeProxy(cluster.seed(0))) {
+            cluster.node(0).advertiseAddress(proxy.address().toString());
             try (KvClient client = KvClient.connect(KvClientConfig.of(proxy.address()))) {
                 assertThat(client.put(KEY, KEY, QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
                 int before = proxy.connections();
-                proxy.forget();
+                proxy.blackholeOpenConnections();
                 // The client must detect the dead connection while the test sends no requests.
                 await().atMost(Duration.ofSeconds(25)).until(() -> proxy.connections() > before);
                 assertThat(client.get(KEY, QUORUM)).isInstanceOf(GetOutcome.Found.class);

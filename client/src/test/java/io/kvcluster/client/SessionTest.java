@@ -51,7 +51,7 @@ class SessionTest {
     }
 
     @Test
-    void aRefusedWriteIsTriedAgainAWriteOfUnknownFateIsNot() {
+    void retriesRejectedWriteButNotUnknownOutcome() {
         node.script(new FakeNode.Behaviour.Refuse(Status.Code.RESOURCE_EXHAUSTED, Reason.OVERLOADED));
         assertThat(client.put(KEY, KEY, QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
         assertThat(node.puts()).isEqualTo(2);
@@ -61,7 +61,7 @@ class SessionTest {
     }
 
     @Test
-    void aWriteWithoutAnswerIsUnknownAtItsDeadlineAndItsLateAnswerIsIgnored() {
+    void writeWithoutResponseIsUnknownAtDeadlineAndNextWriteSucceeds() {
         node.script(new FakeNode.Behaviour.Hang(true));
         assertThat(client.put(KEY, KEY, QUORUM.within(Duration.ofMillis(300))))
                 .isInstanceOfSatisfying(
@@ -71,7 +71,7 @@ class SessionTest {
     }
 
     @Test
-    void whenTheSessionBreaksWhatWasSentIsUnknownAndAnotherSessionIsBegun() {
+    void brokenSessionMakesSentWritesUnknownAndIsReopened() {
         node.script(new FakeNode.Behaviour.Hang(false));
         CompletableFuture<WriteOutcome> inFlight = client.putAsync(KEY, KEY, QUORUM);
         await().atMost(Duration.ofSeconds(60)).until(() -> node.puts() == 1);
@@ -90,7 +90,7 @@ class SessionTest {
     }
 
     @Test
-    void aLargeRequestGoesAlone() {
+    void largeRequestBypassesSession() {
         int before = node.sessionRequests();
         ByteString large = ByteString.copyFrom(new byte[2 << 20]);
         assertThat(client.put(KEY, large, QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
@@ -98,7 +98,7 @@ class SessionTest {
     }
 
     @Test
-    void whatIsInFlightWhenTheClientClosesEnds() {
+    void closeCompletesInFlightRequests() {
         node.always(new FakeNode.Behaviour.Hang(false));
         CompletableFuture<WriteOutcome> inFlight = client.putAsync(KEY, KEY, QUORUM);
         await().atMost(Duration.ofSeconds(60)).until(() -> node.puts() == 1);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the outcome of a request whose connection closes. The real connection allows one call at a time. */
 class UnaryCallTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Queue<StreamObserver<WriteResponse>> serving = new ConcurrentLinkedQueue<>();
     private Server server;
@@ -66,21 +66,21 @@ class UnaryCallTest {
                 channel,
                 KvServiceGrpc.getPutMethod(),
                 PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build(),
-                PATIENCE.toNanos(),
+                TIMEOUT.toNanos(),
                 "",
                 answer::complete);
         return answer;
     }
 
     private static CallFailure failure(CompletableFuture<UnaryCall.CallResult<WriteResponse>> answer) {
-        assertThat(answer).succeedsWithin(PATIENCE).isInstanceOf(UnaryCall.CallResult.Failed.class);
+        assertThat(answer).succeedsWithin(TIMEOUT).isInstanceOf(UnaryCall.CallResult.Failed.class);
         return ((UnaryCall.CallResult.Failed<WriteResponse>) answer.join()).failure();
     }
 
     @Test
-    void aRequestThatTheConnectionTookAndNeverSentWasNotApplied() {
+    void queuedButUnsentRequestIsNotApplied() {
         CompletableFuture<UnaryCall.CallResult<WriteResponse>> sent = put();
-        await().atMost(PATIENCE).until(() -> serving.size() == 1);
+        await().atMost(TIMEOUT).until(() -> serving.size() == 1);
         CompletableFuture<UnaryCall.CallResult<WriteResponse>> waiting = put();
         server.shutdown();
         assertThat(failure(waiting).nothingApplied()).isTrue();
@@ -93,7 +93,7 @@ class UnaryCallTest {
     @Test
     void aRequestThatWasSentAndWhoseConnectionBreaksMayHaveBeenApplied() {
         CompletableFuture<UnaryCall.CallResult<WriteResponse>> sent = put();
-        await().atMost(PATIENCE).until(() -> serving.size() == 1);
+        await().atMost(TIMEOUT).until(() -> serving.size() == 1);
         server.shutdownNow();
         assertThat(failure(sent).nothingApplied()).isFalse();
     }

@@ -103,7 +103,7 @@ final class GeneratedCrd {
                 .get("size");
         size.setType(null);
         size.setXKubernetesIntOrString(true);
-        nameEachRuleOnce(root);
+        deduplicateRules(root);
         return resource;
     }
 
@@ -114,11 +114,11 @@ final class GeneratedCrd {
     /**
      * Removes duplicate rules. The generator finds a record component's annotation on both the field and the accessor.
      */
-    private static void nameEachRuleOnce(JSONSchemaProps schema) {
+    private static void deduplicateRules(JSONSchemaProps schema) {
         if (schema.getXKubernetesValidations() != null) {
             schema.setXKubernetesValidations(
                     schema.getXKubernetesValidations().stream().distinct().toList());
         }
-        schema.getProperties().values().forEach(GeneratedCrd::nameEachRuleOnce);
+        schema.getProperties().values().forEach(GeneratedCrd::deduplicateRules);
     }
 }

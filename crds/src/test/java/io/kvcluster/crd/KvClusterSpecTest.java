@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class KvClusterSpecTest {
     @Test
-    void anEmptySpecReadsAsTheSchemaDefaultsIt() {
+    void emptySpecHasTheSchemaDefaults() {
         Map<?, ?> filled = Serialization.unmarshal(Serialization.asJson(spec("{}")), Map.class);
         JSONSchemaProps schema = crd().getSpec()
                 .getVersions()
@@ -37,7 +37,7 @@ class KvClusterSpecTest {
     }
 
     @Test
-    void aStatusOfAnotherVersionIsReadAsFarAsItIsKnown() {
+    void ignoresUnknownStatusFields() {
         KvCluster cluster = Serialization.unmarshal(
                 "---\n{apiVersion: kvcluster.io/v1beta1, kind: KvCluster, metadata: {name: demo}, status: {phase: Ready, tomorrow: 1}}",
                 KvCluster.class);
@@ -46,7 +46,7 @@ class KvClusterSpecTest {
     }
 
     @Test
-    void columnsAreInTheOrderOfReading() {
+    void printerColumnsKeepTheirOrder() {
         assertThat(crd().getSpec().getVersions().getFirst().getAdditionalPrinterColumns())
                 .extracting(column -> column.getName())
                 .containsExactly(

@@ -26,7 +26,7 @@ class SpecTableTest {
     }
 
     @Test
-    void eachRefusalSaysWhatTheMessageNames() {
+    void everyRefusedCaseHasAnExpectedMessage() {
         assertThat(SpecTable.load().cases())
                 .filteredOn(row -> row.verdict() == Verdict.REFUSED)
                 .hasSizeGreaterThan(40)

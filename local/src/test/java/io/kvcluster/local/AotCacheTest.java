@@ -16,7 +16,7 @@ class AotCacheTest {
     Path folder;
 
     @Test
-    void itIsMadeAgainWhenAnyFileOfTheProgramIsNewer() throws IOException {
+    void isStaleWhenAnyProgramFileIsNewer() throws IOException {
         Path cache = folder.resolve("cache");
         Path program = file("program.jar", 1_000);
         Path library = file("library.jar", 1_000);
@@ -28,7 +28,7 @@ class AotCacheTest {
     }
 
     @Test
-    void aProgramThatDoesNotStartLeavesNothing() throws IOException {
+    void failedTrainingRunLeavesNoFiles() throws IOException {
         Path cache = folder.resolve("cache");
         assertThat(AotCache.create(cache, (java, data) -> {
                     List<String> command = new ArrayList<>(java);

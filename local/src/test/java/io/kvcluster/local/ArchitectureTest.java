@@ -21,17 +21,17 @@ class ArchitectureTest {
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages(ROOT);
 
-    private static final List<String> ROOMS = List.of("controllers", "kubelet", "proxy", "cli");
+    private static final List<String> PACKAGES = List.of("controllers", "kubelet", "proxy", "cli");
 
     /** Maps each package to the packages that it may use. */
-    private static final Map<String, List<String>> ARROWS =
+    private static final Map<String, List<String>> ALLOWED_DEPENDENCIES =
             Map.of("controllers", List.of(), "kubelet", List.of("controllers"), "proxy", List.of());
 
     @TestFactory
-    Stream<DynamicTest> eachRoomUsesOnlyItsNeighbours() {
-        return ARROWS.entrySet().stream()
+    Stream<DynamicTest> eachPackageUsesOnlyAllowedPackages() {
+        return ALLOWED_DEPENDENCIES.entrySet().stream()
                 .map(room -> DynamicTest.dynamicTest(room.getKey(), () -> {
-                    Stream<String> others = ROOMS.stream()
+                    Stream<String> others = PACKAGES.stream()
                             .filter(name -> !name.equals(room.getKey())
                                     && !room.getValue().contains(name))
                             .map(name -> ROOT + "." + name);
@@ -47,7 +47,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void roomsHaveNoCycles() {
+    void packagesHaveNoCycles() {
         slices().matching(ROOT + ".(**)").should().beFreeOfCycles().check(ALL);
     }
 
@@ -74,7 +74,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void nothingKnowsTheClassesOfTheStorageNode() {
+    void doesNotDependOnStorageNodeClasses() {
         noClasses()
                 .should()
                 .dependOnClassesThat()

@@ -43,7 +43,7 @@ class BootstrapTest {
     }
 
     @Test
-    void aKvClusterIsDefaultedAndItsRulesHold() throws Exception {
+    void kvClusterIsDefaultedAndValidated() throws Exception {
         bootstrap();
         client.resource(kvCluster("demo", "{}")).create();
         KvCluster read = client.resources(KvCluster.class).withName("demo").get();
@@ -63,9 +63,9 @@ class BootstrapTest {
     }
 
     @Test
-    void aWebhookThatIsAwayDoesNotKeepTheApiFromStarting() throws Exception {
+    void unreachableWebhookDoesNotBlockBootstrap() throws Exception {
         try (WebhookServer webhook = WebhookServer.start(folder, "127.0.0.1")) {
-            client.resource(webhook.marking("[\"*\"]", "[\"*/*\"]")).create();
+            client.resource(webhook.markConfiguration("[\"*\"]", "[\"*/*\"]")).create();
         }
         assertThatThrownBy(() -> client.resource(new ConfigMapBuilder()
                                 .withNewMetadata()

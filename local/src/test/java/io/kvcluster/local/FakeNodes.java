@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeNodes implements AutoCloseable {
     private static final int PORT = 50052;
     private static final int PER_NETWORK = 250;
-    private static final Context.Key<String> CALLED = Context.key("called");
+    private static final Context.Key<String> LOCAL_ADDRESS = Context.key("called");
 
     private final Server server;
     private final Map<String, FakeNode> byAddress = new ConcurrentHashMap<>();
@@ -62,7 +62,7 @@ final class FakeNodes implements AutoCloseable {
             builder.addListenAddress(listen(address));
         }
         server = builder.addService(new Admin())
-                .intercept(new WhichAddress())
+                .intercept(new LocalAddressInterceptor())
                 .build()
                 .start();
         heartbeats.scheduleAtFixedRate(() -> byAddress.values().forEach(FakeNode::report), 1, 1, TimeUnit.SECONDS);
@@ -134,7 +134,7 @@ final class FakeNodes implements AutoCloseable {
             streams.clear();
         }
 
-        synchronized PushRingResponse take(RingTable table) {
+        synchronized PushRingResponse acceptRing(RingTable table) {
             ring = table;
             report();
             return PushRingResponse.newBuilder()
@@ -184,20 +184,20 @@ final class FakeNodes implements AutoCloseable {
     private final class Admin extends NodeAdminServiceGrpc.NodeAdminServiceImplBase {
         @Override
         public void watchStatus(WatchStatusRequest request, StreamObserver<NodeStatus> caller) {
-            called(caller).ifPresent(node -> node.watch((ServerCallStreamObserver<NodeStatus>) caller));
+            targetNode(caller).ifPresent(node -> node.watch((ServerCallStreamObserver<NodeStatus>) caller));
         }
 
         @Override
         public void pushRing(PushRingRequest request, StreamObserver<PushRingResponse> caller) {
-            called(caller).ifPresent(node -> {
-                caller.onNext(node.take(request.getRing()));
+            targetNode(caller).ifPresent(node -> {
+                caller.onNext(node.acceptRing(request.getRing()));
                 caller.onCompleted();
             });
         }
 
         @Override
         public void fetchRing(FetchRingRequest request, StreamObserver<FetchRingResponse> caller) {
-            called(caller).ifPresent(node -> {
+            targetNode(caller).ifPresent(node -> {
                 FetchRingResponse.Builder response = FetchRingResponse.newBuilder();
                 node.ring().ifPresent(response::setRing);
                 caller.onNext(response.build());
@@ -205,8 +205,8 @@ final class FakeNodes implements AutoCloseable {
             });
         }
 
-        private Optional<FakeNode> called(StreamObserver<?> caller) {
-            FakeNode node = byAddress.get(CALLED.get());
+        private Optional<FakeNode> targetNode(StreamObserver<?> caller) {
+            FakeNode node = byAddress.get(LOCAL_ADDRESS.get());
             if (node == null) {
                 caller.onError(Status.UNAVAILABLE.asRuntimeException());
             }
@@ -214,13 +214,15 @@ final class FakeNodes implements AutoCloseable {
         }
     }
 
-    private static final class WhichAddress implements ServerInterceptor {
+    private static final class LocalAddressInterceptor implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             InetSocketAddress local = (InetSocketAddress) call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
             Context context = Context.current()
-                    .withValue(CALLED, local == null ? "" : local.getAddress().getHostAddress());
+                    .withValue(
+                            LOCAL_ADDRESS,
+                            local == null ? "" : local.getAddress().getHostAddress());
             return Contexts.interceptCall(context, call, headers, next);
         }
     }

@@ -32,7 +32,7 @@ class InformerHealthTest {
     private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
-    void anApiServerThatIsAwayMakesWhatIsShownStaleAndNeedsNoRestart() throws Exception {
+    void apiServerOutageMarksResponsesStaleWithoutFailingLiveness() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 1);
                 ApiServer endpoint = fleet.endpoint(0, RequestAuditor.NONE);
                 KubernetesClient client = TestApi.client(endpoint.url());
@@ -56,7 +56,7 @@ class InformerHealthTest {
 
     /** If the operator exited instead, Kubernetes would restart it with an increasing backoff. */
     @Test
-    void anOperatorThatStartsWhileTheApiServerIsAwayWaitsForIt() throws Exception {
+    void operatorWaitsForApiServerAtStartup() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 1)) {
             ServerSocket deaf = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
             int port = deaf.getLocalPort();
@@ -76,14 +76,14 @@ class InformerHealthTest {
     }
 
     private int code(Operator operator, String path) throws IOException, InterruptedException {
-        return ask(operator, path).statusCode();
+        return httpGet(operator, path).statusCode();
     }
 
     private String body(Operator operator, String path) throws IOException, InterruptedException {
-        return ask(operator, path).body();
+        return httpGet(operator, path).body();
     }
 
-    private HttpResponse<String> ask(Operator operator, String path) throws IOException, InterruptedException {
+    private HttpResponse<String> httpGet(Operator operator, String path) throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + operator.httpPort() + path);
         return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
     }

@@ -28,14 +28,14 @@ class LocalClusterTest {
     void podsGetAddressVolumesEnvironmentAndConfig() throws Exception {
         try (TinyCluster tiny = TinyCluster.start(folder)) {
             tiny.create(BuiltInKinds.CONFIG_MAP, "{metadata: {name: tiny}, data: {text: one}}");
-            tiny.createSet("t", 2, "Parallel");
+            tiny.createStatefulSet("t", 2, "Parallel");
             tiny.awaitReady("t-0", "t-1");
 
             assertThat(tiny.cluster.podIp("t-0")).startsWith("127.").isNotEqualTo(tiny.cluster.podIp("t-1"));
             assertThat(Json.text(tiny.pod("t-0"), "status", "podIP")).isEqualTo(tiny.cluster.podIp("t-0"));
-            assertThat(tiny.ask("t-1", "/env?FULL")).isEqualTo("t-1.t.svc");
-            assertThat(tiny.ask("t-1", "/env?DATA_DIR")).contains(folder.toString());
-            assertThat(tiny.ask("t-0", "/config")).isEqualTo("one");
+            assertThat(tiny.getFromPod("t-1", "/env?FULL")).isEqualTo("t-1.t.svc");
+            assertThat(tiny.getFromPod("t-1", "/env?DATA_DIR")).contains(folder.toString());
+            assertThat(tiny.getFromPod("t-0", "/config")).isEqualTo("one");
             assertThat(TinyCluster.get(tiny.cluster.url() + "/api/v1/namespaces/default/pods/t-0/log"))
                     .isEqualTo("listening as t-0\n");
 
@@ -49,14 +49,14 @@ class LocalClusterTest {
                             PatchType.MERGE,
                             TinyCluster.yaml("{data: {text: two}}"),
                             TinyCluster.AS_TEST);
-            TinyCluster.await().until(() -> tiny.ask("t-0", "/config").equals("two"));
+            TinyCluster.await().until(() -> tiny.getFromPod("t-0", "/config").equals("two"));
         }
     }
 
     @Test
     void aCrashedProcessComesBackWithItsAddressAndData() throws Exception {
         try (TinyCluster tiny = TinyCluster.start(folder)) {
-            tiny.createSet("t", 1, "Parallel");
+            tiny.createStatefulSet("t", 1, "Parallel");
             tiny.awaitReady("t-0");
             String address = tiny.cluster.podIp("t-0");
 
@@ -64,7 +64,7 @@ class LocalClusterTest {
             TinyCluster.await().until(() -> restarts(tiny, "t-0") == 1 && tiny.isReady("t-0"));
 
             assertThat(tiny.cluster.podIp("t-0")).isEqualTo(address);
-            assertThat(tiny.ask("t-0", "/starts")).isEqualTo("xx");
+            assertThat(tiny.getFromPod("t-0", "/starts")).isEqualTo("xx");
             assertThat(Json.at(
                                     tiny.pod("t-0")
                                             .path("status")
@@ -86,9 +86,9 @@ class LocalClusterTest {
     }
 
     @Test
-    void aDeletedPodEndsInOrderAndIsReplacedWithItsVolume() throws Exception {
+    void deletedPodStopsGracefullyAndReplacementKeepsVolume() throws Exception {
         try (TinyCluster tiny = TinyCluster.start(folder)) {
-            tiny.createSet("t", 1, "Parallel");
+            tiny.createStatefulSet("t", 1, "Parallel");
             tiny.awaitReady("t-0");
             String uid = Json.text(tiny.pod("t-0"), "metadata", "uid");
 
@@ -97,16 +97,16 @@ class LocalClusterTest {
                     .until(() -> tiny.isReady("t-0")
                             && !Json.text(tiny.pod("t-0"), "metadata", "uid").equals(uid));
 
-            assertThat(tiny.ask("t-0", "/starts")).isEqualTo("xx");
+            assertThat(tiny.getFromPod("t-0", "/starts")).isEqualTo("xx");
             assertThat(TinyCluster.get(tiny.cluster.url() + "/api/v1/namespaces/default/pods/t-0/log?previous=true"))
                     .endsWith("ended in an orderly way\n");
         }
     }
 
     @Test
-    void whileTheApiServerIsAwayPodsRunOnAndCrashedOnesComeBack() throws Exception {
+    void podsKeepRunningAndRestartDuringApiServerOutage() throws Exception {
         try (TinyCluster tiny = TinyCluster.start(folder)) {
-            tiny.createSet("t", 2, "Parallel");
+            tiny.createStatefulSet("t", 2, "Parallel");
             tiny.create(
                     BuiltInKinds.SERVICE,
                     "{metadata: {name: t}, spec: {selector: {app: t}, ports: [{name: http, port: 8080, targetPort: http}]}}");
@@ -117,7 +117,7 @@ class LocalClusterTest {
             tiny.cluster.kill9("t-0");
             TinyCluster.await()
                     .ignoreExceptions()
-                    .until(() -> tiny.ask("t-0", "/starts").equals("xx"));
+                    .until(() -> tiny.getFromPod("t-0", "/starts").equals("xx"));
             TinyCluster.await()
                     .until(() -> tiny.cluster.pod("t-0").orElseThrow().ready());
             String url = "http://localhost:" + tiny.cluster.httpPort() + "/name";
@@ -125,16 +125,16 @@ class LocalClusterTest {
 
             tiny.cluster.startApi();
             TinyCluster.await().until(() -> restarts(tiny, "t-0") == 1 && tiny.isReady("t-0"));
-            assertThat(tiny.ask("t-1", "/starts")).isEqualTo("x");
+            assertThat(tiny.getFromPod("t-1", "/starts")).isEqualTo("x");
         }
     }
 
     @Test
-    void anotherStartInTheSameFolderFindsObjectsAndData() throws Exception {
+    void restartInSameDirectoryKeepsObjectsAndData() throws Exception {
         String address;
         String uid;
         try (TinyCluster tiny = TinyCluster.start(folder)) {
-            tiny.createSet("t", 1, "OrderedReady");
+            tiny.createStatefulSet("t", 1, "OrderedReady");
             tiny.awaitReady("t-0");
             address = tiny.cluster.podIp("t-0");
             uid = Json.text(tiny.pod("t-0"), "metadata", "uid");
@@ -146,7 +146,7 @@ class LocalClusterTest {
             TinyCluster.await().until(() -> tiny.cluster.pod("t-0").isPresent() && tiny.isReady("t-0"));
             TinyCluster.await()
                     .ignoreExceptions()
-                    .until(() -> tiny.ask("t-0", "/starts").equals("xx"));
+                    .until(() -> tiny.getFromPod("t-0", "/starts").equals("xx"));
             assertThat(tiny.cluster.podIp("t-0")).isEqualTo(address);
             assertThat(Json.text(tiny.pod("t-0"), "metadata", "uid")).isEqualTo(uid);
         }
@@ -155,7 +155,7 @@ class LocalClusterTest {
     @Test
     void aFrozenProcessBecomesUnreadyAndReadyAgain() throws Exception {
         try (TinyCluster tiny = TinyCluster.start(folder)) {
-            tiny.createSet("t", 1, "Parallel");
+            tiny.createStatefulSet("t", 1, "Parallel");
             tiny.awaitReady("t-0");
             tiny.cluster.pause("t-0");
             TinyCluster.await().until(() -> !tiny.isReady("t-0"));
@@ -165,12 +165,12 @@ class LocalClusterTest {
     }
 
     @Test
-    void onAMachineThatIsSwitchedOffNothingRunsUntilItIsOnAgain() throws Exception {
+    void poweredOffMachineRunsNoPodsUntilPoweredOn() throws Exception {
         try (TinyCluster tiny = TinyCluster.start(folder)) {
-            tiny.createSet("t", 1, "Parallel");
+            tiny.createStatefulSet("t", 1, "Parallel");
             tiny.awaitReady("t-0");
             tiny.cluster.powerOff("t-0");
-            TinyCluster.await().until(() -> waitsFor(tiny, "t-0").equals("MachineOff") && !tiny.isReady("t-0"));
+            TinyCluster.await().until(() -> waitingReason(tiny, "t-0").equals("MachineOff") && !tiny.isReady("t-0"));
 
             tiny.cluster.resources().delete(BuiltInKinds.POD, "default", "t-0", DeleteOptions.DEFAULT);
             TinyCluster.await()
@@ -180,18 +180,18 @@ class LocalClusterTest {
 
             tiny.cluster.powerOn("t-0");
             TinyCluster.await().until(() -> tiny.cluster.pod("t-0").isPresent() && tiny.isReady("t-0"));
-            assertThat(tiny.ask("t-0", "/starts")).as("on the same disk").isEqualTo("xx");
+            assertThat(tiny.getFromPod("t-0", "/starts")).as("on the same disk").isEqualTo("xx");
         }
     }
 
-    private static String waitsFor(TinyCluster tiny, String pod) {
+    private static String waitingReason(TinyCluster tiny, String pod) {
         return Json.text(Json.at(tiny.pod(pod), "status", "containerStatuses").path(0), "state", "waiting", "reason");
     }
 
     @Test
-    void aClaimThatIsDeletedBeforeItsPodGoesWithItAndTheNextPodGetsANewOne() throws Exception {
+    void deletingPvcAndPodGivesReplacementAnEmptyVolume() throws Exception {
         try (TinyCluster tiny = TinyCluster.start(folder)) {
-            tiny.createSet("t", 1, "Parallel");
+            tiny.createStatefulSet("t", 1, "Parallel");
             tiny.awaitReady("t-0");
             String uid = Json.text(tiny.pod("t-0"), "metadata", "uid");
             String claim = Json.text(
@@ -209,14 +209,16 @@ class LocalClusterTest {
                     .ignoreExceptions()
                     .until(() -> tiny.isReady("t-0")
                             && !Json.text(tiny.pod("t-0"), "metadata", "uid").equals(uid));
-            assertThat(tiny.ask("t-0", "/starts")).as("on an empty volume").isEqualTo("x");
+            assertThat(tiny.getFromPod("t-0", "/starts"))
+                    .as("on an empty volume")
+                    .isEqualTo("x");
         }
     }
 
     @Test
-    void aProgramThatEndsAtOnceIsStartedAgainEverMoreSlowly() throws Exception {
+    void crashingContainerEntersCrashLoopBackOff() throws Exception {
         try (TinyCluster tiny = TinyCluster.start(folder)) {
-            tiny.createSet("t", 1, "Parallel", "EXIT_AT_ONCE=1");
+            tiny.createStatefulSet("t", 1, "Parallel", "EXIT_AT_ONCE=1");
             TinyCluster.await().ignoreExceptions().until(() -> {
                 ObjectNode status = (ObjectNode)
                         Json.at(tiny.pod("t-0"), "status", "containerStatuses").path(0);
@@ -229,9 +231,9 @@ class LocalClusterTest {
     }
 
     @Test
-    void aScaledSetLosesItsHighestPodsAndKeepsTheirVolumes() throws Exception {
+    void scaleDownRemovesHighestOrdinalsAndKeepsVolumes() throws Exception {
         try (TinyCluster tiny = TinyCluster.start(folder)) {
-            tiny.createSet("t", 2, "OrderedReady");
+            tiny.createStatefulSet("t", 2, "OrderedReady");
             tiny.awaitReady("t-0", "t-1");
             scale(tiny, 1);
             TinyCluster.await()
@@ -241,7 +243,7 @@ class LocalClusterTest {
                             .isEmpty());
             scale(tiny, 2);
             tiny.awaitReady("t-1");
-            assertThat(tiny.ask("t-1", "/starts")).isEqualTo("xx");
+            assertThat(tiny.getFromPod("t-1", "/starts")).isEqualTo("xx");
 
             tiny.cluster.resources().delete(BuiltInKinds.STATEFUL_SET, "default", "t", DeleteOptions.DEFAULT);
             TinyCluster.await()
@@ -268,7 +270,7 @@ class LocalClusterTest {
     }
 
     @Test
-    void anImageWithoutProgramIsExplained() throws Exception {
+    void reportsUnsupportedImage() throws Exception {
         try (TinyCluster tiny = TinyCluster.start(folder)) {
             tiny.create(
                     BuiltInKinds.POD, "{metadata: {name: other}, spec: {containers: [{name: c, image: \"nginx:1\"}]}}");
@@ -281,7 +283,7 @@ class LocalClusterTest {
     }
 
     @Test
-    void aBusyPortIsNamedWithTheWayOut() throws Exception {
+    void busyPortErrorNamesPortAndFlag() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             LocalConfig config = LocalConfig.of(
                     folder, new LocalConfig.Ports(0, taken.getLocalPort(), 0), List.of(), OperatorLauncher.NONE);

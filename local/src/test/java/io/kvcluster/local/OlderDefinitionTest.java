@@ -24,11 +24,11 @@ class OlderDefinitionTest {
     Path folder;
 
     @Test
-    void theStatusGoesOnWithoutWhatItLacksAndTheNextOperatorThatMayBringsTheWhole() throws Exception {
+    void omitsUnknownStatusFieldsUntilCrdIsUpgraded() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 1);
                 KubernetesClient client = fleet.client()) {
             // The operator does not replace a CRD with a higher revision.
-            without(client, "selector", "999999");
+            removeStatusField(client, "selector", "999999");
             try (Operator _ = Operator.start(OperatorConfig.inProcess("node:1"), client)) {
                 fleet.create(0, 1);
                 await().until(() -> fleet.inPhase("Ready") == 1);
@@ -37,7 +37,7 @@ class OlderDefinitionTest {
                 assertThat(warning(client).getMessage())
                         .contains("lacks status.selector", "kubectl apply --server-side", "crd.upgrade=true");
             }
-            without(client, "selector", "0");
+            removeStatusField(client, "selector", "0");
             try (Operator _ = Operator.start(OperatorConfig.inProcess("node:1"), client)) {
                 await().until(() -> status(client).selector() != null);
                 assertThat(warning(client).getReason()).isEqualTo("None");
@@ -47,7 +47,7 @@ class OlderDefinitionTest {
         }
     }
 
-    private static void without(KubernetesClient client, String field, String revision) {
+    private static void removeStatusField(KubernetesClient client, String field, String revision) {
         CustomResourceDefinition definition = definition(client);
         JSONSchemaProps status = definition
                 .getSpec()

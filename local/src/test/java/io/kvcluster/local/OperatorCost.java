@@ -117,17 +117,17 @@ final class OperatorCost {
 
     private void measure(List<Integer> counts, int seconds, int warmUp, Path plot) throws Exception {
         List<Sample> samples = new ArrayList<>();
-        int there = 0;
+        int created = 0;
         for (int count : counts) {
             long begun = System.nanoTime();
-            fleet.create(there, count);
+            fleet.create(created, count);
             await(() -> fleet.inPhase("Ready") == count, count + " clusters are ready");
             System.out.printf(Locale.ROOT, "%d clusters are ready after %.1f s%n", count, secondsSince(begun));
             awaitNoWrites();
-            if (there == 0) {
+            if (created == 0) {
                 Thread.sleep(Duration.ofSeconds(warmUp));
             }
-            there = count;
+            created = count;
             Sample sample = sample(count, seconds);
             System.out.println(CostReport.row(sample));
             samples.add(sample);
@@ -149,8 +149,8 @@ final class OperatorCost {
 
     private Sample sample(int clusters, int seconds) throws Exception {
         Map<String, Long> before = fleet.requests();
-        double passes = metric("kvcluster_operator_reconcile_duration_seconds_count");
-        double passing = metric("kvcluster_operator_reconcile_duration_seconds_sum");
+        double reconcileCountBefore = metric("kvcluster_operator_reconcile_duration_seconds_count");
+        double reconcileSecondsBefore = metric("kvcluster_operator_reconcile_duration_seconds_sum");
         long cpu = cpuMillis();
         long begun = System.nanoTime();
         Thread.sleep(Duration.ofSeconds(seconds));
@@ -158,9 +158,16 @@ final class OperatorCost {
         double took = secondsSince(begun);
         Map<String, Long> requests = fleet.requests();
         requests.replaceAll((what, count) -> count - before.getOrDefault(what, 0L));
-        double done = metric("kvcluster_operator_reconcile_duration_seconds_count") - passes;
-        double in = metric("kvcluster_operator_reconcile_duration_seconds_sum") - passing;
-        return new Sample(clusters, took, used, requests, done, done == 0 ? 0 : 1000 * in / done, residentBytes());
+        double reconciliations = metric("kvcluster_operator_reconcile_duration_seconds_count") - reconcileCountBefore;
+        double reconcileSeconds = metric("kvcluster_operator_reconcile_duration_seconds_sum") - reconcileSecondsBefore;
+        return new Sample(
+                clusters,
+                took,
+                used,
+                requests,
+                reconciliations,
+                reconciliations == 0 ? 0 : 1000 * reconcileSeconds / reconciliations,
+                residentBytes());
     }
 
     private long cpuMillis() {

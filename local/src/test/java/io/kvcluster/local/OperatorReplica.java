@@ -66,7 +66,7 @@ final class OperatorReplica implements AutoCloseable {
     }
 
     /** Sends a GET request and returns the body, or an empty string if the process does not respond. */
-    String ask(String path) {
+    String httpGet(String path) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .timeout(Duration.ofSeconds(2))
                 .build();

@@ -21,7 +21,7 @@ class ScaleSubresourceTest {
     Path folder;
 
     @Test
-    void itTellsAnAutoscalerItsPodsAndRefusesWhatTheSpecWouldRefuse() throws Exception {
+    void exposesPodSelectorAndValidatesReplicas() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 2);
                 KubernetesClient client = fleet.client();
                 Operator _ = Operator.start(OperatorConfig.inProcess("node:1"), client)) {

@@ -20,39 +20,40 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the full operator against the embedded API server and counts its requests. */
 class SettledClusterTest {
-    private static final int PASSES = 8;
-    private static final String PASSED = "kvcluster_operator_reconcile_duration_seconds_count{outcome=\"done\"} ";
+    private static final int RECONCILIATIONS = 8;
+    private static final String RECONCILE_COUNT_METRIC =
+            "kvcluster_operator_reconcile_duration_seconds_count{outcome=\"done\"} ";
 
     @TempDir
     Path folder;
 
     @Test
-    void aPassOverASettledClusterSendsNoRequest() throws Exception {
+    void reconcilingSettledClusterSendsNoRequests() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 2);
                 KubernetesClient client = fleet.client();
                 Operator operator = Operator.start(OperatorConfig.inProcess("node:1"), client)) {
             fleet.create(0, 2);
             await().until(() -> fleet.inPhase("Ready") == 2);
-            passes(fleet, operator, "settling");
+            triggerReconciliations(fleet, operator, "settling");
 
             var before = fleet.requests();
-            long passesBefore = passed(operator);
-            passes(fleet, operator, "settled");
-            assertThat(passed(operator) - passesBefore).isGreaterThanOrEqualTo(PASSES);
+            long passesBefore = reconcileCount(operator);
+            triggerReconciliations(fleet, operator, "settled");
+            assertThat(reconcileCount(operator) - passesBefore).isGreaterThanOrEqualTo(RECONCILIATIONS);
             assertThat(fleet.requests()).isEqualTo(before);
 
-            assertThat(ask(operator, "/clusters"))
+            assertThat(httpGet(operator, "/clusters"))
                     .as("the operator's HTTP API responds from its cache")
                     .contains("\"membersUp\":3", "\"stale\":false")
                     .doesNotContain("\"stale\":true");
-            assertThat(ask(operator, "/clusters/default/c1/mapping?key=k")).contains("\"primary\":{\"name\":\"c1-");
-            assertThat(ask(operator, "/nodes")).contains("CLUSTER_NOT_NAMED");
+            assertThat(httpGet(operator, "/clusters/default/c1/mapping?key=k")).contains("\"primary\":{\"name\":\"c1-");
+            assertThat(httpGet(operator, "/nodes")).contains("CLUSTER_NOT_NAMED");
             assertThat(fleet.requests()).isEqualTo(before);
 
             fleet.nodes.kill("c0-0");
             await().until(() -> fleet.inPhase("Degraded") == 1);
-            assertThat(ask(operator, "/clusters/default/c0/nodes")).contains("\"status\":\"DOWN\"");
-            assertThat(ask(operator, "/clusters/default/c1/nodes")).doesNotContain("DOWN");
+            assertThat(httpGet(operator, "/clusters/default/c0/nodes")).contains("\"status\":\"DOWN\"");
+            assertThat(httpGet(operator, "/clusters/default/c1/nodes")).doesNotContain("DOWN");
             assertThat(fleet.writes())
                     .as("the request counter registers writes")
                     .isGreaterThan(before.get("write"));
@@ -64,17 +65,17 @@ class SettledClusterTest {
         try (WebhookServer webhook = WebhookServer.start(folder, "127.0.0.1");
                 FakeFleet fleet = new FakeFleet(folder, 1);
                 KubernetesClient client = fleet.client()) {
-            client.resource(webhook.marking(
+            client.resource(webhook.markConfiguration(
                             "[\"\", apps, policy]", "[services, configmaps, statefulsets, poddisruptionbudgets]"))
                     .create();
             try (Operator operator = Operator.start(OperatorConfig.inProcess("node:1"), client)) {
                 fleet.create(0, 1);
                 await().until(() -> fleet.inPhase("Ready") == 1);
-                passes(fleet, operator, "settling");
+                triggerReconciliations(fleet, operator, "settling");
 
                 var before = fleet.requests();
                 long calls = webhook.requests();
-                passes(fleet, operator, "settled");
+                triggerReconciliations(fleet, operator, "settled");
                 assertThat(fleet.requests()).isEqualTo(before);
                 assertThat(webhook.requests()).isEqualTo(calls);
             }
@@ -95,24 +96,24 @@ class SettledClusterTest {
     }
 
     /** Triggers reconciliations with node status reports that require no change. */
-    private static void passes(FakeFleet fleet, Operator operator, String word) throws Exception {
-        long start = passed(operator);
-        for (int i = 1; i <= PASSES; i++) {
+    private static void triggerReconciliations(FakeFleet fleet, Operator operator, String word) throws Exception {
+        long start = reconcileCount(operator);
+        for (int i = 1; i <= RECONCILIATIONS; i++) {
             long wanted = start + i;
             fleet.nodes.reportPhaseMessage(word + " " + i);
-            await().until(() -> passed(operator) >= wanted);
+            await().until(() -> reconcileCount(operator) >= wanted);
         }
     }
 
-    private static long passed(Operator operator) throws Exception {
-        return ask(operator, "/metrics")
+    private static long reconcileCount(Operator operator) throws Exception {
+        return httpGet(operator, "/metrics")
                 .lines()
-                .filter(line -> line.startsWith(PASSED))
-                .mapToLong(line -> (long) Double.parseDouble(line.substring(PASSED.length())))
+                .filter(line -> line.startsWith(RECONCILE_COUNT_METRIC))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(RECONCILE_COUNT_METRIC.length())))
                 .sum();
     }
 
-    private static String ask(Operator operator, String path) throws Exception {
+    private static String httpGet(Operator operator, String path) throws Exception {
         URI uri = URI.create("http://127.0.0.1:" + operator.httpPort() + path);
         try (HttpClient http = HttpClient.newHttpClient()) {
             return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())

@@ -63,7 +63,7 @@ class SpecTableTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void hasTheVerdict(SpecTable.Case row) {
+    void acceptsOrRejectsSpecAsListed(SpecTable.Case row) {
         Resources resources = api.resources();
         resources
                 .find(kind, "default", row.name())

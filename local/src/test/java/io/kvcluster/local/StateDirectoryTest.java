@@ -16,7 +16,7 @@ class StateDirectoryTest {
     void aMovedDirectoryKeepsItsData() throws Exception {
         Path original = Files.createDirectory(parent.resolve("original"));
         try (TinyCluster tiny = TinyCluster.start(original)) {
-            tiny.createSet("t", 1, "Parallel");
+            tiny.createStatefulSet("t", 1, "Parallel");
             tiny.awaitReady("t-0");
         }
         Path moved = Files.move(original, parent.resolve("moved"));
@@ -32,7 +32,7 @@ class StateDirectoryTest {
         Path original = Files.createDirectory(parent.resolve("original"));
         Path copy = parent.resolve("copy");
         try (TinyCluster first = TinyCluster.start(original)) {
-            first.createSet("t", 1, "Parallel");
+            first.createStatefulSet("t", 1, "Parallel");
             first.awaitReady("t-0");
             Process running = first.cluster.pod("t-0").orElseThrow().process();
             assertThat(new ProcessBuilder("cp", "-a", original.toString(), copy.toString())
@@ -42,7 +42,7 @@ class StateDirectoryTest {
 
             try (TinyCluster second = TinyCluster.start(copy)) {
                 assertThat(starts(second)).isEqualTo("xx");
-                assertThat(second.ask("t-0", "/env?DATA_DIR")).startsWith(copy.toString());
+                assertThat(second.getFromPod("t-0", "/env?DATA_DIR")).startsWith(copy.toString());
             }
 
             assertThat(running.isAlive()).isTrue();
@@ -52,6 +52,8 @@ class StateDirectoryTest {
 
     /** Returns one "x" for each time a pod has started on this volume. */
     private static String starts(TinyCluster tiny) {
-        return TinyCluster.await().ignoreExceptions().until(() -> tiny.ask("t-0", "/starts"), text -> !text.isEmpty());
+        return TinyCluster.await()
+                .ignoreExceptions()
+                .until(() -> tiny.getFromPod("t-0", "/starts"), text -> !text.isEmpty());
     }
 }

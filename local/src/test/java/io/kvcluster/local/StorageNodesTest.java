@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class StorageNodesTest {
     @Test
-    void aNodeHasTheFlagsOfTheImage() throws IOException {
+    void jvmFlagsMatchImageEntrypoint() throws IOException {
         String entryPoint = Files.readString(Path.of("..", "docker", "node-entrypoint.sh"));
         List<String> image = List.of(entryPoint.split("[\\s\"]+"));
         assertThat(image).containsAll(StorageNodes.FLAGS);

@@ -56,7 +56,7 @@ final class TinyCluster implements AutoCloseable {
     /**
      * Creates a StatefulSet of {@link TinyPod} pods. Additional environment variables have the form {@code name=value}.
      */
-    void createSet(String name, int replicas, String policy, String... environment) throws IOException {
+    void createStatefulSet(String name, int replicas, String policy, String... environment) throws IOException {
         create(BuiltInKinds.STATEFUL_SET, """
                 metadata: {name: %s}
                 spec:
@@ -130,7 +130,7 @@ final class TinyCluster implements AutoCloseable {
         }
     }
 
-    String ask(String pod, String path) throws Exception {
+    String getFromPod(String pod, String path) throws Exception {
         return get("http://" + cluster.podIp(pod) + ":8080" + path);
     }
 

@@ -26,22 +26,22 @@ final class TinyPod {
             System.exit(3);
         }
         HttpServer server = HttpServer.create(new InetSocketAddress(System.getenv("KV_BIND_ADDRESS"), 8080), 0);
-        server.createContext("/live", exchange -> answer(exchange, 200, "ok"));
-        server.createContext("/ready", exchange -> answer(exchange, ready ? 200 : 503, ready ? "ok" : "not ready"));
+        server.createContext("/live", exchange -> respond(exchange, 200, "ok"));
+        server.createContext("/ready", exchange -> respond(exchange, ready ? 200 : 503, ready ? "ok" : "not ready"));
         server.createContext("/unready", exchange -> {
             ready = false;
-            answer(exchange, 200, "ok");
+            respond(exchange, 200, "ok");
         });
         server.createContext("/env", exchange -> {
             String value = System.getenv(exchange.getRequestURI().getQuery());
-            answer(exchange, 200, value == null ? "" : value);
+            respond(exchange, 200, value == null ? "" : value);
         });
-        server.createContext("/starts", exchange -> answer(exchange, 200, Files.readString(starts)));
+        server.createContext("/starts", exchange -> respond(exchange, 200, Files.readString(starts)));
         server.createContext("/config", exchange -> {
             Path file = Path.of(System.getenv("CONFIG_FILE"));
-            answer(exchange, 200, Files.exists(file) ? Files.readString(file) : "absent");
+            respond(exchange, 200, Files.exists(file) ? Files.readString(file) : "absent");
         });
-        server.createContext("/name", exchange -> answer(exchange, 200, System.getenv("POD_NAME")));
+        server.createContext("/name", exchange -> respond(exchange, 200, System.getenv("POD_NAME")));
         server.start();
         System.out.println("listening as " + System.getenv("POD_NAME"));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -50,7 +50,7 @@ final class TinyPod {
         }));
     }
 
-    private static void answer(HttpExchange exchange, int code, String text) throws IOException {
+    private static void respond(HttpExchange exchange, int code, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(code, bytes.length);
         exchange.getResponseBody().write(bytes);

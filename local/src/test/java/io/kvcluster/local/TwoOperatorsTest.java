@@ -22,22 +22,22 @@ class TwoOperatorsTest {
     Path folder;
 
     @Test
-    void oneWorksAndTheOtherWaitsAndALostLeaseEndsAllWritesOfWhoHadIt() throws Exception {
+    void onlyLeaseHolderWritesAndFormerLeaderExits() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 3);
                 OperatorReplica first = new OperatorReplica(fleet, "op-first", folder.resolve("first.log"))) {
-            await().until(() -> first.ask("/clusters").contains("\"clusters\""));
+            await().until(() -> first.httpGet("/clusters").contains("\"clusters\""));
             try (OperatorReplica second = new OperatorReplica(fleet, "op-second", folder.resolve("second.log"))) {
-                await().until(() -> second.ask("/health/ready").contains("UP"));
+                await().until(() -> second.httpGet("/health/ready").contains("UP"));
                 fleet.create(0, 1);
                 await().until(() -> fleet.inPhase("Ready") == 1);
                 assertThat(first.writes()).isNotEmpty();
                 assertThat(second.writes()).as("the standby writes nothing").isEmpty();
-                await().untilAsserted(() -> assertThat(second.ask("/clusters"))
+                await().untilAsserted(() -> assertThat(second.httpGet("/clusters"))
                         .contains("\"reason\":\"STANDBY\"", "\"leader\":\"op-first\""));
-                assertThat(second.ask("/health/live")).contains("UP");
+                assertThat(second.httpGet("/health/live")).contains("UP");
 
                 first.signal("STOP");
-                await().until(() -> second.ask("/clusters").contains("\"clusters\""));
+                await().until(() -> second.httpGet("/clusters").contains("\"clusters\""));
                 fleet.create(1, 2);
                 await().until(() -> fleet.inPhase("Ready") == 2);
                 assertThat(second.writes()).isNotEmpty();
@@ -51,7 +51,7 @@ class TwoOperatorsTest {
                                 .filter(write -> !isFinalizer(write)))
                         .as("the former leader makes no writes based on stale state")
                         .isEmpty();
-                assertThat(second.ask("/nodes")).contains("CLUSTER_NOT_NAMED");
+                assertThat(second.httpGet("/nodes")).contains("CLUSTER_NOT_NAMED");
 
                 second.signal("TERM");
                 await().until(() -> !second.isAlive());
@@ -67,14 +67,14 @@ class TwoOperatorsTest {
      * gone.
      */
     @Test
-    void whoseLeaderIsGoneWithItsPodDoesNotWaitForTheLeaseToEnd() throws Exception {
+    void standbyTakesOverBeforeLeaseExpiresWhenLeaderPodIsDeleted() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 1);
                 KubernetesClient client = fleet.client()) {
             List.of("op-first", "op-second")
                     .forEach(name -> client.resource(pod(name)).create());
             OperatorReplica first = new OperatorReplica(fleet, "op-first", folder.resolve("first.log"));
             try (first) {
-                await().until(() -> first.ask("/clusters").contains("\"clusters\""));
+                await().until(() -> first.httpGet("/clusters").contains("\"clusters\""));
             }
             client.leases()
                     .inNamespace("default")
@@ -85,13 +85,13 @@ class TwoOperatorsTest {
                         return lease;
                     });
             try (OperatorReplica second = new OperatorReplica(fleet, "op-second", folder.resolve("second.log"))) {
-                await().until(() -> second.ask("/clusters").contains("\"leader\":\"op-first\""));
+                await().until(() -> second.httpGet("/clusters").contains("\"leader\":\"op-first\""));
                 client.pods()
                         .inNamespace("default")
                         .withName("op-first")
                         .withGracePeriod(0)
                         .delete();
-                await().until(() -> second.ask("/clusters").contains("\"clusters\""));
+                await().until(() -> second.httpGet("/clusters").contains("\"clusters\""));
             }
         }
     }

@@ -31,7 +31,7 @@ class VolumeGrowthTest {
     Path folder;
 
     @Test
-    void volumesGrowAndPodsGoOn() throws Exception {
+    void expandsVolumesWithoutRestartingPods() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 1);
                 KubernetesClient client = fleet.client();
                 Operator _ = Operator.start(OperatorConfig.inProcess("node:1"), client)) {
@@ -50,7 +50,7 @@ class VolumeGrowthTest {
     }
 
     @Test
-    void aClassThatDoesNotLetThemGrowIsExplainedAndHoldsNothingElseUp() throws Exception {
+    void nonExpandableStorageClassIsReportedAndDoesNotBlockRollout() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 2);
                 KubernetesClient client = fleet.client();
                 Operator _ = Operator.start(OperatorConfig.inProcess("node:1"), client)) {

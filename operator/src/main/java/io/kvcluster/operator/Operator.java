@@ -11,7 +11,7 @@ import io.kvcluster.operator.cluster.OperatorMetrics;
 import io.kvcluster.operator.console.ClusterViews;
 import io.kvcluster.operator.console.Console;
 import io.kvcluster.operator.console.OperatorRole;
-import io.kvcluster.operator.definition.CrdManager;
+import io.kvcluster.operator.definition.InstalledCrd;
 import io.kvcluster.operator.nodeadmin.GrpcNodeAdmin;
 import io.kvcluster.operator.nodeadmin.NodeAdmin;
 import io.kvcluster.operator.observation.ApiServerLookup;
@@ -83,7 +83,7 @@ public final class Operator implements AutoCloseable {
         BooleanSupplier leads =
                 held.<BooleanSupplier>map(requested -> requested).orElse(() -> true);
         Informers informers = new Informers(framework);
-        CrdManager definition = new CrdManager(client, clock);
+        InstalledCrd definition = new InstalledCrd(client, clock);
         framework.register(
                 new ClusterReconciler(
                         client,

@@ -20,7 +20,7 @@ class ArchitectureTest {
             .importPackages(ROOT);
 
     @Test
-    void roomsImportOnlyWhatTheyMay() {
+    void packagesFollowTheLayering() {
         layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
                 .layer("root")
@@ -69,7 +69,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void roomsHaveNoCycles() {
+    void packagesHaveNoCycles() {
         slices().matching(ROOT + ".(*)..").should().beFreeOfCycles().check(CLASSES);
     }
 
@@ -106,7 +106,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void nobodyReadsAClockButTheRoot() {
+    void onlyTheRootPackageReadsTheSystemClock() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage(ROOT)
@@ -120,7 +120,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theOperatorKnowsNothingOfStorageNodes() {
+    void operatorDoesNotDependOnNodeClasses() {
         noClasses()
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.kvcluster.node.."))

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 /** Checks that external text in a log message cannot forge a log line. */
 class LogLinesTest {
     private static final String FORGED = "FORGED";
-    private static final List<String> ENDS = List.of("\n", "\r\n", "\r", "\u0085", "\u2028", "\u2029", "\u000b", "\f");
+    private static final List<String> LINE_TERMINATORS =
+            List.of("\n", "\r\n", "\r", "\u0085", "\u2028", "\u2029", "\u000b", "\f");
 
     private static String line(String message, Throwable thrown) throws Exception {
         LoggerContext context = new LoggerContext();
@@ -33,7 +34,7 @@ class LogLinesTest {
 
     @Test
     void aMessageStaysOnItsLine() throws Exception {
-        for (String end : ENDS) {
+        for (String end : LINE_TERMINATORS) {
             assertThat(line("refused by" + end + FORGED + "\u001b[2J", null))
                     .contains(FORGED)
                     .doesNotContain("\u001b")
@@ -42,8 +43,8 @@ class LogLinesTest {
     }
 
     @Test
-    void anExceptionsMessageBeginsNoLine() throws Exception {
-        for (String end : ENDS) {
+    void exceptionMessageCannotStartALine() throws Exception {
+        for (String end : LINE_TERMINATORS) {
             assertThat(line(
                             "a pass failed",
                             new IllegalStateException("it said" + end + FORGED, new Error(end + FORGED))))

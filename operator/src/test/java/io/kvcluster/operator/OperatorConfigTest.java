@@ -32,7 +32,7 @@ class OperatorConfigTest {
     }
 
     @Test
-    void everythingCanBeChosen() {
+    void everySettingCanBeOverridden() {
         assertThat(OperatorConfig.fromEnvironment(Map.ofEntries(
                         Map.entry("KV_WATCH_NAMESPACES", "a, b"),
                         Map.entry("KV_NODE_IMAGE", "node:1"),

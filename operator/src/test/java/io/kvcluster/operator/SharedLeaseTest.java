@@ -20,7 +20,7 @@ class SharedLeaseTest {
 
     private KubernetesClient client;
 
-    private boolean standsBack(String holderWatches, Instant renewed) {
+    private boolean isHeldByOverlappingOperator(String holderWatches, Instant renewed) {
         client.resource(new LeaseBuilder()
                         .withNewMetadata()
                         .withName("kvcluster-operator")
@@ -54,17 +54,19 @@ class SharedLeaseTest {
     }
 
     @Test
-    void itStandsBackFromWhoWatchesTheSame() {
-        assertThat(standsBack("", NOW)).as("everything").isTrue();
-        assertThat(standsBack("b,c", NOW)).as("one shared namespace").isTrue();
-        assertThat(standsBack("c", NOW)).as("others").isFalse();
-        assertThat(standsBack("", NOW.minusSeconds(16)))
+    void detectsLeaseHolderWithOverlappingNamespaces() {
+        assertThat(isHeldByOverlappingOperator("", NOW)).as("everything").isTrue();
+        assertThat(isHeldByOverlappingOperator("b,c", NOW))
+                .as("one shared namespace")
+                .isTrue();
+        assertThat(isHeldByOverlappingOperator("c", NOW)).as("others").isFalse();
+        assertThat(isHeldByOverlappingOperator("", NOW.minusSeconds(16)))
                 .as("the lease has expired")
                 .isFalse();
     }
 
     @Test
-    void nobodyIsNoRival() {
+    void missingLeaseIsNotAnOverlap() {
         StoredLease stored = new StoredLease(client, new OperatorConfig.Lease(SharedLease.NAME, "sys", "me"));
         assertThat(new SharedLease(client, stored, Set.of("a"), () -> NOW).isHeldByOverlappingOperator())
                 .isFalse();

@@ -20,7 +20,7 @@ class ArchitectureTest {
             .importPackages("io.kvcluster.raft");
 
     @Test
-    void itNeedsTheJdkAlone() {
+    void dependsOnlyOnTheJdk() {
         classes()
                 .should()
                 .onlyDependOnClassesThat()
@@ -29,7 +29,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void itHasNoClockNoThreadAndNoChanceOfItsOwn() {
+    void usesNoClockThreadsIoOrOwnRandomness() {
         noClasses()
                 .should()
                 .dependOnClassesThat()

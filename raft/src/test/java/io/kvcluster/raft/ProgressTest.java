@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  */
 class ProgressTest {
     private static final Term TERM = new Term(1, 1);
-    private static final int PATIENCE = 10;
+    private static final int RETRY_TICKS = 10;
 
     private final Progress progress = new Progress(101, 0);
 
@@ -25,7 +25,7 @@ class ProgressTest {
     }
 
     @Test
-    void whatWasSentBeforeTheEntriesAndIsRejectedTooIsNoNews() {
+    void ignoresRejectionsOfMessagesSentBeforeTheEntriesInFlight() {
         assertThat(progress.awaits(100)).as("no entries are in flight").isTrue();
         sendAll(1);
         assertThat(progress.awaits(100)).isFalse();
@@ -37,14 +37,14 @@ class ProgressTest {
     }
 
     @Test
-    void entriesWithoutAnAnswerAreSentAgainEachTimeAfterTwiceAsLong() {
+    void resendsUnacknowledgedEntriesWithExponentialBackoff() {
         long now = 0;
-        for (int wait = PATIENCE; wait <= 4 * PATIENCE; wait *= 2) {
+        for (int wait = RETRY_TICKS; wait <= 4 * RETRY_TICKS; wait *= 2) {
             sendAll(now);
-            progress.retry(PATIENCE, now + wait);
+            progress.retry(RETRY_TICKS, now + wait);
             assertThat(progress.nextIndex()).as("the response is still awaited").isEqualTo(101);
             now += wait + 1;
-            progress.retry(PATIENCE, now);
+            progress.retry(RETRY_TICKS, now);
             assertThat(progress.nextIndex())
                     .as("the entries are due to be resent")
                     .isEqualTo(1);
@@ -54,7 +54,7 @@ class ProgressTest {
         Message.Append more = new Message.Append(
                 TERM, new LogPosition(100, TERM), Collections.nCopies(10, new Entry(TERM, 1)), 0, 0, 0, 0);
         progress.sent(more, 10, now);
-        progress.retry(PATIENCE, now + PATIENCE + 1);
+        progress.retry(RETRY_TICKS, now + RETRY_TICKS + 1);
         assertThat(progress.nextIndex()).as("a response resets the backoff").isEqualTo(101);
     }
 
@@ -63,30 +63,30 @@ class ProgressTest {
      * cause a needless state transfer.
      */
     @Test
-    void noAnswerSaysNothingAboutWhatAMemberLacks() {
+    void aTimeoutDoesNotRewindToTheStartOfTheLog() {
         Message.Append first =
                 new Message.Append(TERM, new LogPosition(100, TERM), List.of(new Entry(TERM, 0)), 0, 0, 0, 0);
         progress.sent(first, 0, 0);
-        progress.retry(PATIENCE, PATIENCE + 1);
+        progress.retry(RETRY_TICKS, RETRY_TICKS + 1);
         assertThat(progress.nextIndex()).isEqualTo(101);
-        progress.sent(first, 0, PATIENCE + 1);
+        progress.sent(first, 0, RETRY_TICKS + 1);
         progress.linkLost();
         assertThat(progress.nextIndex()).isEqualTo(101);
     }
 
     @Test
-    void whoWasAwayForLongNeedNotWaitForLong() {
+    void aLostLinkResetsTheBackoff() {
         long now = 0;
         for (int i = 0; i < 5; i++) {
             sendAll(now);
-            now += 100 * PATIENCE;
-            progress.retry(PATIENCE, now);
+            now += 100 * RETRY_TICKS;
+            progress.retry(RETRY_TICKS, now);
         }
         sendAll(now);
         progress.linkLost();
         assertThat(progress.nextIndex()).isEqualTo(1);
         sendAll(now);
-        progress.retry(PATIENCE, now + PATIENCE + 1);
+        progress.retry(RETRY_TICKS, now + RETRY_TICKS + 1);
         assertThat(progress.nextIndex()).as("a lost link resets the backoff").isEqualTo(1);
     }
 }

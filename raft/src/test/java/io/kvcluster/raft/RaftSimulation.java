@@ -24,28 +24,29 @@ final class RaftSimulation {
     private static final long FAULTS_MILLIS = 20_000;
     private static final long ELECTION_MILLIS = 500;
 
-    private static final long MOST_TASKS = 300_000;
+    private static final long MAX_TASKS = 300_000;
 
     private record Task(long at, long number, Runnable run) {}
 
     /** Limits are small, so that state transfers are frequent. */
-    private static final RaftConfig CALM = new RaftConfig(10, 2, 2, 3, 300, 900, 4, 2_000, 40, 12, 40);
+    private static final RaftConfig NORMAL_CONFIG = new RaftConfig(10, 2, 2, 3, 300, 900, 4, 2_000, 40, 12, 40);
     /** Replicas often start elections simultaneously, and each append carries one entry. */
-    private static final RaftConfig RESTLESS = new RaftConfig(4, 0, 2, 3, 1, 900, 8, 2_000, 40, 12, 10);
+    private static final RaftConfig FREQUENT_ELECTIONS_CONFIG =
+            new RaftConfig(4, 0, 2, 3, 1, 900, 8, 2_000, 40, 12, 10);
 
     final Random random;
     final RaftConfig config;
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(java.util.Comparator.comparingLong(Task::at).thenComparingLong(Task::number));
     /** Percentage of messages that are delayed by up to ten election timeouts. */
-    private final int held;
+    private final int delayedPercent;
 
     private long now;
     private long tasksMade;
     private long tasksRun;
     private long ids;
     private long tokens;
-    private boolean quiet;
+    private boolean faultsStopped;
     private final List<String> trace = new ArrayList<>();
     private final boolean traced;
 
@@ -53,7 +54,7 @@ final class RaftSimulation {
     private final Set<String> cut = new HashSet<>();
     private RaftMembers members;
     /** Whether a leader has committed an entry in the current epoch, which allows the next membership change. */
-    private boolean carried;
+    private boolean committedInCurrentEpoch;
 
     private boolean recordsWereLost;
     /** Any replica may lose data at any time, whatever the quorums are. */
@@ -63,7 +64,7 @@ final class RaftSimulation {
 
     private final Map<Term, String> leaders = new HashMap<>();
     private final Map<LogPosition, Long> entries = new HashMap<>();
-    private final TreeMap<Long, SimDisk.Kept> committed = new TreeMap<>();
+    private final TreeMap<Long, SimDisk.DiskEntry> committed = new TreeMap<>();
     private final Map<Long, Long> readFloors = new HashMap<>();
     private @Nullable String violation;
 
@@ -82,8 +83,8 @@ final class RaftSimulation {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
         this.seed = seed;
         this.traced = traced;
-        this.config = random.nextInt(3) == 0 ? RESTLESS : CALM;
-        this.held = random.nextInt(2) == 0 ? 1 : 6;
+        this.config = random.nextInt(3) == 0 ? FREQUENT_ELECTIONS_CONFIG : NORMAL_CONFIG;
+        this.delayedPercent = random.nextInt(2) == 0 ? 1 : 6;
         int voters = 1 + random.nextInt(5);
         if (voters == 2 && random.nextBoolean()) {
             voters = 3;
@@ -123,10 +124,10 @@ final class RaftSimulation {
 
     private void run() {
         replicas.values().forEach(SimReplica::boot);
-        clients();
-        faults();
+        scheduleClientRequest();
+        scheduleFault();
         runFor(FAULTS_MILLIS);
-        quiet = true;
+        faultsStopped = true;
         cut.clear();
         replicas.values().forEach(SimReplica::resume);
         replicas.values().forEach(SimReplica::boot);
@@ -136,7 +137,7 @@ final class RaftSimulation {
             forceRecovery();
         }
         if (violation == null) {
-            works();
+            checkProgress();
         }
     }
 
@@ -166,7 +167,7 @@ final class RaftSimulation {
         runFor(10 * ELECTION_MILLIS);
     }
 
-    private void works() {
+    private void checkProgress() {
         long before = committed.isEmpty() ? 0 : committed.lastKey();
         for (int i = 0; i < 20 && violation == null; i++) {
             replicas.values().forEach(replica -> replica.propose(1));
@@ -178,7 +179,7 @@ final class RaftSimulation {
                 .filter(SimReplica::isMember)
                 .allMatch(replica -> replica.raft != null && replica.raft.leader() != null);
         if (!all || !everybodyKnows) {
-            violated("no progress: " + before + " were committed, and now "
+            reportViolation("no progress: " + before + " were committed, and now "
                     + replicas.values().stream()
                             .filter(SimReplica::isMember)
                             .map(replica -> replica.name + " has applied " + replica.applied() + ": " + replica.raft)
@@ -201,8 +202,8 @@ final class RaftSimulation {
         while (violation == null && !tasks.isEmpty() && tasks.element().at() <= until) {
             Task task = tasks.remove();
             now = task.at();
-            if (++tasksRun > MOST_TASKS) {
-                violated("a storm of messages");
+            if (++tasksRun > MAX_TASKS) {
+                reportViolation("a storm of messages");
             }
             task.run().run();
         }
@@ -215,36 +216,36 @@ final class RaftSimulation {
         return ++ids;
     }
 
-    private SimReplica any() {
+    private SimReplica randomReplica() {
         List<SimReplica> all = List.copyOf(replicas.values());
         return all.get(random.nextInt(all.size()));
     }
 
-    private void clients() {
+    private void scheduleClientRequest() {
         after(random.nextInt(30), () -> {
-            if (!quiet) {
-                SimReplica replica = any();
+            if (!faultsStopped) {
+                SimReplica replica = randomReplica();
                 if (random.nextInt(3) > 0) {
                     replica.propose(1 + random.nextInt(4));
                 } else {
                     readFloors.put(++tokens, committed.isEmpty() ? 0 : committed.lastKey());
                     replica.read(tokens);
                 }
-                clients();
+                scheduleClientRequest();
             }
         });
     }
 
-    private void faults() {
-        after(random.nextInt(config == RESTLESS ? 150 : 600), () -> {
-            if (!quiet) {
-                fault(any());
-                faults();
+    private void scheduleFault() {
+        after(random.nextInt(config == FREQUENT_ELECTIONS_CONFIG ? 150 : 600), () -> {
+            if (!faultsStopped) {
+                injectFault(randomReplica());
+                scheduleFault();
             }
         });
     }
 
-    private void fault(SimReplica replica) {
+    private void injectFault(SimReplica replica) {
         int millis = random.nextInt(3) == 0 ? random.nextInt(4_000) : random.nextInt(400);
         switch (random.nextInt(15)) {
             case 0, 1, 2 -> {
@@ -263,17 +264,17 @@ final class RaftSimulation {
             }
             case 5, 6, 7 -> {
                 String from = replica.name;
-                String to = any().name;
+                String to = randomReplica().name;
                 boolean both = random.nextBoolean();
                 cut(from, to, millis);
                 if (both) {
                     cut(to, from, millis);
                 }
             }
-            case 12, 13, 14 -> island(replica, millis);
-            case 8 -> replica.happens(new Event.TransferLeadership(any().name));
+            case 12, 13, 14 -> isolate(replica, millis);
+            case 8 -> replica.handle(new Event.TransferLeadership(randomReplica().name));
             case 9 ->
-                replica.happens(new Event.Compact(
+                replica.handle(new Event.Compact(
                         replica.applied() - random.nextInt(5), Event.LeftBehind.values()[random.nextInt(3)]));
             default -> changeMembers();
         }
@@ -302,17 +303,17 @@ final class RaftSimulation {
 
     private void cut(String from, String to, int millis) {
         if (cut.add(from + ">" + to)) {
-            replicas.get(from).happens(new Event.LinkLost(to));
-            replicas.get(to).happens(new Event.LinkLost(from));
+            replicas.get(from).handle(new Event.LinkLost(to));
+            replicas.get(to).handle(new Event.LinkLost(from));
             after(millis, () -> cut.remove(from + ">" + to));
         }
     }
 
     /** Isolates the replica, sometimes together with a second one. Clients keep sending requests to them. */
-    private void island(SimReplica replica, int millis) {
+    private void isolate(SimReplica replica, int millis) {
         Set<String> there = new HashSet<>(Set.of(replica.name));
         if (random.nextBoolean()) {
-            there.add(any().name);
+            there.add(randomReplica().name);
         }
         for (String one : there) {
             for (String other : replicas.keySet()) {
@@ -326,7 +327,7 @@ final class RaftSimulation {
 
     /** Performs the next phase of a move: add learners, use both voter sets, then use only the target set. */
     private void changeMembers() {
-        if (!carried) {
+        if (!committedInCurrentEpoch) {
             return;
         }
         long epoch = members.epoch() + 1;
@@ -334,19 +335,19 @@ final class RaftSimulation {
         if (members.sets().size() == 2) {
             members = new RaftMembers(epoch, present);
         } else if (!members.learners().isEmpty()) {
-            members = new RaftMembers(epoch, List.of(present, wanted(present)), Set.of());
+            members = new RaftMembers(epoch, List.of(present, targetVoters(present)), Set.of());
         } else {
-            Set<String> join = new HashSet<>(wanted(present).voters());
+            Set<String> join = new HashSet<>(targetVoters(present).voters());
             join.removeAll(present.voters());
             members = new RaftMembers(epoch, List.of(present), join);
         }
-        carried = false;
+        committedInCurrentEpoch = false;
         RaftMembers next = members;
         replicas.values().forEach(replica -> after(random.nextInt(1_500), () -> replica.adopt(next)));
     }
 
     /** Returns the target set: the first voter is replaced by a non-member. */
-    private VoterSet wanted(VoterSet present) {
+    private VoterSet targetVoters(VoterSet present) {
         List<String> voters = new ArrayList<>(present.voters());
         voters.removeFirst();
         replicas.keySet().stream()
@@ -359,11 +360,11 @@ final class RaftSimulation {
     // --- disks and links
 
     long diskMillis() {
-        return !quiet && random.nextInt(60) == 0 ? random.nextInt(1_500) : 1 + random.nextInt(12);
+        return !faultsStopped && random.nextInt(60) == 0 ? random.nextInt(1_500) : 1 + random.nextInt(12);
     }
 
     boolean mayCrashAfterAVote() {
-        return !quiet && random.nextInt(config == RESTLESS ? 6 : 50) == 0;
+        return !faultsStopped && random.nextInt(config == FREQUENT_ELECTIONS_CONFIG ? 6 : 50) == 0;
     }
 
     SimReplica replica(String name) {
@@ -375,21 +376,22 @@ final class RaftSimulation {
             if (random.nextBoolean()) {
                 after(
                         random.nextInt(5_000),
-                        () -> arrives(from.name, to, message, idsOfEntries)); // resent on a new link
+                        () -> deliver(from.name, to, message, idsOfEntries)); // resent on a new link
             }
             return;
         }
-        int dice = quiet ? 0 : random.nextInt(100);
-        long delay = dice >= 100 - held ? random.nextInt((int) (10 * ELECTION_MILLIS)) : 1 + random.nextInt(8);
-        Message sent = dice == 51 ? shorter(message) : message;
-        after(delay, () -> arrives(from.name, to, sent, idsOfEntries));
+        int dice = faultsStopped ? 0 : random.nextInt(100);
+        long delay =
+                dice >= 100 - delayedPercent ? random.nextInt((int) (10 * ELECTION_MILLIS)) : 1 + random.nextInt(8);
+        Message sent = dice == 51 ? truncated(message) : message;
+        after(delay, () -> deliver(from.name, to, sent, idsOfEntries));
         if (dice == 50) {
-            after(random.nextInt((int) (10 * ELECTION_MILLIS)), () -> arrives(from.name, to, message, idsOfEntries));
+            after(random.nextInt((int) (10 * ELECTION_MILLIS)), () -> deliver(from.name, to, message, idsOfEntries));
         }
     }
 
     /** Truncates an append, because other releases may send the same entries in smaller batches. */
-    private Message shorter(Message message) {
+    private Message truncated(Message message) {
         return message instanceof Message.Append append
                 ? new Message.Append(
                         append.term(),
@@ -403,7 +405,7 @@ final class RaftSimulation {
                 : message;
     }
 
-    private void arrives(String from, String to, Message message, List<Long> idsOfEntries) {
+    private void deliver(String from, String to, Message message, List<Long> idsOfEntries) {
         long first =
                 message instanceof Message.Append append ? append.previous().index() + 1 : 0;
         replicas.get(to).step(new Event.Received(from, message), first, idsOfEntries);
@@ -411,52 +413,52 @@ final class RaftSimulation {
 
     // --- invariants
 
-    void violated(String what) {
+    void reportViolation(String what) {
         if (violation == null) {
             violation = what;
         }
     }
 
-    void leads(SimReplica replica, @Nullable String leader, Term term) {
+    void checkSingleLeader(SimReplica replica, @Nullable String leader, Term term) {
         if (replica.name.equals(leader)) {
             String other = leaders.putIfAbsent(term, leader);
             if (other != null && !other.equals(leader)) {
-                violated(other + " and " + leader + " lead in term " + term);
+                reportViolation(other + " and " + leader + " lead in term " + term);
             }
         }
     }
 
     /** Checks log matching: entries with the same index and term are identical. */
-    void appends(SimReplica replica, LogPosition place, long id) {
+    void checkLogMatching(SimReplica replica, LogPosition place, long id) {
         Long other = entries.putIfAbsent(place, id);
         if (other != null && other != id) {
-            violated(replica.name + " has record " + id + " at " + place + ", where another one has " + other);
+            reportViolation(replica.name + " has record " + id + " at " + place + ", where another one has " + other);
         }
     }
 
-    void applies(SimReplica replica, long index, SimDisk.@Nullable Kept kept) {
+    void checkApplied(SimReplica replica, long index, SimDisk.@Nullable DiskEntry kept) {
         if (kept == null) {
-            violated(replica.name + " is to apply entry " + index + ", and has none");
+            reportViolation(replica.name + " is to apply entry " + index + ", and has none");
             return;
         }
         if (unlimitedLoss && !committed.containsKey(index) && !replica.leads()) {
             return; // not acknowledged yet: it may be lost together with the only follower that has it
         }
-        SimDisk.Kept other = committed.putIfAbsent(index, kept);
+        SimDisk.DiskEntry other = committed.putIfAbsent(index, kept);
         if (other == null) {
-            carried |= kept.entry().term().epoch() == members.epoch();
-            isDurable(replica, index, kept.entry().term());
-            staysCommitted(replica, index, kept.entry().term());
+            committedInCurrentEpoch |= kept.entry().term().epoch() == members.epoch();
+            checkDurable(replica, index, kept.entry().term());
+            checkLeaderCompleteness(replica, index, kept.entry().term());
         } else if (other.id() != kept.id()) {
-            violated(replica.name + " applies " + kept + " at " + index + ", where " + other + " was committed");
+            reportViolation(replica.name + " applies " + kept + " at " + index + ", where " + other + " was committed");
         }
     }
 
-    private void isDurable(SimReplica replica, long index, Term term) {
+    private void checkDurable(SimReplica replica, long index, Term term) {
         boolean held = replica.members.sets().stream()
-                .allMatch(set -> set.commits(name -> replicas.get(name).held(index, term)));
+                .allMatch(set -> set.commits(name -> replicas.get(name).holdsOrWasRemoved(index, term)));
         if (!held && !recordsWereLost && replica.members.epoch() == term.epoch()) {
-            violated("entry " + index + " of term " + term + " is committed, and too few disks have it");
+            reportViolation("entry " + index + " of term " + term + " is committed, and too few disks have it");
         }
     }
 
@@ -464,7 +466,7 @@ final class RaftSimulation {
      * Checks that the logs on disk allow no replica without the entry to be elected. Waiting for such an election to
      * happen would take too many seeds.
      */
-    private void staysCommitted(SimReplica replica, long index, Term term) {
+    private void checkLeaderCompleteness(SimReplica replica, long index, Term term) {
         if (recordsWereLost || replica.members.epoch() != members.epoch()) {
             return; // disks that held the entry may have been emptied
         }
@@ -473,7 +475,7 @@ final class RaftSimulation {
             Predicate<String> votes =
                     voter -> its.last().isUpToDateWith(replicas.get(voter).disk.last());
             if (!its.holds(index, term) && members.sets().stream().allMatch(set -> set.elects(votes))) {
-                violated("entry " + index + " of term " + term + " is committed, and " + candidate
+                reportViolation("entry " + index + " of term " + term + " is committed, and " + candidate
                         + " could be elected without it");
             }
         }
@@ -483,15 +485,15 @@ final class RaftSimulation {
      * Whether the host confirms a read itself, bypassing the core. Enabled for a quarter of the seeds only, so that the
      * other seeds keep their schedules.
      */
-    boolean hostAsks() {
+    boolean hostConfirmsRead() {
         return (seed % 8 == 0 || seed % 8 == 5) && random.nextBoolean();
     }
 
-    void mayRead(SimReplica replica, long token, long index) {
+    void checkReadIndex(SimReplica replica, long token, long index) {
         reads++;
         Long floor = readFloors.remove(token);
         if (floor != null && index < floor) {
-            violated(replica.name + " may read at " + index + ", but " + floor + " had been committed before");
+            reportViolation(replica.name + " may read at " + index + ", but " + floor + " had been committed before");
         }
     }
 

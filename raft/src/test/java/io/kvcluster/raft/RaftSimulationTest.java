@@ -13,7 +13,7 @@ class RaftSimulationTest {
     private static final long SEEDS = 300;
 
     @Test
-    void everySeedHoldsAndWorksInTheEnd() {
+    void everySeedIsSafeAndMakesProgress() {
         List<RaftSimulation.Result> results = LongStream.rangeClosed(1, SEEDS)
                 .parallel()
                 .mapToObj(seed -> RaftSimulation.run(seed, false))

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** The durable Raft state of one replica. Each entry has an ID that stands for its payload. */
 final class SimDisk {
     /** @param id 0 for the no-op entry that begins a term */
-    record Kept(Entry entry, long id) {}
+    record DiskEntry(Entry entry, long id) {}
 
-    final TreeMap<Long, Kept> log = new TreeMap<>();
+    final TreeMap<Long, DiskEntry> log = new TreeMap<>();
     Term term = Term.NONE;
 
     @Nullable String vote;
@@ -30,7 +30,7 @@ final class SimDisk {
             log.tailMap(write.truncateFrom(), true).clear();
         }
         for (int i = 0; i < ids.size(); i++) {
-            log.put(write.first() + i, new Kept(write.entries().get(i), ids.get(i)));
+            log.put(write.first() + i, new DiskEntry(write.entries().get(i), ids.get(i)));
         }
         start = write.start();
         log.headMap(start.index(), true).clear();
@@ -72,7 +72,7 @@ final class SimDisk {
     }
 
     boolean holds(long index, Term ofEntry) {
-        Kept kept = log.get(index);
+        DiskEntry kept = log.get(index);
         return index <= start.index() || (kept != null && kept.entry().term().equals(ofEntry));
     }
 }

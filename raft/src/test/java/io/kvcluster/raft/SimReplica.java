@@ -18,7 +18,7 @@ final class SimReplica {
     private record Write(Effect.Persist persist, List<Long> ids) {}
 
     /** @param index the commit index when the read arrived */
-    private record Question(Term term, long index, Set<String> missing) {}
+    private record PendingConfirmation(Term term, long index, Set<String> missing) {}
 
     private record Step(Event event, long first, List<Long> ids) {}
 
@@ -30,12 +30,12 @@ final class SimReplica {
 
     @Nullable Raft raft;
 
-    private int life;
+    private int incarnation;
     private boolean paused;
     private final List<Step> whilePaused = new ArrayList<>();
     private final ArrayDeque<Write> writes = new ArrayDeque<>();
-    private TreeMap<Long, SimDisk.Kept> log = new TreeMap<>();
-    private final Map<Long, Question> questions = new HashMap<>();
+    private TreeMap<Long, SimDisk.DiskEntry> log = new TreeMap<>();
+    private final Map<Long, PendingConfirmation> pendingConfirmations = new HashMap<>();
     private long applied;
     private long diskIsFreeAt;
 
@@ -57,18 +57,18 @@ final class SimReplica {
         if (raft != null || !isMember()) {
             return;
         }
-        life++;
+        incarnation++;
         log = new TreeMap<>(disk.log);
         applied = disk.stored().applied();
         raft = new Raft(name, world.config, world.random, members, disk.stored());
-        int mine = life;
+        int mine = incarnation;
         tick(mine);
     }
 
     private void tick(int mine) {
         world.after(50, () -> {
-            if (mine == life && raft != null) {
-                happens(new Event.Tick());
+            if (mine == incarnation && raft != null) {
+                handle(new Event.Tick());
                 tick(mine);
             }
         });
@@ -80,8 +80,8 @@ final class SimReplica {
             return;
         }
         raft = null;
-        life++;
-        questions.clear();
+        incarnation++;
+        pendingConfirmations.clear();
         paused = false;
         whilePaused.clear();
         for (int left = world.random.nextInt(writes.size() + 1); left > 0; left--) {
@@ -105,20 +105,20 @@ final class SimReplica {
         whilePaused.clear();
         Collections.shuffle(waiting, world.random);
         Iterator<Step> writes = waiting.stream()
-                .filter(SimReplica::isOfTheDisk)
+                .filter(SimReplica::isDiskCompletion)
                 .sorted(Comparator.comparingLong(step -> ((Event.Persisted) step.event()).number()))
                 .toList()
                 .iterator();
-        int mine = life;
+        int mine = incarnation;
         for (Step step : waiting) {
-            Step next = isOfTheDisk(step) ? writes.next() : step;
-            if (mine == life) {
+            Step next = isDiskCompletion(step) ? writes.next() : step;
+            if (mine == incarnation) {
                 step(next.event(), next.first(), next.ids());
             }
         }
     }
 
-    private static boolean isOfTheDisk(Step step) {
+    private static boolean isDiskCompletion(Step step) {
         return step.event() instanceof Event.Persisted;
     }
 
@@ -133,7 +133,7 @@ final class SimReplica {
         } else if (raft == null) {
             boot();
         } else {
-            happens(new Event.MembershipChanged(next));
+            handle(new Event.MembershipChanged(next));
         }
     }
 
@@ -156,18 +156,19 @@ final class SimReplica {
      */
     void read(long token) {
         Raft core = raft;
-        Set<String> confirmers = core == null || paused || !world.hostAsks() ? null : core.confirmers();
+        Set<String> confirmers = core == null || paused || !world.hostConfirmsRead() ? null : core.confirmers();
         if (core == null || confirmers == null) {
-            happens(new Event.Read(token));
+            handle(new Event.Read(token));
             return;
         }
-        questions.put(token, new Question(core.term(), core.commitIndex(), new TreeSet<>(confirmers)));
+        pendingConfirmations.put(
+                token, new PendingConfirmation(core.term(), core.commitIndex(), new TreeSet<>(confirmers)));
         for (String peer : List.copyOf(new TreeSet<>(confirmers))) {
             world.send(this, peer, new Message.ConfirmLeader(core.term(), -token, 0), List.of());
-            int mine = life;
+            int mine = incarnation;
             world.after(75, () -> {
-                if (mine == life) {
-                    doubts(token, peer);
+                if (mine == incarnation) {
+                    fallBackToCore(token, peer);
                 }
             });
         }
@@ -175,33 +176,33 @@ final class SimReplica {
 
     private void confirmed(Raft core, String peer, Message.Appended yes) {
         long token = -yes.round();
-        Question question = questions.get(token);
+        PendingConfirmation question = pendingConfirmations.get(token);
         if (question == null) {
             return;
         }
         if (!core.isFollowedBy(peer, question.term(), yes.replica().generation())) {
-            doubts(token, peer);
+            fallBackToCore(token, peer);
         } else if (question.missing().remove(peer) && question.missing().isEmpty()) {
-            questions.remove(token);
-            world.mayRead(this, token, question.index());
+            pendingConfirmations.remove(token);
+            world.checkReadIndex(this, token, question.index());
         }
     }
 
-    private void doubts(long token, String peer) {
-        if (questions.remove(token) != null) {
-            happens(new Event.ConfirmFailed(peer));
-            happens(new Event.Read(token));
+    private void fallBackToCore(long token, String peer) {
+        if (pendingConfirmations.remove(token) != null) {
+            handle(new Event.ConfirmFailed(peer));
+            handle(new Event.Read(token));
         }
     }
 
-    void happens(Event event) {
+    void handle(Event event) {
         step(event, 0, List.of());
     }
 
     /** @param ids payload IDs of the entries that the event carries, starting at index {@code first} */
     void step(Event event, long first, List<Long> ids) {
         if (event instanceof Event.Received(String from, Message.ConfirmLeader question)
-                && (hostAnswers(from, question) || question.round() < 0)) {
+                && (respondFromHost(from, question) || question.round() < 0)) {
             return;
         }
         if (paused) {
@@ -220,12 +221,12 @@ final class SimReplica {
         try {
             effects = core.step(event);
         } catch (RuntimeException bug) {
-            world.violated(name + " threw " + bug + " at " + event);
+            world.reportViolation(name + " threw " + bug + " at " + event);
             return;
         }
         world.trace(name, event, effects);
         for (Effect effect : effects) {
-            carryOut(effect, first, ids);
+            execute(effect, first, ids);
         }
     }
 
@@ -233,7 +234,7 @@ final class SimReplica {
      * Responds to a ReadIndex request as the host does: on a separate thread, which runs even while the replica is
      * paused.
      */
-    private boolean hostAnswers(String from, Message.ConfirmLeader question) {
+    private boolean respondFromHost(String from, Message.ConfirmLeader question) {
         Raft.FollowedLeader followed = raft == null ? null : raft.followed();
         if (followed == null
                 || !followed.leader().equals(from)
@@ -247,20 +248,20 @@ final class SimReplica {
         return true;
     }
 
-    private void carryOut(Effect effect, long first, List<Long> ids) {
+    private void execute(Effect effect, long first, List<Long> ids) {
         switch (effect) {
             case Effect.Persist persist -> persist(persist, first, ids);
             case Effect.Send(String to, Message message) -> world.send(this, to, message, idsOf(message));
             case Effect.Commit(long upTo) -> {
                 for (long index = applied + 1; index <= upTo; index++) {
-                    world.applies(this, index, log.get(index));
+                    world.checkApplied(this, index, log.get(index));
                 }
                 applied = Math.max(applied, upTo);
             }
             case Effect.Readable(long index, List<Long> tokens) ->
-                tokens.forEach(token -> world.mayRead(this, token, index));
-            case Effect.StartStateTransfer(String from, LogPosition upTo) -> copy(from, upTo);
-            case Effect.LeaderChanged(String peer, Term term) -> world.leads(this, peer, term);
+                tokens.forEach(token -> world.checkReadIndex(this, token, index));
+            case Effect.StartStateTransfer(String from, LogPosition upTo) -> transferState(from, upTo);
+            case Effect.LeaderChanged(String peer, Term term) -> world.checkSingleLeader(this, peer, term);
             case Effect.ReadsFailed _, Effect.Refused _ -> {}
         }
     }
@@ -285,50 +286,50 @@ final class SimReplica {
             Entry entry = persist.entries().get(i);
             long id = entry.bytes() == 0 ? 0 : ids.get((int) (index - first));
             written.add(id);
-            log.put(index, new SimDisk.Kept(entry, id));
-            world.appends(this, new LogPosition(index, entry.term()), id);
+            log.put(index, new SimDisk.DiskEntry(entry, id));
+            world.checkLogMatching(this, new LogPosition(index, entry.term()), id);
         }
         Write write = new Write(persist, written);
         // capture now: when the write completes, the applied index may refer to a different log
         long appliedNow = Math.min(applied, persist.first() - 1);
         writes.add(write);
         if (persist.vote() != null && world.mayCrashAfterAVote()) {
-            int voter = life;
+            int voter = incarnation;
             world.after(1 + world.random.nextInt(10), () -> {
-                if (voter == life) {
+                if (voter == incarnation) {
                     crash();
                     world.after(1 + world.random.nextInt(10), this::boot);
                 }
             });
         }
         diskIsFreeAt = Math.max(diskIsFreeAt, world.now()) + world.diskMillis();
-        int mine = life;
+        int mine = incarnation;
         world.after(diskIsFreeAt - world.now(), () -> {
-            if (mine == life) {
+            if (mine == incarnation) {
                 writes.remove();
                 disk.write(persist, written, appliedNow);
-                happens(new Event.Persisted(persist.number()));
+                handle(new Event.Persisted(persist.number()));
             }
         });
     }
 
     /** Simulates a state transfer, which completes once the source has applied its log up to the given position. */
-    private void copy(String from, LogPosition upTo) {
-        int mine = life;
+    private void transferState(String from, LogPosition upTo) {
+        int mine = incarnation;
         world.after(20 + world.random.nextInt(300), () -> {
-            if (mine == life && raft != null) {
+            if (mine == incarnation && raft != null) {
                 if (world.replica(from).applied >= upTo.index()) {
                     applied = Math.max(applied, upTo.index());
-                    happens(new Event.StateTransferred(upTo));
+                    handle(new Event.StateTransferred(upTo));
                 } else {
-                    copy(from, upTo);
+                    transferState(from, upTo);
                 }
             }
         });
     }
 
     /** Whether the disk has the entry, or a later ring removed this replica. */
-    boolean held(long index, Term ofEntry) {
+    boolean holdsOrWasRemoved(long index, Term ofEntry) {
         return disk.holds(index, ofEntry) || (!isMember() && members.epoch() > ofEntry.epoch());
     }
 

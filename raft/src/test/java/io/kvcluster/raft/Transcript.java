@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * files in {@code transcripts} are such scripts with their output, and serve as a walkthrough of the protocol.
  */
 final class Transcript {
-    private record Letter(String from, String to, Message message) {}
+    private record Envelope(String from, String to, Message message) {}
 
     /** Election timeouts are fixed, so that transcripts do not depend on randomness. */
     private static final RaftConfig CONFIG = new RaftConfig(10, 2, 0, 3, 100, 400, 4, 1_000, 8, 8, 100);
@@ -23,7 +23,7 @@ final class Transcript {
     private final Map<String, Raft> replicas = new TreeMap<>();
     private final Map<String, SimDisk> disks = new TreeMap<>();
     private final Map<String, ArrayDeque<Effect.Persist>> writes = new TreeMap<>();
-    private final ArrayDeque<Letter> letters = new ArrayDeque<>();
+    private final ArrayDeque<Envelope> inFlight = new ArrayDeque<>();
     private RaftMembers members = new RaftMembers(1, VoterSet.of("a", "b", "c"));
 
     private Transcript() {}
@@ -48,7 +48,7 @@ final class Transcript {
             case "deliver" -> deliver(words.length == 1 ? List.copyOf(replicas.keySet()) : List.of(rest(words, 1)));
             case "lose" -> lose(List.of(rest(words, 1)));
             case "settle" -> settle();
-            default -> ofReplica(words[0], words[1], rest(words, 2));
+            default -> replicaCommand(words[0], words[1], rest(words, 2));
         }
     }
 
@@ -71,7 +71,7 @@ final class Transcript {
                 new Raft(name, CONFIG, new Random(1), members, disks.get(name).stored()));
     }
 
-    private void ofReplica(String name, String verb, String... words) {
+    private void replicaCommand(String name, String verb, String... words) {
         switch (verb) {
             case "ticks" -> {
                 for (int i = Integer.parseInt(words[0]); i > 0; i--) {
@@ -91,7 +91,7 @@ final class Transcript {
             case "loses-link-to" -> step(name, new Event.LinkLost(words[0]));
             case "crashes" -> {
                 replicas.remove(name);
-                letters.removeIf(letter -> letter.to().equals(name));
+                inFlight.removeIf(letter -> letter.to().equals(name));
             }
             case "loses-its-disk" -> {
                 replicas.remove(name);
@@ -105,37 +105,37 @@ final class Transcript {
     private void step(String name, Event event) {
         Raft raft = replicas.get(name);
         if (raft != null) {
-            raft.step(event).forEach(effect -> carryOut(name, effect));
+            raft.step(event).forEach(effect -> execute(name, effect));
         }
     }
 
-    private void carryOut(String name, Effect effect) {
+    private void execute(String name, Effect effect) {
         switch (effect) {
             case Effect.Persist persist -> {
                 writes.get(name).add(persist);
-                say(name, "writes " + text(persist));
+                print(name, "writes " + text(persist));
             }
             case Effect.Send(String to, Message message) -> {
-                letters.add(new Letter(name, to, message));
-                say(name, "-> " + to + " " + text(message));
+                inFlight.add(new Envelope(name, to, message));
+                print(name, "-> " + to + " " + text(message));
             }
-            case Effect.Commit(long upTo) -> say(name, "applies up to " + upTo);
+            case Effect.Commit(long upTo) -> print(name, "applies up to " + upTo);
             case Effect.Readable(long index, List<Long> tokens) ->
-                say(name, "lets " + tokens + " read what is applied up to " + index);
-            case Effect.ReadsFailed(List<Long> tokens) -> say(name, "cannot confirm " + tokens);
-            case Effect.Refused(Effect.Refused.Cause why) -> say(name, "refuses: " + why);
+                print(name, "lets " + tokens + " read what is applied up to " + index);
+            case Effect.ReadsFailed(List<Long> tokens) -> print(name, "cannot confirm " + tokens);
+            case Effect.Refused(Effect.Refused.Cause why) -> print(name, "refuses: " + why);
             case Effect.StartStateTransfer(String from, LogPosition upTo) -> {
-                say(name, "needs the records of " + from + " up to " + upTo);
+                print(name, "needs the records of " + from + " up to " + upTo);
                 step(name, new Event.StateTransferred(upTo));
             }
             case Effect.LeaderChanged(String leader, Term term) ->
-                say(
+                print(
                         name,
                         leader == null ? "knows no leader in term " + term : "follows " + leader + " in term " + term);
         }
     }
 
-    private void say(String name, String what) {
+    private void print(String name, String what) {
         lines.add("  " + name + " " + what);
     }
 
@@ -194,19 +194,19 @@ final class Transcript {
 
     /** Delivers the messages in flight between these replicas. Their responses remain in flight. */
     private void deliver(List<String> between) {
-        for (int i = letters.size(); i > 0; i--) {
-            Letter letter = letters.remove();
+        for (int i = inFlight.size(); i > 0; i--) {
+            Envelope letter = inFlight.remove();
             if (between.contains(letter.from()) && between.contains(letter.to())) {
                 step(letter.to(), new Event.Received(letter.from(), letter.message()));
             } else {
-                letters.add(letter);
+                inFlight.add(letter);
             }
         }
     }
 
     /** Drops the messages in flight to or from these replicas, or all messages if the list is empty. */
     private void lose(List<String> names) {
-        letters.removeIf(letter -> names.isEmpty() || names.contains(letter.to()) || names.contains(letter.from()));
+        inFlight.removeIf(letter -> names.isEmpty() || names.contains(letter.to()) || names.contains(letter.from()));
     }
 
     /** Delivers all messages and completes all writes, then prints only the final state of each replica. */
@@ -217,7 +217,7 @@ final class Transcript {
             deliver(List.copyOf(replicas.keySet()));
         }
         lines.subList(told, lines.size()).clear();
-        replicas.forEach((name, raft) -> say(
+        replicas.forEach((name, raft) -> print(
                 name,
                 "term " + raft.term() + ", leader " + raft.leader() + ", log up to " + raft.last() + ", committed "
                         + raft.commitIndex()));

@@ -25,7 +25,7 @@ class TranscriptTest {
 
     @ParameterizedTest
     @MethodSource("transcripts")
-    void replicasDoWhatIsWritten(Path file) throws IOException {
+    void replicasBehaveAsRecorded(Path file) throws IOException {
         List<String> written = Files.readAllLines(file);
         List<String> done = Transcript.run(written);
         if ("write".equals(System.getProperty("raft.transcripts"))) {

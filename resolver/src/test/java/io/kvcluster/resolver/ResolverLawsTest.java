@@ -42,7 +42,7 @@ class ResolverLawsTest {
     }
 
     @Test
-    void theGreaterOfTwoKeepsTheLaws() {
+    void maximumSatisfiesTheLaws() {
         assertThatCode(() -> laws(ResolverLawsTest::greater).cases(10_000).check())
                 .doesNotThrowAnyException();
     }
@@ -92,7 +92,7 @@ class ResolverLawsTest {
     }
 
     @Test
-    void oneThatThrowsIsTold() {
+    void reportsResolverThatThrows() {
         assertThatThrownBy(() -> laws((left, right) -> {
                             throw new IllegalStateException("broken");
                         })
@@ -102,14 +102,14 @@ class ResolverLawsTest {
     }
 
     @Test
-    void aNameThatNoSpecCouldGiveIsTold() {
+    void reportsInvalidResolverName() {
         assertThatThrownBy(() -> ResolverLaws.of(named("My Resolver", ResolverLawsTest::greater))
                         .check())
                 .hasMessageContaining("'My Resolver'");
     }
 
     @Test
-    void oneThatIsNotInstalledIsTold() {
+    void reportsResolverThatIsNotInstalled() {
         assertThatThrownBy(() -> ResolverLaws.ofInstalled("absent")).hasMessageContaining("META-INF/services");
     }
 

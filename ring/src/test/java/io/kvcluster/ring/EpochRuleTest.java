@@ -52,7 +52,7 @@ class EpochRuleTest {
     }
 
     @Test
-    void aRingThatFollowsAnotherTwinIsAForkToo() {
+    void successorOfAConflictingRingIsAFork() {
         Ring twin = after(first, 2, table -> table.getMembersBuilder(0).setIncarnation(7));
 
         assertThat(EpochRule.evaluate(second, after(twin, 3, table -> {}))).isInstanceOf(EpochRule.Fork.class);
@@ -103,6 +103,6 @@ class EpochRuleTest {
         RingTable.Builder table = previous.table().toBuilder();
         edit.accept(table);
         table.setEpoch(epoch).setPreviousHash(epoch == 1 ? "" : previous.hash());
-        return Ring.require(Rings.sealed(table));
+        return Ring.require(Rings.withHash(table));
     }
 }

@@ -89,7 +89,7 @@ class ListingQuorumTest {
     }
 
     private static boolean isReached(RingTable.Builder table, String listings) {
-        Ring ring = Ring.require(Rings.sealed(table));
+        Ring ring = Ring.require(Rings.withHash(table));
         ListingQuorum quorum = new ListingQuorum(ring, 0);
         for (String listing : listings.split(" ", -1)) {
             int member = Integer.parseInt(listing.replace("L", ""));

@@ -18,7 +18,7 @@ class QuorumNeedsTest {
 
     /** Checks the defining overlap properties for every replication factor and pair of quorums. */
     @Test
-    void everyQuorumIsMet() {
+    void barrierAndCopySetsOverlapEveryQuorum() {
         for (int n = 1; n <= 7; n++) {
             int majority = n / 2 + 1;
             for (int read = 1; read <= n; read++) {

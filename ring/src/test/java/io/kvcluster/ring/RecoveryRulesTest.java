@@ -44,14 +44,14 @@ class RecoveryRulesTest {
 
     @Test
     void aLaterRingKeepsTheRecordOrExtendsItByANewRecovery() {
-        assertThat(judge(_ -> {})).isEqualTo(new EpochRule.Accept());
+        assertThat(evaluateNext(_ -> {})).isEqualTo(new EpochRule.Accept());
         assertThat(EpochRule.evaluate(recovered, valid(ForcedRecovery.apply(recovered, Set.of("0000000000000001")))))
                 .isEqualTo(new EpochRule.Accept());
 
-        assertThat(judge(RingTable.Builder::clearRecovery)).isInstanceOf(EpochRule.Incompatible.class);
-        assertThat(judge(table -> table.getRecoveryBuilder().clearExcludedStores()))
+        assertThat(evaluateNext(RingTable.Builder::clearRecovery)).isInstanceOf(EpochRule.Incompatible.class);
+        assertThat(evaluateNext(table -> table.getRecoveryBuilder().clearExcludedStores()))
                 .isInstanceOf(EpochRule.Incompatible.class);
-        assertThat(judge(table -> table.getRecoveryBuilder()
+        assertThat(evaluateNext(table -> table.getRecoveryBuilder()
                         .setEpoch(3)
                         .clearExcludedStores()
                         .addExcludedStores(THIRD)))
@@ -59,7 +59,7 @@ class RecoveryRulesTest {
                         "store " + SECOND + " is no longer excluded, but an exclusion is permanent"));
     }
 
-    private EpochRule.Verdict judge(Consumer<RingTable.Builder> edit) {
+    private EpochRule.Verdict evaluateNext(Consumer<RingTable.Builder> edit) {
         return EpochRule.evaluate(recovered, valid(RingChange.next(recovered, edit)));
     }
 

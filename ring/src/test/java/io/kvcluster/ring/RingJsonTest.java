@@ -89,7 +89,7 @@ class RingJsonTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{", "[]", "null", "7", "{\"cluster\": 7}", "{\"epoch\": -1}", "{\"nonsense\": 1}"})
-    void whatIsNoRingIsRefused(String json) {
+    void rejectsJsonThatIsNotARing(String json) {
         assertThat(RingJson.read(json)).isInstanceOf(RingCheck.Invalid.class);
     }
 
@@ -135,7 +135,7 @@ class RingJsonTest {
                     .addAllReplicas(List.of(56, 57, 58, 59))
                     .setChangedEpoch(1));
         }
-        RingTable sealed = Rings.sealed(table);
+        RingTable sealed = Rings.withHash(table);
 
         assertThat(Ring.of(sealed)).isInstanceOf(RingCheck.Valid.class);
         assertThat(RingJson.write(sealed).getBytes(UTF_8)).hasSizeLessThan(RingJson.MAX_BYTES / 2);

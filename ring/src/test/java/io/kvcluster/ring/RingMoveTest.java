@@ -44,7 +44,7 @@ class RingMoveTest {
     @Test
     void writesGoToBothSetsAtEveryStepAndReadsToOne() {
         for (MovePhase phase : List.of(MovePhase.COPY, MovePhase.READ_NEW, MovePhase.BACK)) {
-            Ring ring = Ring.require(Rings.sealed(table(phase)));
+            Ring ring = Ring.require(Rings.withHash(table(phase)));
             assertThat(names(ring.replicas(5))).containsExactly("demo-2", "demo-0", "demo-1");
             assertThat(names(ring.target(5))).containsExactly("demo-0", "demo-1", "demo-3");
             assertThat(names(ring.holders(5))).containsExactly("demo-2", "demo-0", "demo-1", "demo-3");
@@ -68,7 +68,7 @@ class RingMoveTest {
             value = MovePhase.class,
             names = {"COPY", "READ_NEW", "BACK"})
     void aJoiningStoreCoordinatesNothingBeforeItIsRead(MovePhase phase) {
-        Ring ring = Ring.require(Rings.sealed(table(phase)));
+        Ring ring = Ring.require(Rings.withHash(table(phase)));
         assertThat(ring.coordinates(5, JOINS)).isEqualTo(phase == MovePhase.READ_NEW);
         assertThat(ring.coordinates(5, LEAVES)).isTrue();
         assertThat(ring.coordinates(5, STAYS)).isTrue();
@@ -77,7 +77,7 @@ class RingMoveTest {
 
     @Test
     void aPartitionThatStaysHasOneSet() {
-        Ring ring = Ring.require(Rings.sealed(table(MovePhase.COPY)));
+        Ring ring = Ring.require(Rings.withHash(table(MovePhase.COPY)));
         assertThat(ring.moves(4)).isFalse();
         assertThat(ring.target(4)).isSameAs(ring.replicas(4));
         assertThat(ring.holders(4)).isSameAs(ring.replicas(4));
@@ -92,10 +92,10 @@ class RingMoveTest {
     @EnumSource(
             value = MovePhase.class,
             names = {"COPY", "READ_NEW", "BACK"})
-    void itsTextReadsBack(MovePhase phase) {
+    void moveRoundTripsThroughJson(MovePhase phase) {
         RingTable.Builder table = table(phase).setNextMemberIndex(9);
         table.getMembersBuilder(2).setState(MemberState.REPLACED).setDiskGone(true);
-        Ring ring = Ring.require(Rings.sealed(table));
+        Ring ring = Ring.require(Rings.withHash(table));
         String json = RingJson.write(ring.table());
 
         assertThat(json)
@@ -110,7 +110,7 @@ class RingMoveTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("brokenRules")
-    void everyBrokenRuleIsASentence(String sentence, Consumer<RingTable.Builder> edit) {
+    void reportsEachViolatedRule(String sentence, Consumer<RingTable.Builder> edit) {
         RingTable.Builder table = table(MovePhase.READ_NEW);
         edit.accept(table);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RingTest {
 
     @Test
-    void tellsWhoHoldsAKey() {
+    void returnsReplicasOfAKey() {
         Ring ring = Rings.ring();
         int partition = ring.partitionOf("hello".getBytes(UTF_8));
 
@@ -36,7 +36,7 @@ class RingTest {
     }
 
     @Test
-    void tellsItsMembers() {
+    void returnsMembersAndTheirPartitions() {
         Ring ring = Rings.ring();
 
         assertThat(ring.members()).hasSize(3);
@@ -47,7 +47,7 @@ class RingTest {
     }
 
     @Test
-    void tellsWhichRingItIs() {
+    void returnsIdentityAndDefaults() {
         Ring ring = Rings.ring();
 
         assertThat(ring.epoch()).isEqualTo(1);
@@ -75,7 +75,7 @@ class RingTest {
             for (int i = 0; i < factor; i++) {
                 table.getPartitionsBuilder(0).addReplicas(i);
             }
-            assertThat(Ring.require(Rings.sealed(table)).majority(0))
+            assertThat(Ring.require(Rings.withHash(table)).majority(0))
                     .isEqualTo(List.of(1, 2, 2, 3, 3, 4, 4).get(factor - 1));
         }
     }
@@ -89,12 +89,12 @@ class RingTest {
                 .setStoreId("0000000000000009")
                 .setState(MemberState.JOINING));
 
-        assertThat(Ring.of(Rings.sealed(table))).isInstanceOf(RingCheck.Valid.class);
+        assertThat(Ring.of(Rings.withHash(table))).isInstanceOf(RingCheck.Valid.class);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("brokenRules")
-    void everyBrokenRuleIsASentence(String sentence, Consumer<RingTable.Builder> edit) {
+    void reportsEachViolatedRule(String sentence, Consumer<RingTable.Builder> edit) {
         RingTable.Builder table = Rings.table();
         edit.accept(table);
 
@@ -236,7 +236,7 @@ class RingTest {
     @Test
     void aWrongHashIsRefused() {
         RingTable table =
-                Rings.sealed(Rings.table()).toBuilder().setCluster("other").build();
+                Rings.withHash(Rings.table()).toBuilder().setCluster("other").build();
 
         assertThat(Ring.of(table))
                 .isEqualTo(new RingCheck.Invalid(List.of("hash is " + table.getHash()
@@ -265,7 +265,7 @@ class RingTest {
                     .addAllReplicas(List.of(249, 250, 251, 252, 253, 254, 255)));
         }
 
-        assertThat(Ring.of(Rings.sealed(table)))
+        assertThat(Ring.of(Rings.withHash(table)))
                 .isInstanceOfSatisfying(
                         RingCheck.Invalid.class,
                         invalid -> assertThat(invalid.message())
@@ -273,7 +273,7 @@ class RingTest {
     }
 
     @Test
-    void garbageIsDescribedWithinBounds() {
+    void limitsTheNumberOfReportedProblems() {
         RingTable.Builder table = Rings.table();
         for (int i = 0; i < 10_000; i++) {
             table.addMembers(Member.getDefaultInstance());

@@ -53,19 +53,19 @@ public final class Rings {
         return table;
     }
 
-    public static RingTable sealed(RingTable.Builder table) {
+    public static RingTable withHash(RingTable.Builder table) {
         return table.setHash(RingJson.hash(table.build())).build();
     }
 
     /** Asserts that the table is invalid and that its problems include the given message. */
     static void assertRefused(RingTable.Builder table, String sentence) {
-        assertThat(Ring.of(sealed(table)))
+        assertThat(Ring.of(withHash(table)))
                 .isInstanceOfSatisfying(
                         RingCheck.Invalid.class,
                         invalid -> assertThat(invalid.problems()).contains(sentence));
     }
 
     public static Ring ring() {
-        return Ring.require(sealed(table()));
+        return Ring.require(withHash(table()));
     }
 }

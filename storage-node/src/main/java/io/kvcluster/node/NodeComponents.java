@@ -1,8 +1,8 @@
 package io.kvcluster.node;
 
+import io.kvcluster.node.repair.NodeRepair;
 import io.kvcluster.node.repair.RepairContext;
 import io.kvcluster.node.repair.RepairEvents;
-import io.kvcluster.node.repair.RepairManager;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.Store;
 
@@ -15,7 +15,7 @@ public interface NodeComponents {
         return store;
     }
 
-    default RepairManager repair(RepairContext context, RepairEvents events) {
-        return new RepairManager(context, events);
+    default NodeRepair repair(RepairContext context, RepairEvents events) {
+        return new NodeRepair(context, events);
     }
 }

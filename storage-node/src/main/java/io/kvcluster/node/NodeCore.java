@@ -29,11 +29,11 @@ import io.kvcluster.node.peer.PeerContext;
 import io.kvcluster.node.peer.PeerNetwork;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.peer.clock.CorrectedClock;
+import io.kvcluster.node.repair.NodeRepair;
 import io.kvcluster.node.repair.RaftProgress;
 import io.kvcluster.node.repair.RepairConfig;
 import io.kvcluster.node.repair.RepairContext;
 import io.kvcluster.node.repair.RepairEvents;
-import io.kvcluster.node.repair.RepairManager;
 import io.kvcluster.node.replica.EpochGate;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.ReplicaEvents;
@@ -153,7 +153,7 @@ public final class NodeCore {
     private final List<PartitionReplica> replicas;
     private final Coordination coordination;
     private final ExclusionGate clients;
-    private final RepairManager repair;
+    private final NodeRepair repair;
     private final RaftGroups groups;
     private final RequestTable requests;
 
@@ -332,7 +332,7 @@ public final class NodeCore {
         handler().handle(new Command.Get(key, request), _ -> {});
     }
 
-    private static MissedWrites missedWrites(RepairManager repair) {
+    private static MissedWrites missedWrites(NodeRepair repair) {
         return new MissedWrites() {
             @Override
             public void storeHint(int partition, Key key, byte[] record, long timestamp, String storeId) {
@@ -412,7 +412,7 @@ public final class NodeCore {
         return replicas;
     }
 
-    public RepairManager repair() {
+    public NodeRepair repair() {
         return repair;
     }
 

@@ -304,7 +304,7 @@ class ArchitectureTest {
     /** Checks that a rule can fail, by applying it to a test class that violates it. */
     @Test
     void violatedRuleFails() {
-        JavaClasses offender = new ClassFileImporter().importClasses(io.kvcluster.node.peer.LooksAtTheClock.class);
+        JavaClasses offender = new ClassFileImporter().importClasses(io.kvcluster.node.peer.SystemClockCaller.class);
         assertThatThrownBy(() -> timeAndRandomness().check(offender))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("nanoTime");

@@ -26,10 +26,10 @@ class FindKeysIT {
     private Path directory;
 
     @Test
-    void keysOfAllPartitionsComeInOrderWithoutDeletedOnesAlsoWhileANodeIsAway() throws Exception {
+    void listsLiveKeysOfAllPartitionsInOrderEvenWithOneNodeDown() throws Exception {
         try (ThreeNodes nodes = new ThreeNodes(directory, "127.23.8")) {
             nodes.startAll();
-            nodes.firstRing("LastWriterWins");
+            nodes.pushFirstRing("LastWriterWins");
             await().atMost(Duration.ofSeconds(60)).until(() -> put(nodes, "a", 0));
             List<String> expected = new ArrayList<>();
             for (int i = 0; i < 40; i++) {
@@ -72,7 +72,7 @@ class FindKeysIT {
     void theNumberOfDeletedKeysSkippedPerRequestDoesNotDependOnTheLimit() throws Exception {
         try (ThreeNodes nodes = new ThreeNodes(directory, "127.23.8")) {
             nodes.startAll();
-            nodes.firstRing("LastWriterWins");
+            nodes.pushFirstRing("LastWriterWins");
             await().atMost(Duration.ofSeconds(60)).until(() -> put(nodes, "a", 0));
             List<String> live =
                     IntStream.range(1_500, 1_530).mapToObj("p/%04d"::formatted).toList();

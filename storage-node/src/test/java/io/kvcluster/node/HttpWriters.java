@@ -39,8 +39,8 @@ final class HttpWriters {
 
     /** The versions that responses have reported for one key. */
     private static final class Key {
-        final Map<Long, String> written = new ConcurrentHashMap<>();
-        final AtomicLong greatest = new AtomicLong();
+        final Map<Long, String> writesByVersion = new ConcurrentHashMap<>();
+        final AtomicLong highestVersion = new AtomicLong();
     }
 
     /** @param nodes the addresses of the nodes */
@@ -52,7 +52,7 @@ final class HttpWriters {
         }
         for (int i = 0; i < clients; i++) {
             String name = "client-" + i;
-            threads.add(Thread.ofPlatform().daemon().name(name).start(() -> work(name)));
+            threads.add(Thread.ofPlatform().daemon().name(name).start(() -> runClient(name)));
         }
     }
 
@@ -62,7 +62,7 @@ final class HttpWriters {
     }
 
     /** Returns whether the node currently serves a quorum read. */
-    boolean isServed(String node) {
+    boolean servesQuorumReads(String node) {
         try {
             URI uri = URI.create("http://" + node + ":8080/kv/" + KEY + "0?consistency=quorum&timeout=1s");
             int status = send(HttpRequest.newBuilder(uri).GET()).statusCode();
@@ -91,7 +91,7 @@ final class HttpWriters {
         http.close();
     }
 
-    private void work(String client) {
+    private void runClient(String client) {
         RandomGenerator random = RandomGenerator.getDefault();
         for (long i = 0; !stopped && violation.get() == null; i++) {
             int key = random.nextInt(keys.length);
@@ -116,7 +116,7 @@ final class HttpWriters {
     }
 
     private void write(URI uri, Key key, String method, String name) throws IOException, InterruptedException {
-        long before = key.greatest.get();
+        long before = key.highestVersion.get();
         HttpRequest.BodyPublisher body = method.equals("PUT")
                 ? HttpRequest.BodyPublishers.ofString("{\"value\":\"" + name + "\"}")
                 : HttpRequest.BodyPublishers.noBody();
@@ -126,12 +126,12 @@ final class HttpWriters {
         }
         long version = version(answer.body());
         writes.incrementAndGet();
-        told(uri, key, version, name);
+        recordVersion(uri, key, version, name);
         if (version <= before) {
             violation.compareAndSet(
                     null, uri.getPath() + ": " + name + " got version " + version + " after " + before + " was given");
         }
-        key.greatest.accumulateAndGet(version, Math::max);
+        key.highestVersion.accumulateAndGet(version, Math::max);
     }
 
     private void read(URI uri, Key key) throws IOException, InterruptedException {
@@ -142,12 +142,12 @@ final class HttpWriters {
                 throw new IOException("no value in " + answer.body());
             }
             reads.incrementAndGet();
-            told(uri, key, version(answer.body()), value.group(1));
+            recordVersion(uri, key, version(answer.body()), value.group(1));
         }
     }
 
-    private void told(URI uri, Key key, long version, String name) {
-        String other = key.written.putIfAbsent(version, name);
+    private void recordVersion(URI uri, Key key, long version, String name) {
+        String other = key.writesByVersion.putIfAbsent(version, name);
         if (other != null && !other.equals(name)) {
             violation.compareAndSet(
                     null, uri.getPath() + ": version " + version + " is that of " + other + " and of " + name);

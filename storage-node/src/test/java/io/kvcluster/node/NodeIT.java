@@ -49,7 +49,7 @@ class NodeIT {
     void aKeyWrittenAtEachLevelIsReadFromEachNode() throws Exception {
         try (ThreeNodes nodes = new ThreeNodes(directory, "127.90.1")) {
             nodes.startAll();
-            nodes.firstRing("LastWriterWins");
+            nodes.pushFirstRing("LastWriterWins");
             awaitServing(nodes);
             for (Consistency level : LEVELS) {
                 String key = "key-" + level;
@@ -85,10 +85,10 @@ class NodeIT {
     }
 
     @Test
-    void aStoppedNodeComesBackWithItsDataAndARingWithoutHelp() throws Exception {
+    void aRestartedNodeRecoversItsDataAndRingWithoutTheOperator() throws Exception {
         try (ThreeNodes nodes = new ThreeNodes(directory, "127.90.2")) {
             nodes.startAll();
-            nodes.firstRing("LastWriterWins");
+            nodes.pushFirstRing("LastWriterWins");
             awaitServing(nodes);
             nodes.kv(0)
                     .put(PutRequest.newBuilder()
@@ -134,7 +134,7 @@ class NodeIT {
     void concurrentWritesAreSiblingsUntilAWriteWithTheirContext() throws Exception {
         try (ThreeNodes nodes = new ThreeNodes(directory, "127.90.3")) {
             nodes.startAll();
-            nodes.firstRing("Siblings");
+            nodes.pushFirstRing("Siblings");
             awaitServing(nodes);
             for (int node = 0; node < 2; node++) {
                 nodes.kv(node)
@@ -164,7 +164,7 @@ class NodeIT {
     }
 
     @Test
-    void aNodeWithoutARingIsAliveButNotReadyAndSaysWhy() throws Exception {
+    void aNodeWithoutARingIsLiveButNotReadyAndReportsNoRing() throws Exception {
         try (ThreeNodes nodes = new ThreeNodes(directory, "127.90.4")) {
             nodes.start(0);
             HttpClient http = HttpClient.newHttpClient();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeProcesses implements AutoCloseable {
     /** System property that selects single-leader mode. Its value is the write quorum. */
-    private static final String COPIES = "kvcluster.bench.copies";
+    private static final String WRITE_QUORUM_PROPERTY = "kvcluster.bench.copies";
 
     private static final int PARTITIONS = 64;
     private static final int START_SECONDS = 180;
@@ -70,7 +70,7 @@ final class NodeProcesses implements AutoCloseable {
         for (int node = 0; node < nodes; node++) {
             processes.add(startOne(directory, node, flags));
         }
-        firstRing(nodes);
+        pushFirstRing(nodes);
     }
 
     /** Kills the node with SIGKILL and starts a new process on the same data directory. */
@@ -79,7 +79,7 @@ final class NodeProcesses implements AutoCloseable {
         processes.set(node, startOne(directory, node, flags));
     }
 
-    boolean allLive() {
+    boolean allAlive() {
         return processes.stream().allMatch(Process::isAlive);
     }
 
@@ -141,7 +141,7 @@ final class NodeProcesses implements AutoCloseable {
                         .toList());
     }
 
-    private void firstRing(int nodes) throws InterruptedException {
+    private void pushFirstRing(int nodes) throws InterruptedException {
         List<RingChange.NewMember> members = new ArrayList<>();
         PushRingRequest.Builder push = PushRingRequest.newBuilder();
         for (int node = 0; node < nodes; node++) {
@@ -155,22 +155,22 @@ final class NodeProcesses implements AutoCloseable {
             push.addHints(
                     AddressHint.newBuilder().setStoreId(status.getStoreId()).setAddress(address(node)));
         }
-        int copies = Math.min(3, nodes);
-        int ofAWrite = Integer.getInteger(COPIES, copies / 2 + 1);
+        int replicationFactor = Math.min(3, nodes);
+        int writeQuorum = Integer.getInteger(WRITE_QUORUM_PROPERTY, replicationFactor / 2 + 1);
         RingChange.Result made = RingChange.first(new RingChange.InitialRing(
                 "bench",
                 "11111111-1111-4111-8111-111111111111",
                 members,
-                copies,
-                copies / 2 + 1,
-                ofAWrite,
+                replicationFactor,
+                replicationFactor / 2 + 1,
+                writeQuorum,
                 PARTITIONS,
                 Defaults.newBuilder()
                         .setConsistency("eventual")
                         .setConflictResolution("LastWriterWins")
                         .setDurability("Fsync")
                         .build(),
-                Integer.getInteger(COPIES) != null));
+                Integer.getInteger(WRITE_QUORUM_PROPERTY) != null));
         push.setRing(((RingChange.Created) made).ring().table());
         for (int node = 0; node < nodes; node++) {
             PushRingResponse response = admin(node).pushRing(push.build());

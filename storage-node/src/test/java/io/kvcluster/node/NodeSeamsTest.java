@@ -32,7 +32,7 @@ class NodeSeamsTest {
     }
 
     @Test
-    void withoutAFaultFileNothingStandsBetweenTheNodeAndTheWorld() throws Exception {
+    void withoutAFaultFileNoSeamIsWrapped() throws Exception {
         NodeSeams seams = NodeSeams.of(NodeConfig.from(environment));
         assertThat(seams.network(real)).isSameAs(real);
         assertThat(seams.environment().disk()).isSameAs(seams.files());
@@ -40,7 +40,7 @@ class NodeSeamsTest {
     }
 
     @Test
-    void withAFaultFileEachSeamSuffersIt() throws Exception {
+    void aFaultFileAppliesToDiskClockAndNetwork() throws Exception {
         Path file = Files.writeString(
                 directory.resolve("faults"), "disk.free-bytes=3\nclock.offset-millis=-3600000\npeers.cut=both");
         environment.put("KV_EXPERIMENT_FILE", file.toString());
@@ -53,7 +53,7 @@ class NodeSeamsTest {
     }
 
     @Test
-    void aFaultFileThatIsNotUnderstoodEndsTheStart() throws Exception {
+    void anInvalidFaultFileFailsStartup() throws Exception {
         environment.put(
                 "KV_EXPERIMENT_FILE",
                 Files.writeString(directory.resolve("faults"), "disc.full is not a known fault")

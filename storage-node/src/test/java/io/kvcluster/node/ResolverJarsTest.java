@@ -39,7 +39,7 @@ class ResolverJarsTest {
     }
 
     @Test
-    void aJarsResolverIsFoundByNameAndLivesInALoaderOfItsOwn() throws Exception {
+    void loadsAResolverByNameInAnIsolatedClassLoader() throws Exception {
         jar(directory.resolve("lines.jar"), EXAMPLE);
         Map<String, ConflictResolver> found = ResolverJars.load(directory);
         assertThat(found).containsOnlyKeys("lines-union");
@@ -64,7 +64,7 @@ class ResolverJarsTest {
     }
 
     @Test
-    void whatCannotBeUsedIsLeftOutAndTheOthersServe() throws Exception {
+    void skipsInvalidJarsAndLoadsTheRest() throws Exception {
         jar(directory.resolve("a-names-a-class-that-it-has-not.jar"), "com.example.kv.Absent");
         Files.writeString(directory.resolve("b-is-no-jar.jar"), "no jar");
         jar(directory.resolve("c-names-what-is-no-resolver.jar"), "java.lang.String");
@@ -75,7 +75,7 @@ class ResolverJarsTest {
     }
 
     @Test
-    void withoutADirectoryThereAreNone() {
+    void aMissingDirectoryYieldsNoResolvers() {
         assertThat(ResolverJars.load(directory.resolve("absent"))).isEmpty();
     }
 }

@@ -60,8 +60,8 @@ class SlowReadersIT {
                         "--enable-native-access=ALL-UNNAMED",
                         "--sun-misc-unsafe-memory-access=allow"));
         other = KvServiceGrpc.newBlockingStub(channel());
-        patiently().until(() -> put(SMALL, ByteString.copyFromUtf8("value")));
-        patiently().until(() -> put(LARGE, ByteString.copyFromUtf8("v".repeat(1024 * 1024))));
+        awaitUpToAMinute().until(() -> put(SMALL, ByteString.copyFromUtf8("value")));
+        awaitUpToAMinute().until(() -> put(LARGE, ByteString.copyFromUtf8("v".repeat(1024 * 1024))));
     }
 
     @AfterEach
@@ -73,17 +73,17 @@ class SlowReadersIT {
     }
 
     @Test
-    void callsWhoseAnswersNobodyTakesLeaveRoomForOthers() throws Exception {
+    void unreadGrpcResponsesDoNotStarveOtherClients() throws Exception {
         for (int i = 0; i < CLIENTS; i++) {
-            ask(
+            sendWithoutReading(
                     KvServiceGrpc.getGetMethod(),
                     GetRequest.newBuilder().setKey(LARGE).build());
         }
-        othersAreServed();
+        assertOtherClientsAreServed();
     }
 
     @Test
-    void sessionsWhoseAnswersNobodyTakesLeaveRoomForOthers() throws Exception {
+    void unreadSessionResponsesDoNotStarveOtherClients() throws Exception {
         SessionRequests.Builder three = SessionRequests.newBuilder();
         for (int id = 1; id <= 3; id++) {
             three.addRequests(SessionRequest.newBuilder()
@@ -91,13 +91,13 @@ class SlowReadersIT {
                     .setGet(GetRequest.newBuilder().setKey(LARGE)));
         }
         for (int i = 0; i < CLIENTS; i++) {
-            ask(KvServiceGrpc.getSessionMethod(), three.build());
+            sendWithoutReading(KvServiceGrpc.getSessionMethod(), three.build());
         }
-        othersAreServed();
+        assertOtherClientsAreServed();
     }
 
     @Test
-    void httpAnswersThatNobodyTakesLeaveRoomForOthers() throws Exception {
+    void unreadHttpResponsesDoNotStarveOtherClients() throws Exception {
         for (int i = 0; i < CLIENTS; i++) {
             Socket socket = new Socket();
             open.add(socket);
@@ -106,49 +106,50 @@ class SlowReadersIT {
             socket.getOutputStream()
                     .write("GET /kv/large HTTP/1.1\r\nHost: node\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         }
-        othersAreServed();
+        assertOtherClientsAreServed();
     }
 
     /** Asserts that small reads succeed on the first attempt and that a large read succeeds eventually. */
-    private void othersAreServed() throws Exception {
+    private void assertOtherClientsAreServed() throws Exception {
         for (int i = 0; i < 200; i++) {
-            assertThat(within(30)
+            assertThat(stubWithDeadline(30)
                             .get(GetRequest.newBuilder().setKey(SMALL).build())
                             .getValue()
                             .toStringUtf8())
                     .as("read " + i)
                     .isEqualTo("value");
         }
-        patiently()
+        awaitUpToAMinute()
                 .ignoreExceptions()
-                .until(() -> within(10)
+                .until(() -> stubWithDeadline(10)
                                 .get(GetRequest.newBuilder().setKey(LARGE).build())
                                 .getValue()
                                 .size()
                         == 1024 * 1024);
-        assertThat(nodes.allLive())
+        assertThat(nodes.allAlive())
                 .as(Files.readString(directory.resolve("node-0.log")))
                 .isTrue();
     }
 
     private boolean put(ByteString key, ByteString value) {
         try {
-            within(10).put(PutRequest.newBuilder().setKey(key).setValue(value).build());
+            stubWithDeadline(10)
+                    .put(PutRequest.newBuilder().setKey(key).setValue(value).build());
             return true;
         } catch (io.grpc.StatusRuntimeException notYet) {
             return false;
         }
     }
 
-    private KvServiceGrpc.KvServiceBlockingStub within(int seconds) {
+    private KvServiceGrpc.KvServiceBlockingStub stubWithDeadline(int seconds) {
         return other.withDeadlineAfter(seconds, TimeUnit.SECONDS);
     }
 
     /** Sends the request on a new connection and never reads the response. */
-    private <Q, A> void ask(MethodDescriptor<Q, A> method, Q question) {
+    private <Q, A> void sendWithoutReading(MethodDescriptor<Q, A> method, Q request) {
         ClientCall<Q, A> call = channel().newCall(method, CallOptions.DEFAULT);
         call.start(new ClientCall.Listener<>() {}, new Metadata());
-        call.sendMessage(question);
+        call.sendMessage(request);
         if (method.getType().clientSendsOneMessage()) {
             call.halfClose();
         }
@@ -164,7 +165,7 @@ class SlowReadersIT {
         return channel;
     }
 
-    private static org.awaitility.core.ConditionFactory patiently() {
+    private static org.awaitility.core.ConditionFactory awaitUpToAMinute() {
         return await().atMost(Duration.ofSeconds(60));
     }
 }

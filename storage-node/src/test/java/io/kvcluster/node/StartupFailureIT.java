@@ -74,14 +74,14 @@ class StartupFailureIT {
         "other-thread, NoClassDefFoundError: planted",
         "unloggable, event=starting"
     })
-    void aFailureOnAnyThreadEndsTheProcess(String fault, String logged) throws Exception {
+    void aFailureOnAnyThreadExitsTheProcess(String fault, String logged) throws Exception {
         writeResolverJar();
 
         assertThat(runUntilExit("-D" + FAULT + "=" + fault)).contains(logged).doesNotContain("event=started");
     }
 
     @Test
-    void tooLittleDirectMemoryEndsTheProcess() throws Exception {
+    void insufficientDirectMemoryExitsTheProcess() throws Exception {
         assertThat(runUntilExit("-XX:MaxDirectMemorySize=1m")).contains("event=start-failed", "OutOfMemoryError");
     }
 

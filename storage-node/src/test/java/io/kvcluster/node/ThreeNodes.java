@@ -64,7 +64,7 @@ final class ThreeNodes implements AutoCloseable {
     }
 
     /** Reads each node's identity, creates the first ring and pushes it with address hints. */
-    Ring firstRing(String conflictResolution) {
+    Ring pushFirstRing(String conflictResolution) {
         List<NodeStatus> statuses =
                 IntStream.range(0, nodes.length).mapToObj(this::status).toList();
         List<RingChange.NewMember> members = IntStream.range(0, nodes.length)

@@ -23,16 +23,16 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class TracingIT {
     @RegisterExtension
-    static final OpenTelemetryExtension KEPT = OpenTelemetryExtension.create();
+    static final OpenTelemetryExtension TELEMETRY = OpenTelemetryExtension.create();
 
     @TempDir
     Path directory;
 
     @Test
-    void anOperationIsOneTraceOverTheNodesThatHadAPartInIt() throws Exception {
+    void anOperationProducesOneTraceAcrossParticipatingNodes() throws Exception {
         try (ThreeNodes nodes = new ThreeNodes(directory, "127.90.77")) {
             nodes.startAll();
-            nodes.firstRing("LastWriterWins");
+            nodes.pushFirstRing("LastWriterWins");
             for (int i = 0; i < 3; i++) {
                 int node = i;
                 await().atMost(Duration.ofSeconds(60))
@@ -71,7 +71,7 @@ class TracingIT {
     }
 
     private static List<SpanData> named(String name) {
-        return KEPT.getSpans().stream()
+        return TELEMETRY.getSpans().stream()
                 .filter(span -> span.getName().equals(name))
                 .toList();
     }

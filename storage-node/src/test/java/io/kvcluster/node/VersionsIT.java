@@ -19,7 +19,7 @@ class VersionsIT {
     /** Minimum time between the recovery from one kill and the next kill. */
     private static final int PAUSE_SECONDS = Math.min(8, SECONDS / 3);
 
-    private static final int PATIENCE_SECONDS = 180;
+    private static final int TIMEOUT_SECONDS = 180;
 
     private static final List<String> FLAGS = List.of(
             "-Xmx160m",
@@ -33,7 +33,7 @@ class VersionsIT {
     Path directory;
 
     @Test
-    void noVersionNamesTwoWritesWhileNodesAreKilled() throws Exception {
+    void versionsStayUniqueWhileNodesAreKilled() throws Exception {
         try (NodeProcesses nodes = new NodeProcesses("127.21.5")) {
             nodes.start(directory, 3, FLAGS);
             List<String> addresses =
@@ -46,7 +46,7 @@ class VersionsIT {
                 long before = writers.writes();
                 Awaitility.await("some seconds of writing")
                         .pollDelay(PAUSE_SECONDS, TimeUnit.SECONDS)
-                        .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                        .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .until(() -> writers.violation().isPresent() || writers.writes() > before);
                 nodes.killAndStart(directory, kills++ % 3, FLAGS);
                 awaitServed(writers, addresses);
@@ -63,8 +63,8 @@ class VersionsIT {
     /** Waits until all nodes serve reads. An earlier second kill would leave no quorum. */
     private static void awaitServed(HttpWriters writers, List<String> addresses) {
         Awaitility.await("every node serves")
-                .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .until(() ->
-                        writers.violation().isPresent() || addresses.stream().allMatch(writers::isServed));
+                        writers.violation().isPresent() || addresses.stream().allMatch(writers::servesQuorumReads));
     }
 }

@@ -37,7 +37,7 @@ class BenchTest {
     }
 
     @Test
-    void countsWhatTheServersDidAndTheMixThatWasAsked() throws InterruptedException {
+    void countsServedOperationsInRequestedMix() throws InterruptedException {
         AtomicInteger begins = new AtomicInteger();
         Bench bench = new Bench(client, plan(80, true));
         BenchResult result = bench.run(begin -> begins.addAndGet(begin ? 1 : 10));
@@ -74,7 +74,7 @@ class BenchTest {
     }
 
     @Test
-    void theTimelineHasAllThatTheTotalsHave() throws InterruptedException {
+    void timelineMatchesTotals() throws InterruptedException {
         BenchResult result = new Bench(client, plan(50, true)).run(_ -> {});
         assertThat(result.timeline()).hasSize(1);
         assertThat(result.timeline().getFirst().readsPerSecond() * result.seconds())
@@ -86,7 +86,7 @@ class BenchTest {
     }
 
     @Test
-    void aRateIsTheRateThatWasAsked() throws InterruptedException {
+    void openLoopKeepsRequestedRate() throws InterruptedException {
         long begin = System.nanoTime();
         BenchResult result = new Bench(client, plan(50, true).with(Level.QUORUM, 50, new Pace.Open(200))).run(_ -> {});
         // Requests scheduled during the measurement either completed or count as backlog. The total sent never exceeds
@@ -103,7 +103,7 @@ class BenchTest {
      * Waiting for each response would hide the stall.
      */
     @Test
-    void whatIsDueWhileServersStallIsLateFromWhenItWasDue() throws InterruptedException {
+    void openLoopKeepsSendingAndReportsBacklogWhileServersStall() throws InterruptedException {
         RequestOptions patient = RequestOptions.DEFAULT.within(Duration.ofMillis(400));
         cluster.nodes().forEach(node -> node.always(new FakeNode.Behaviour.Hang(false)));
         BenchPlan plan = new BenchPlan(
@@ -147,7 +147,7 @@ class BenchTest {
     }
 
     @Test
-    void aMetricsPageTellsCpuAndMemory() {
+    void parsesCpuAndMemoryFromMetricsPage() {
         ServerUsage usage = ServerUsage.parse("""
                         # TYPE process_cpu_seconds_total counter
                         process_cpu_seconds_total 12.5

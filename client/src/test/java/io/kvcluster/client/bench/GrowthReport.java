@@ -29,9 +29,16 @@ final class GrowthReport {
     /**
      * The result of one run.
      *
-     * @param micros CPU time per operation, summed over all servers
+     * @param cpuMicrosPerOperation CPU time per operation, summed over all servers
      */
-    private record Point(int nodes, int keys, double asked, double done, double micros, double p50, double p99) {
+    private record Point(
+            int nodes,
+            int keys,
+            double offeredRate,
+            double achievedRate,
+            double cpuMicrosPerOperation,
+            double p50,
+            double p99) {
         static Point read(Path file) {
             try {
                 JsonNode json = JSON.readTree(file.toFile());
@@ -94,10 +101,10 @@ final class GrowthReport {
                     "| %d | %,d | %,.0f | %,.0f | %.0f | %.2f | %.1f | %.1f |%n",
                     point.nodes(),
                     point.keys(),
-                    point.asked(),
-                    point.done(),
-                    point.micros(),
-                    point.micros() / points.getFirst().micros(),
+                    point.offeredRate(),
+                    point.achievedRate(),
+                    point.cpuMicrosPerOperation(),
+                    point.cpuMicrosPerOperation() / points.getFirst().cpuMicrosPerOperation(),
                     point.p50() / 1e3,
                     point.p99() / 1e3));
         }
@@ -111,9 +118,12 @@ final class GrowthReport {
             x.add((double) i);
             xLabels.add(new LineChart.XLabel(i, labels.get(i)));
         }
-        double first = points.getFirst().micros();
+        double first = points.getFirst().cpuMicrosPerOperation();
         List<Series> series = List.of(
-                new Series("measured", x, points.stream().map(Point::micros).toList()),
+                new Series(
+                        "measured",
+                        x,
+                        points.stream().map(Point::cpuMicrosPerOperation).toList()),
                 new Series(
                         "first measurement + 25%",
                         x, x.stream().map(_ -> first * 1.25).toList()));

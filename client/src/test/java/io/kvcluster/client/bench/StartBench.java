@@ -29,22 +29,22 @@ import java.util.concurrent.TimeUnit;
  * nodes. That program prints "ready" and the nodes' process IDs, and stops the nodes when its standard input closes.
  */
 final class StartBench {
-    private static final int DRIVER_SECONDS = 20;
+    private static final int DRIVER_WARM_UP_SECONDS = 20;
     private static final int CALLERS = 50;
     private static final int INTERVAL_SECONDS = 10;
     private static final int FIRST_INTERVALS = 6;
     private static final int WARM_INTERVALS = 3;
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
     private static final int TICKS_PER_SECOND = 100;
 
     private final Address[] nodes;
-    private final int mostSeconds;
-    private final long mostOperations;
+    private final int maxSeconds;
+    private final long maxOperations;
 
-    private StartBench(Address[] nodes, int mostSeconds, long mostOperations) {
+    private StartBench(Address[] nodes, int maxSeconds, long maxOperations) {
         this.nodes = nodes;
-        this.mostSeconds = mostSeconds;
-        this.mostOperations = mostOperations;
+        this.maxSeconds = maxSeconds;
+        this.maxOperations = maxOperations;
     }
 
     public static void main(String... args) throws Exception {
@@ -52,7 +52,7 @@ final class StartBench {
                 .map(text -> Address.parse(text, KvClientConfig.DEFAULT_PORT))
                 .toArray(Address[]::new);
         List<String> candidates = List.of(args).subList(4, args.length);
-        new StartBench(nodes, DRIVER_SECONDS, 0).measure("not counted: warms the driver up", candidates.get(1));
+        new StartBench(nodes, DRIVER_WARM_UP_SECONDS, 0).measure("not counted: warms the driver up", candidates.get(1));
         StartBench bench = new StartBench(nodes, Integer.parseInt(args[1]), Long.parseLong(args[2]));
         for (int round = 0; round < Integer.parseInt(args[0]); round++) {
             for (int i = 0; i < candidates.size(); i += 2) {
@@ -95,7 +95,7 @@ final class StartBench {
                 1024,
                 false,
                 Duration.ZERO,
-                Duration.ofSeconds(mostSeconds),
+                Duration.ofSeconds(maxSeconds),
                 1);
         try (KvClient client = KvClient.connect(KvClientConfig.of(nodes))) {
             OperationMix operations = new OperationMix(client, plan);
@@ -103,11 +103,11 @@ final class StartBench {
             List<Long> done = new ArrayList<>(List.of(0L));
             long begin = System.nanoTime();
             load.start();
-            for (long answered = 0; done.size() <= mostSeconds / INTERVAL_SECONDS; ) {
-                TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            for (long answered = 0; done.size() <= maxSeconds / INTERVAL_SECONDS; ) {
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 answered = operations.reads().succeeded() + operations.puts().succeeded();
                 double seconds = (System.nanoTime() - begin) / 1e9;
-                boolean enough = mostOperations > 0 && answered >= mostOperations;
+                boolean enough = maxOperations > 0 && answered >= maxOperations;
                 if (enough || seconds >= done.size() * INTERVAL_SECONDS) {
                     done.add(answered);
                     print(seconds, done, processes);

@@ -42,7 +42,7 @@ class AckFileTest {
     }
 
     @Test
-    void aTornLastLineIsNoAcknowledgementAndARunGoesOnAfterIt() throws IOException {
+    void ignoresTornLastLineAndResumesAfterIt() throws IOException {
         Path file = directory.resolve("acked");
         try (AckLog log = AckLog.open(file, false)) {
             log.acknowledged(entry(TEXT, "a"), 1, 0);
@@ -56,7 +56,7 @@ class AckFileTest {
     }
 
     @Test
-    void anotherKindOfFileIsRefusedAtItsLine() throws IOException {
+    void rejectsMalformedFileWithLineNumber() throws IOException {
         Path file = Files.writeString(directory.resolve("acked"), "{\"key\":\"k\",\"sha256\":\"short\"}\nx\n");
         assertThatThrownBy(() -> AckFile.read(file))
                 .hasMessageContaining("line 1")

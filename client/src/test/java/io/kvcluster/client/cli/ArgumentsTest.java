@@ -9,30 +9,30 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 
 class ArgumentsTest {
-    private static final String LOST = "\ufffd\ufffd";
+    private static final String REPLACEMENT_CHARACTERS = "\ufffd\ufffd";
 
     @Test
-    void whatTheLocaleCannotReadIsTakenFromTheCommandLine() {
+    void recoversUndecodableArgumentsFromRawCommandLine() {
         byte[] typed = "java\0-cp\0x\0Main\0put\0\u043a\u043b\u044e\u0447\0\0".getBytes(UTF_8);
-        assertThat(Arguments.exact(new String[] {"put", LOST, ""}, typed, US_ASCII))
+        assertThat(Arguments.exact(new String[] {"put", REPLACEMENT_CHARACTERS, ""}, typed, US_ASCII))
                 .containsExactly("put", "\u043a\u043b\u044e\u0447", "");
         assertThat(Arguments.exact(new String[] {"\u00fc"}, "java\0\u00fc\0".getBytes(ISO_8859_1), ISO_8859_1))
                 .containsExactly("\u00fc");
     }
 
     @Test
-    void bytesThatAreNoTextAreRefused() {
+    void rejectsInvalidUtf8() {
         byte[] typed = "java\0get\0\u00fc\0".getBytes(ISO_8859_1);
-        assertThatThrownBy(() -> Arguments.exact(new String[] {"get", LOST}, typed, UTF_8))
+        assertThatThrownBy(() -> Arguments.exact(new String[] {"get", REPLACEMENT_CHARACTERS}, typed, UTF_8))
                 .hasMessageContaining("argument 2 is not valid UTF-8: its bytes are fc")
                 .hasMessageContaining("--base64");
     }
 
     @Test
-    void withoutACommandLineToLookAtLostCharactersAreRefused() {
+    void rejectsUndecodableArgumentsWithoutRawCommandLine() {
         assertThat(Arguments.exact(new String[] {"get", "k"}, new byte[0], UTF_8))
                 .containsExactly("get", "k");
-        assertThatThrownBy(() -> Arguments.exact(new String[] {"get", LOST}, new byte[0], US_ASCII))
+        assertThatThrownBy(() -> Arguments.exact(new String[] {"get", REPLACEMENT_CHARACTERS}, new byte[0], US_ASCII))
                 .hasMessageContaining("argument 2")
                 .hasMessageContaining("LC_ALL=C.UTF-8");
     }

@@ -31,7 +31,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void figuresAreATableForPeopleAndAFileForPrograms() throws IOException {
+    void printsTableAndWritesJsonResultFile() throws IOException {
         Path file = directory.resolve("result.json");
         Kv bench = run("--result", file.toString());
         assertThat(bench.code()).as(bench.err() + bench.out()).isEqualTo(0);
@@ -55,7 +55,7 @@ class BenchCommandTest {
                 "--threads=0|threads is 0, but must be 1..64",
                 "--threads=65|threads is 65, but must be 1..64",
             })
-    void aCountOutOfRangeIsRefusedByTheNameOfItsOption(String option, String problem) {
+    void outOfRangeErrorNamesTheOption(String option, String problem) {
         Kv bench = run(option);
         assertThat(bench.code()).isNotEqualTo(0);
         assertThat(bench.err()).contains(problem);
@@ -88,7 +88,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void metricsThatCannotBeReadAreToldBeforeTheLoad() {
+    void reportsUnreadableMetricsBeforeStartingLoad() {
         Kv bench = run("--servers=127.0.0.1:1");
         assertThat(bench.code()).isEqualTo(1);
         assertThat(bench.err()).contains("metrics of 127.0.0.1:1 cannot be read");

@@ -29,7 +29,7 @@ class BenchSweepTest {
     }
 
     @Test
-    void aSweepIsATableARowForEachStepAndSaysWhatToDoNext() {
+    void printsOneRowPerStepAndSuggestsNextCommands() {
         Kv bench = run("--concurrency=1,4", "--consistency=one,quorum");
         assertThat(bench.code()).as(bench.err() + bench.out()).isEqualTo(0);
         assertThat(bench.out().lines().filter(line -> line.matches("(one|quorum) .*[14] in flight.*")))
@@ -38,7 +38,7 @@ class BenchSweepTest {
     }
 
     @Test
-    void theReportStandsAloneAndItsPlotsAreXml() throws Exception {
+    void reportIsSelfContainedAndPlotsAreValidXml() throws Exception {
         Path report = directory.resolve("bench.html");
         Path plots = directory.resolve("plots");
         Path result = directory.resolve("bench.json");

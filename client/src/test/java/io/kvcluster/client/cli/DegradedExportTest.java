@@ -190,7 +190,7 @@ class DegradedExportTest {
         AtomicInteger pages = new AtomicInteger();
         cluster.node(3).editListings(_ -> pages.incrementAndGet());
         cluster.node(3)
-                .behave(() -> pages.get() < 4
+                .setBehaviour(() -> pages.get() < 4
                         ? FakeNode.SERVE
                         : new Behaviour.Refuse(Status.Code.UNAVAILABLE, Reason.CANNOT_SAY));
 

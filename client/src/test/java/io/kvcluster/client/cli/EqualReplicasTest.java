@@ -17,7 +17,7 @@ class EqualReplicasTest {
     }
 
     @Test
-    void equalTreesAreEqualReplicas() {
+    void reportsEqualReplicasWhenMerkleRootsMatch() {
         Kv verify = Kv.run("verify", server, "--equal");
         assertThat(verify.code()).as(verify.err()).isEqualTo(0);
         assertThat(verify.out()).contains("16 partitions on 3 members: all replicas are equal");
@@ -25,7 +25,7 @@ class EqualReplicasTest {
 
     @Test
     void partitionsThatStayDifferentAreNamed() {
-        cluster.node(1).repair.differ();
+        cluster.node(1).repair.diverge();
         Kv verify = Kv.run("verify", server, "--equal", "--limit=200ms");
         assertThat(verify.code()).isEqualTo(1);
         assertThat(verify.out()).contains("16 differ after").contains("[0, 1, 2,");
@@ -36,15 +36,15 @@ class EqualReplicasTest {
     }
 
     @Test
-    void aMemberThatSaysNothingIsNotTakenForEqual() {
-        cluster.node(2).showAs(false);
+    void failsWhenAMemberDoesNotRespond() {
+        cluster.node(2).setReportedUp(false);
         Kv verify = Kv.run("verify", server, "--equal", "--limit=200ms");
         assertThat(verify.code()).isEqualTo(1);
         assertThat(verify.out()).contains("no response from fake-2");
     }
 
     @Test
-    void itIsOneQuestionOrTheOther() {
+    void requiresExactlyOneOfAckedAndEqual() {
         assertThat(Kv.run("verify", server).err()).contains("specify either --acked FILE or --equal");
         assertThat(Kv.run("verify", server, "--equal", "--acked=x").code()).isEqualTo(2);
     }

@@ -49,7 +49,7 @@ class ExportTest {
     }
 
     @Test
-    void whatIsExportedCanBeImportedAndIsTheSame() throws IOException {
+    void exportAndImportRoundTrip() throws IOException {
         Kv export = export();
         assertThat(export.code()).as(export.err()).isEqualTo(0);
         assertThat(export.out()).contains("501 keys");
@@ -63,7 +63,7 @@ class ExportTest {
     }
 
     @Test
-    void aNameThatEndsInGzIsWrittenPackedAndGoneOnWith() throws IOException {
+    void gzSuffixWritesCompressedFileThatCanBeImported() throws IOException {
         Path packed = directory.resolve("all.jsonl.gz");
         assertThat(Kv.run("export", packed.toString(), server()).code()).isEqualTo(0);
         assertThat(Files.readAllBytes(packed)).startsWith(0x1f, 0x8b);
@@ -98,7 +98,7 @@ class ExportTest {
     }
 
     @Test
-    void oneReplicaThatCannotListIsReplacedByTheOther() throws IOException {
+    void exportsAllKeysWithOneReplicaDown() throws IOException {
         cluster.kill(2);
         Kv export = export();
         assertThat(export.code()).as(export.err()).isEqualTo(0);
@@ -106,10 +106,10 @@ class ExportTest {
     }
 
     @Test
-    void anExportThatWasCutOffGoesOnAndHasNoKeyTwice() throws IOException {
+    void resumesInterruptedExportWithoutDuplicates() throws IOException {
         AtomicInteger left = new AtomicInteger(200);
         cluster.nodes()
-                .forEach(node -> node.behave(() -> left.decrementAndGet() > 0
+                .forEach(node -> node.setBehaviour(() -> left.decrementAndGet() > 0
                         ? FakeNode.SERVE
                         : new Behaviour.Refuse(Status.Code.INVALID_ARGUMENT, Reason.INVALID_BODY)));
         Kv cut = export();
@@ -128,7 +128,7 @@ class ExportTest {
     }
 
     @Test
-    void aFileThatTheProgressDoesNotKnowIsNotTouched() throws IOException {
+    void refusesToResumeFileThatDoesNotMatchProgress() throws IOException {
         Files.writeString(file(), "short\n");
         Files.writeString(
                 directory.resolve("all.jsonl.progress"),

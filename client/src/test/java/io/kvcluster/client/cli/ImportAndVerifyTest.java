@@ -36,7 +36,7 @@ class ImportAndVerifyTest {
     }
 
     @Test
-    void everythingIsAcknowledgedAndFoundAgain() throws IOException {
+    void importsAndVerifiesAllRecords() throws IOException {
         Kv done = importAll("--concurrency", "16");
         assertThat(done.code()).as(done.err()).isEqualTo(0);
         assertThat(done.out()).contains("2,000 records read, 2,000 acknowledged");
@@ -48,8 +48,8 @@ class ImportAndVerifyTest {
     }
 
     @Test
-    void nodesThatRefuseDropAnswersAndAreOverloadedLoseNothing() throws IOException {
-        cluster.nodes().forEach(node -> node.behave(erratic(node.name().hashCode())));
+    void losesNoRecordsDespiteRejectionsLostResponsesAndOverload() throws IOException {
+        cluster.nodes().forEach(node -> node.setBehaviour(erratic(node.name().hashCode())));
         Kv done = importAll("--timeout", "500ms", "--concurrency", "100", "-o", "json");
         assertThat(done.code()).as(done.err()).isEqualTo(0);
         assertThat(done.json().path("retries").asInt()).isPositive();
@@ -67,7 +67,7 @@ class ImportAndVerifyTest {
             }
             return FakeNode.SERVE;
         };
-        last.behave(killer);
+        last.setBehaviour(killer);
         Kv done = importAll("--concurrency", "8");
         assertThat(done.code()).as(done.err()).isEqualTo(0);
         cluster.start(2);
@@ -75,8 +75,9 @@ class ImportAndVerifyTest {
     }
 
     @Test
-    void withoutRetryOfTheUnknownTheyAreWrittenDownApartAndTheExitCodeIs3() throws IOException {
-        cluster.primaryOf("key-7").behave(onceIn(50, new Behaviour.ApplyAndFail(Status.Code.UNKNOWN, Reason.TIMEOUT)));
+    void noRetryUnknownLogsUnknownOutcomesSeparatelyAndExitsWith3() throws IOException {
+        cluster.primaryOf("key-7")
+                .setBehaviour(onceIn(50, new Behaviour.ApplyAndFail(Status.Code.UNKNOWN, Reason.TIMEOUT)));
         Kv done = importAll("--no-retry-unknown", "-o", "json");
         assertThat(done.code()).isEqualTo(3);
         int unknown = done.json().path("unknown").asInt();
@@ -87,8 +88,8 @@ class ImportAndVerifyTest {
     }
 
     @Test
-    void aRecordThatIsRefusedForGoodFailsAndTheOthersGoOn() throws IOException {
-        cluster.nodes().forEach(node -> node.behave(refusingTheKey("bad", node)));
+    void continuesAfterPermanentlyRejectedRecord() throws IOException {
+        cluster.nodes().forEach(node -> node.setBehaviour(refusingTheKey("bad", node)));
         Files.writeString(
                 input(),
                 "{\"key\":\"a\",\"value\":\"1\"}\n{\"key\":\"bad\",\"value\":\"1\"}\n{\"key\":\"z\",\"value\":\"1\"}\n");
@@ -107,7 +108,7 @@ class ImportAndVerifyTest {
     }
 
     @Test
-    void whatCannotBeStoredInTimeIsGivenUpAndResumedLater() throws IOException {
+    void timedOutRecordsFailAndAreImportedOnResume() throws IOException {
         cluster.nodes()
                 .forEach(
                         node -> node.always(new Behaviour.Refuse(Status.Code.UNAVAILABLE, Reason.NOT_ENOUGH_REPLICAS)));
@@ -133,13 +134,13 @@ class ImportAndVerifyTest {
     }
 
     @Test
-    void ofSeveralRecordsOfOneKeyTheLastIsStored() throws IOException {
+    void lastRecordOfDuplicateKeyWins() throws IOException {
         Files.writeString(
                 input(),
                 IntStream.range(0, 500)
                         .mapToObj(i -> "{\"key\":\"k" + i % 3 + "\",\"value\":\"" + i + "\"}\n")
                         .collect(Collectors.joining()));
-        cluster.nodes().forEach(node -> node.behave(erratic(7)));
+        cluster.nodes().forEach(node -> node.setBehaviour(erratic(7)));
         Kv done = Kv.run("import", server, "--timeout=500ms", "--acked", acked().toString(), input().toString());
         assertThat(done.code()).as(done.err()).isEqualTo(0);
         cluster.nodes().forEach(node -> node.always(FakeNode.SERVE));
@@ -185,7 +186,7 @@ class ImportAndVerifyTest {
     }
 
     @Test
-    void aPipeIsPutAsItComesAndToldWhatOfItIsStored() throws IOException {
+    void streamsStandardInputAndReportsRecordsStoredBeforeError() throws IOException {
         Files.writeString(input(), "{\"key\":\"a\",\"value\":\"1\"}\n{\"key\":\"b\"}\n");
         InputStream before = System.in;
         try (InputStream pipe = Files.newInputStream(input())) {
@@ -202,7 +203,7 @@ class ImportAndVerifyTest {
     }
 
     @Test
-    void aDryRunShowsWhatWasUnderstoodAndStoresNothing() throws IOException {
+    void dryRunShowsParsedRecordsAndStoresNothing() throws IOException {
         Files.writeString(input(), "[{\"key\":\"a/b\",\"flags\":0,\"value\":\"aG9zdD1kYjE=\"}]");
         Kv dry = Kv.run("import", "--dry-run", server, input().toString());
         assertThat(dry.code()).as(dry.err()).isEqualTo(0);
@@ -216,7 +217,7 @@ class ImportAndVerifyTest {
     }
 
     @Test
-    void timesToLiveArePutAndWhatHasEndedIsNotCalledLost() throws IOException {
+    void importsTtlsAndVerifyIgnoresExpiredKeys() throws IOException {
         Files.writeString(input(), "key,value,ttl\na,1,1m\nb,2,1ms\n");
         assertThat(Kv.run("import", server, "--acked", acked().toString(), input().toString())
                         .code())
@@ -259,7 +260,7 @@ class ImportAndVerifyTest {
     }
 
     @Test
-    void verifyOfReplicasSaysAtOnceWhichNodeItCannotReach() throws IOException {
+    void verifyOfReplicasNamesUnreachableNode() throws IOException {
         importAll();
         cluster.kill(1);
         Kv replicas = Kv.run("verify", server, "--timeout=1s", "--replicas", "--acked", acked().toString());
@@ -268,7 +269,7 @@ class ImportAndVerifyTest {
     }
 
     @Test
-    void whatIsUnreadableIsNotCalledLost() throws IOException {
+    void verifyDistinguishesUnreadableFromLostKeys() throws IOException {
         importAll();
         cluster.nodes().forEach(node -> node.always(new Behaviour.Refuse(Status.Code.UNAVAILABLE, Reason.CANNOT_SAY)));
         Files.writeString(acked(), Files.readAllLines(acked()).getFirst() + "\n");
@@ -326,7 +327,7 @@ class ImportAndVerifyTest {
             case 2, 3 -> new Behaviour.ApplyAndFail(Status.Code.UNKNOWN, Reason.PEER_LOST);
             case 4, 5, 6, 7 -> new Behaviour.Refuse(Status.Code.RESOURCE_EXHAUSTED, Reason.OVERLOADED);
             case 8, 9 -> new Behaviour.Refuse(Status.Code.UNAVAILABLE, Reason.NOT_ENOUGH_REPLICAS);
-            case 10 -> new Behaviour.Bare(Status.UNAVAILABLE);
+            case 10 -> new Behaviour.FailWithPlainStatus(Status.UNAVAILABLE);
             default -> FakeNode.SERVE;
         };
     }

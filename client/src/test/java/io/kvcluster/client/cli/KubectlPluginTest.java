@@ -29,7 +29,7 @@ class KubectlPluginTest {
     @BeforeEach
     void install() throws IOException {
         // The addresses that the nodes advertise are unreachable from outside the cluster.
-        cluster.nodes().forEach(node -> node.nameItself("127.24.9.9:1"));
+        cluster.nodes().forEach(node -> node.advertiseAddress("127.24.9.9:1"));
         Files.copy(PLUGIN, script("kubectl-kv", ""), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
         script("kv", """
                 exec '%s' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' %s "$@"
@@ -66,7 +66,7 @@ class KubectlPluginTest {
     }
 
     @Test
-    void everyNodeIsReachedThroughForwardsThatEndWithTheCommand() throws Exception {
+    void forwardsPortsToEveryNodeAndStopsThemOnExit() throws Exception {
         Run status = run("status", "-n", "prod", "--timeout=60s");
         assertThat(status.code()).as(status.text()).isZero();
         assertThat(status.text()).contains("shop Ready").contains("2 of 2 up");
@@ -81,7 +81,7 @@ class KubectlPluginTest {
     }
 
     @Test
-    void aRestartIsAChangeOfTheTemplate() throws Exception {
+    void restartPatchesPodTemplate() throws Exception {
         Run restart = run("restart");
         assertThat(restart.code()).as(restart.text()).isZero();
         assertThat(Files.readString(directory.resolve("asked")))

@@ -48,7 +48,7 @@ class KvCommandsTest {
     }
 
     @Test
-    void putGetAndDeleteForPeople() {
+    void putGetAndDeletePrintTextOutput() {
         Kv put = Kv.run("put", server, "-c", "quorum", "greeting", "hello world");
         assertThat(put.code()).as(put.err()).isEqualTo(0);
         assertThat(put.out()).contains("put of 'greeting' applied: version").contains("quorum");
@@ -105,7 +105,7 @@ class KvCommandsTest {
     }
 
     @Test
-    void oneConditionAtMostAndAVersionThatIsOne() {
+    void rejectsMultipleConditionsAndInvalidVersion() {
         assertThat(Kv.run("put", server, "--if-absent", "--if-exists", "k", "1").code())
                 .isEqualTo(2);
         Kv none = Kv.run("put", server, "--if-version", "latest", "k", "1");
@@ -114,7 +114,7 @@ class KvCommandsTest {
     }
 
     @Test
-    void resultsForProgramsAreJsonAloneOnStandardOutput() {
+    void jsonOutputPrintsOnlyJson() {
         JsonNode put = Kv.run("put", server, "-o", "json", "k", "v").json();
         assertThat(put.path("outcome").asText()).isEqualTo("applied");
         assertThat(put.path("version").asLong()).isGreaterThan(1000);
@@ -128,13 +128,13 @@ class KvCommandsTest {
     }
 
     @Test
-    void resultsAreAlsoYaml() throws IOException {
+    void supportsYamlOutput() throws IOException {
         Kv put = Kv.run("put", server, "-o", "yaml", "k", "v");
         assertThat(new YAMLMapper().readTree(put.out()).path("key").asText()).isEqualTo("k");
     }
 
     @Test
-    void binaryKeysAndValuesTravelAsBase64AndAsFiles() throws IOException {
+    void supportsBinaryDataAsBase64AndFiles() throws IOException {
         Path file = directory.resolve("value");
         Files.write(file, new byte[] {0, (byte) 0xff, 10});
         assertThat(Kv.run("put", server, "--base64", "/w==", "--file", file.toString())
@@ -152,7 +152,7 @@ class KvCommandsTest {
     }
 
     @Test
-    void aNameWithAnAtSignIsTextAndADashIsNotGuessed() throws IOException {
+    void treatsAtSignLiterallyAndRejectsDashAsValue() throws IOException {
         Path file = Files.writeString(directory.resolve("alice"), "--nonsense");
         assertThat(Kv.run("put", server, "owner", "@" + file).code()).isEqualTo(0);
         assertThat(Kv.run("get", server, "owner").out()).isEqualTo("@" + file + System.lineSeparator());
@@ -181,7 +181,7 @@ class KvCommandsTest {
     }
 
     @Test
-    void anUnknownOutcomeIsExitCode3AndSaysHowToLook() {
+    void unknownOutcomeExitsWith3AndSuggestsQuorumRead() {
         cluster.nodes()
                 .forEach(node -> node.always(
                         new FakeNode.Behaviour.ApplyAndFail(Status.Code.DEADLINE_EXCEEDED, Reason.TIMEOUT)));
@@ -209,14 +209,14 @@ class KvCommandsTest {
     }
 
     @Test
-    void withoutAServerTheSentenceNamesTheAddressAndTheWayOut() {
+    void unreachableServerErrorNamesAddressAndFix() {
         Kv status = Kv.run("status", "--server", "127.0.0.1:1", "--timeout", "300ms");
         assertThat(status.code()).isEqualTo(1);
         assertThat(status.err()).contains("no response from 127.0.0.1:1").contains("$KV_SERVER");
     }
 
     @Test
-    void aBatchTellsEachOutcome() throws IOException {
+    void batchReportsEachOutcome() throws IOException {
         Path file = directory.resolve("ops");
         Files.writeString(file, """
                 {"op": "put", "key": "a", "value": "1"}
@@ -273,7 +273,7 @@ class KvCommandsTest {
     }
 
     @Test
-    void aBrokenBatchLineIsNamed() throws IOException {
+    void invalidBatchLineIsReportedWithLineNumber() throws IOException {
         Path file = directory.resolve("ops");
         Files.writeString(
                 file, "{\"op\": \"put\", \"key\": \"a\", \"value\": \"1\"}\n{\"op\": \"swap\", \"key\": \"a\"}\n");
@@ -290,7 +290,7 @@ class KvCommandsTest {
     }
 
     @Test
-    void statusTellsWhetherAllKeysAreServed() {
+    void statusReportsWhetherAllKeysAreServed() {
         Kv status = Kv.run("status", server);
         assertThat(status.code()).as(status.err()).isEqualTo(0);
         assertThat(status.out())
@@ -304,13 +304,13 @@ class KvCommandsTest {
 
     @Test
     void statusFailsWhenSomePartitionHasNoMajority() {
-        cluster.node(1).showAs(false);
+        cluster.node(1).setReportedUp(false);
         Kv degraded = Kv.run("status", server);
         assertThat(degraded.code()).isEqualTo(0);
         assertThat(degraded.out())
                 .contains("2 of 3 up; down: fake-1")
                 .contains("16 partitions have a replica that is down");
-        cluster.node(2).showAs(false);
+        cluster.node(2).setReportedUp(false);
         Kv broken = Kv.run("status", server);
         assertThat(broken.code()).isEqualTo(1);
         assertThat(broken.out()).contains("no majority for 16 partitions");
@@ -318,7 +318,7 @@ class KvCommandsTest {
     }
 
     @Test
-    void nodesMappingAndRingShowWhatTheNodesSay() {
+    void nodesMappingAndRingPrintClusterState() {
         assertThat(Kv.run("nodes", server).out())
                 .contains("NAME")
                 .contains("fake-2")
@@ -339,7 +339,7 @@ class KvCommandsTest {
     }
 
     @Test
-    void theMappingOfAPartitionThatMovesNamesBothSets() {
+    void mappingOfMovingPartitionShowsTargetReplicas() {
         int partition = cluster.ring().partitionOf("k".getBytes(StandardCharsets.UTF_8));
         assertThat(Kv.run("mapping", server, "-o", "json", "k").json().has("move"))
                 .isFalse();

@@ -29,7 +29,7 @@ class KvProcessTest {
     }
 
     @Test
-    void keysBeyondAsciiStayTwoKeysWithoutAUtf8Locale() throws Exception {
+    void nonAsciiKeysStayDistinctWithoutUtf8Locale() throws Exception {
         assertThat(kv("put", "\u043a\u043b\u044e\u0447", "a")).startsWith("put of".getBytes(UTF_8));
         assertThat(kv("put", "\u043a\u043b\u0438\u0447", "\u20ac")).startsWith("put of".getBytes(UTF_8));
         assertThat(cluster.node(0).map().keySet())
@@ -39,7 +39,7 @@ class KvProcessTest {
     }
 
     @Test
-    void aFileGetsTheBytesOfAValueAndNothingElse() throws Exception {
+    void redirectedGetWritesExactValueBytes() throws Exception {
         byte[] value = HexFormat.of().parseHex("00ff0a0d80");
         cluster.node(0).map().put(ByteString.copyFromUtf8("bin"), new FakeNode.Stored(ByteString.copyFrom(value), 1));
         assertThat(kv("get", "bin")).isEqualTo(value);

@@ -38,7 +38,7 @@ class KvUsageTest {
                 "bench --rate 0                        | rate is 0.0, but must be 0.1..1000000 per second",
                 "bench --reads 1,2,3,4,5,6,7,8,9 --concurrency 1,2,3,4,5,6,7,8 | at most 64"
             })
-    void wrongArgumentsAreExitCode2AndASentence(String arguments, String sentence) {
+    void invalidArgumentsExitWith2AndPrintError(String arguments, String sentence) {
         Kv kv = Kv.run(arguments.isEmpty() ? new String[0] : arguments.split(" "));
         assertThat(kv.err()).contains(sentence);
         assertThat(kv.code()).isEqualTo(2);

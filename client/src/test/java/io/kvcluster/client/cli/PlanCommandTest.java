@@ -24,7 +24,7 @@ class PlanCommandTest {
                          {"name": "demo-4", "becomes": "JOINS", "gets": 38, "gives": 0, "bytes": 1572864}],
              "obstacles": ["demo-2 does not serve"]}""";
 
-    private final List<String> asked = Collections.synchronizedList(new ArrayList<>());
+    private final List<String> requests = Collections.synchronizedList(new ArrayList<>());
     private volatile int code = 200;
     private volatile String body = PLAN;
     private HttpServer server;
@@ -34,7 +34,7 @@ class PlanCommandTest {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {
-                asked.add(exchange.getRequestURI().toString());
+                requests.add(exchange.getRequestURI().toString());
                 byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(code, bytes.length);
                 exchange.getResponseBody().write(bytes);
@@ -56,10 +56,10 @@ class PlanCommandTest {
     }
 
     @Test
-    void itTellsPeopleWhatWouldMove() {
+    void printsPlannedMoves() {
         Kv plan = plan("--replicas", "5");
         assertThat(plan.code()).as(plan.err()).isZero();
-        assertThat(asked).containsExactly("/plan?replicas=5");
+        assertThat(requests).containsExactly("/plan?replicas=5");
         assertThat(plan.out().lines())
                 .contains(
                         "ns/demo at epoch 7, to 5 members, 3 copies, quorums 2/2",
@@ -71,7 +71,7 @@ class PlanCommandTest {
     }
 
     @Test
-    void everyChangeIsPassedOnAndProgramsGetTheAnswerItself() {
+    void forwardsAllOptionsAndPrintsResponseAsJson() {
         Kv plan = plan(
                 "--cluster=ns/demo",
                 "--replicas=5",
@@ -80,14 +80,14 @@ class PlanCommandTest {
                 "--replace=demo-1",
                 "-o",
                 "json");
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly("/clusters/ns/demo/plan?replicas=5&replicationFactor=2&zones=a%2Cb+c&replace=demo-1");
         assertThat(plan.json().path("copies").asInt()).isEqualTo(76);
         assertThat(plan.err()).isEmpty();
     }
 
     @Test
-    void whatTheOperatorRefusesIsSaidInItsWords() {
+    void printsOperatorErrorVerbatim() {
         code = 400;
         body = "{\"detail\": \"spec.replicas is 0 but must be from 1 to 256\"}";
         Kv refused = plan("--replicas=0");
@@ -100,7 +100,7 @@ class PlanCommandTest {
     }
 
     @Test
-    void anythingElseIsASentence() {
+    void explainsInvalidArgumentsAndUnexpectedResponses() {
         body = "<html>";
         assertThat(plan().err()).contains("is not a kvcluster operator: HTTP 200");
         assertThat(plan("--cluster=demo").err())

@@ -19,7 +19,7 @@ class RepairCommandTest {
     }
 
     @Test
-    void itBeginsOnEveryNodeAndEndsWhenAllAreThrough() {
+    void startsOnEveryNodeAndWaitsForCompletion() {
         Kv repair = Kv.run("repair", server);
         assertThat(repair.code()).as(repair.err()).isEqualTo(0);
         assertThat(repair.out())
@@ -34,7 +34,7 @@ class RepairCommandTest {
     }
 
     @Test
-    void fullTellsWhatWasReadBackAndChosenPartitionsAreAskedFor() {
+    void fullRepairOfSelectedPartitionsReportsScrubbedRecords() {
         JsonNode json = Kv.run("repair", server, "--full", "--partition=3,5", "-o", "json")
                 .json();
         assertThat(json.path("complete").asBoolean()).isTrue();
@@ -51,7 +51,7 @@ class RepairCommandTest {
 
     @Test
     void aNodeThatIsDownIsNamedAndTheRestIsRepaired() {
-        cluster.node(2).showAs(false);
+        cluster.node(2).setReportedUp(false);
         Kv repair = Kv.run("repair", server);
         assertThat(repair.code()).isEqualTo(1);
         assertThat(repair.out()).contains("fake-1").doesNotContain("fake-2");
@@ -60,8 +60,8 @@ class RepairCommandTest {
     }
 
     @Test
-    void whatIsNotThroughInTimeIsSaidAndGoesOn() {
-        cluster.node(1).repair.stick();
+    void reportsUnfinishedRepairAtTimeLimit() {
+        cluster.node(1).repair.stall();
         Kv repair = Kv.run("repair", server, "--limit=1s");
         assertThat(repair.code()).isEqualTo(1);
         assertThat(repair.err())
@@ -71,7 +71,7 @@ class RepairCommandTest {
 
     @Test
     void replicasThatDifferAreCounted() {
-        cluster.node(1).repair.differ();
+        cluster.node(1).repair.diverge();
         Kv repair = Kv.run("repair", server);
         assertThat(repair.code()).isEqualTo(0);
         assertThat(repair.out()).contains("the replicas of 16 partitions currently differ");
@@ -79,8 +79,8 @@ class RepairCommandTest {
     }
 
     @Test
-    void itCanBeBegunOnlyAndBeEnded() {
-        cluster.nodes().forEach(node -> node.repair.stick());
+    void startsWithoutWaitingAndCancels() {
+        cluster.nodes().forEach(node -> node.repair.stall());
         Kv begun = Kv.run("repair", server, "--no-wait");
         assertThat(begun.code()).as(begun.err()).isEqualTo(0);
         assertThat(begun.out()).contains("started on 3 of 3 nodes");
@@ -92,7 +92,7 @@ class RepairCommandTest {
     }
 
     @Test
-    void wrongRequestsAreRefusedWithTheRule() {
+    void rejectsInvalidRequestsWithExplanation() {
         Kv partition = Kv.run("repair", server, "--partition=99");
         assertThat(partition.code()).isEqualTo(2);
         assertThat(partition.err()).contains("partitions names 99: 0..15 is allowed");
@@ -102,7 +102,7 @@ class RepairCommandTest {
     }
 
     @Test
-    void statusTellsHowReplicasAreKeptEqual() {
+    void statusReportsRepairHintsAndTombstones() {
         Kv status = Kv.run("status", server);
         assertThat(status.out())
                 .contains("repair       no pair of replicas is known to differ; last full round not yet")

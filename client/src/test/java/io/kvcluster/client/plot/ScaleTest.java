@@ -60,7 +60,7 @@ class ScaleTest {
     }
 
     @Test
-    void valuesThatAreNoNumbersAreRefused() {
+    void rejectsNanAndMismatchedSeriesLengths() {
         assertThatThrownBy(() -> new Series("p99", List.of(1.0), List.of(Double.NaN)))
                 .hasMessageContaining("p99");
         assertThatThrownBy(() -> new Series("p99", List.of(1.0), List.of())).hasMessageContaining("1 x values and 0");

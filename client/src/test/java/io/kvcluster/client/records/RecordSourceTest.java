@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordSourceTest {
-    private static final String TWO =
+    private static final String TWO_RECORDS =
             "{\"key\": \"a\", \"value\": \"1\"}\n{\"key\": \"b\", \"value\": \"dr\u00fcben \u20ac\"}\n";
 
     @Test
@@ -59,7 +59,7 @@ class RecordSourceTest {
                 "{'db':0,'key':'a','ttl':-1,'type':'string','value':'1','size':1}\n"
                         + "{'db':0,'key':'b','ttl':-1,'type':'string','value':'2','size':1}",
             })
-    void theSameTwoRecordsInTheWaysThatPeopleAndProgramsWriteThem(String text) throws IOException {
+    void readsSameRecordsFromEachSupportedFormat(String text) throws IOException {
         assertThat(read(text.replace('\'', '"'))).containsExactly(entry("a", "1"), entry("b", "2"));
     }
 
@@ -74,8 +74,8 @@ class RecordSourceTest {
         "UTF-16LE, ''",
         "UTF-16BE, ''"
     })
-    void textIsDecodedByItsMarkOrItsZeros(String charset, String mark) throws IOException {
-        byte[] text = TWO.getBytes(Charset.forName(charset));
+    void detectsEncodingFromByteOrderMarkOrZeroBytes(String charset, String mark) throws IOException {
+        byte[] text = TWO_RECORDS.getBytes(Charset.forName(charset));
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         file.writeBytes(HexFormat.of().parseHex(mark));
         file.writeBytes(text);
@@ -85,8 +85,8 @@ class RecordSourceTest {
     }
 
     @Test
-    void aCodePageIsToldByItsLineAndReadWhenItIsNamed() throws IOException {
-        byte[] text = TWO.getBytes("windows-1252");
+    void rejectsLegacyEncodingUnlessSpecified() throws IOException {
+        byte[] text = TWO_RECORDS.getBytes("windows-1252");
         assertThatThrownBy(() -> read(text, ReadOptions.DEFAULT))
                 .hasMessage("line 2: byte FC is not valid UTF-8. Specify the file's encoding, for example"
                         + " with --encoding windows-1252");
@@ -120,7 +120,7 @@ class RecordSourceTest {
                 "12                                                    ~ 12 found where an object",
                 "{'key': 'k', 'value                                   ~ the file ends in the middle of a record",
             })
-    void whatCannotBeKeptIsRefusedWithLineValueAndRemedy(String line, String problem) {
+    void rejectsInvalidOrLossyRecordWithLineValueAndFix(String line, String problem) {
         String text = "{\"key\": \"a\", \"value\": \"1\"}\n" + line.replace('\'', '"');
         assertThatThrownBy(() -> read(text))
                 .isInstanceOf(IOException.class)
@@ -145,7 +145,7 @@ class RecordSourceTest {
                 "a,1|b,2                                                              ~ input begins with \"a,1\": it is neither JSON nor CSV",
                 "<html>                                                               ~ neither JSON nor CSV",
             })
-    void exportsAndTablesThatWouldLoseSomethingAreRefused(String text, String problem) {
+    void rejectsInvalidOrLossyExportsAndCsv(String text, String problem) {
         assertThatThrownBy(() -> read(text.replace('\'', '"').replace('|', '\n')))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(problem);
@@ -168,7 +168,7 @@ class RecordSourceTest {
     }
 
     @Test
-    void numbersAreStoredAsTheyAreWrittenAndOtherJsonOnlyWhenAsked() throws IOException {
+    void storesNumbersVerbatimAndOtherJsonOnlyWithJsonValues() throws IOException {
         assertThat(
                         read(
                                 "{\"key\":\"a\",\"value\":1.10}{\"key\":\"b\",\"value\":1e3}{\"key\":\"c\",\"value\":12345678901234567890123}"))
@@ -182,7 +182,7 @@ class RecordSourceTest {
     }
 
     @Test
-    void aFormThatGivesNothingAwayIsNamed() throws IOException {
+    void ambiguousFormatMustBeSpecified() throws IOException {
         String text = "{\"key\":\"a\",\"value\":\"MQ==\"}";
         assertThat(read(text)).containsExactly(entry("a", "MQ=="));
         assertThat(read(text.getBytes(UTF_8), ReadOptions.DEFAULT.as(InputFormat.CONSUL)))
@@ -190,7 +190,7 @@ class RecordSourceTest {
     }
 
     @Test
-    void stanzasKeepTheirBytesAndTakeTheirNamesFromThreeFields() throws IOException {
+    void storesStanzasVerbatimKeyedByPackageVersionAndArchitecture() throws IOException {
         String first = "Package: a\nVersion: 1:2~3\nArchitecture: amd64\nDescription: d\n  indented\n\tby tab\n";
         String second = "Architecture: all\nPackage: b\nVersion: 1\nMaintainer: J\u00fcrgen\n";
         assertThat(read(first + "\n\n" + second))
@@ -198,7 +198,7 @@ class RecordSourceTest {
     }
 
     @Test
-    void whatIsNoPackageIndexIsRefusedAtItsLine() {
+    void rejectsInvalidPackageIndexWithLineNumber() {
         ReadOptions debian = ReadOptions.DEFAULT.as(InputFormat.DEBIAN_PACKAGES);
         assertThatThrownBy(() -> read("Package: a\nhello world\n".getBytes(UTF_8), debian))
                 .hasMessageContaining("line 2");
@@ -215,14 +215,14 @@ class RecordSourceTest {
         "504b0304, Save a spreadsheet as CSV",
         "524544495330303131, redis-dump"
     })
-    void otherCompressionsSayHow(String begin, String way) {
+    void unsupportedFileTypeErrorSuggestsConversion(String begin, String way) {
         byte[] file = Arrays.copyOf(HexFormat.of().parseHex(begin), 100);
         assertThatThrownBy(() -> read(file, ReadOptions.DEFAULT)).hasMessageContaining(way);
     }
 
     @Test
-    void packedDataThatIsCutOffSaysSo() throws IOException {
-        byte[] packed = gzip(TWO.repeat(1000).getBytes(UTF_8));
+    void reportsTruncatedGzipInput() throws IOException {
+        byte[] packed = gzip(TWO_RECORDS.repeat(1000).getBytes(UTF_8));
         assertThatThrownBy(() -> read(Arrays.copyOf(packed, packed.length - 20), ReadOptions.DEFAULT))
                 .hasMessageContaining("truncated or corrupt");
     }
@@ -240,7 +240,7 @@ class RecordSourceTest {
 
     /** A pipe delivers input in arbitrary chunks. An error many chunks later must still report the correct line. */
     @Test
-    void linesAreCountedOverAllPieces() {
+    void countsLinesAcrossInputChunks() {
         String many = "{\"key\": \"k\", \"value\": \"v\u00fc\"}\r\n".repeat(5000);
         byte[] all = (many + "{\"key\": \"k\", \"value\": v}").getBytes(UTF_8);
         List<ByteArrayInputStream> pieces = new ArrayList<>();

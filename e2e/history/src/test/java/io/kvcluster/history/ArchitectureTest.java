@@ -23,7 +23,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void timeComesThroughTheConstructor() {
+    void doesNotReadSystemClock() {
         noClasses()
                 .should()
                 .callMethod(System.class, "nanoTime")

@@ -21,7 +21,7 @@ class HistoryFileTest {
     private final AtomicLong clock = new AtomicLong(100);
 
     @Test
-    void whatIsRecordedIsRead() throws IOException {
+    void readsBackRecordedOperations() throws IOException {
         Path path = directory.resolve("h.jsonl");
         try (HistoryFile file = HistoryFile.create(path)) {
             HistoryRecorder recorder = new HistoryRecorder(clock::getAndIncrement, file);

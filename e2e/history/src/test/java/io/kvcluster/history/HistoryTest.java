@@ -42,7 +42,7 @@ class HistoryTest {
     }
 
     @Test
-    void aViolationReadsAsASentenceAndALinePerOperationInTimeOrder() {
+    void formatsViolationWithOneLinePerOperationInTimeOrder() {
         History history = History.of(
                 new Operation(1, "a", "k", Action.put("1"), Outcome.applied(), 5_000_000, 6_000_000),
                 new Operation(2, "a", "k", Action.put("2"), Outcome.applied(), 7_000_000, 8_000_000),
@@ -57,7 +57,7 @@ class HistoryTest {
     }
 
     @Test
-    void aSearchThatMeetsItsLimitIsUndecidedAndNoPass() {
+    void searchThatReachesLimitIsUndecidedAndDoesNotPass() {
         History history = History.of(
                 new Operation(1, "a", "k", Action.put("1"), Outcome.applied(), 0, 10),
                 new Operation(2, "b", "k", Action.delete(), Outcome.applied(), 0, 10),

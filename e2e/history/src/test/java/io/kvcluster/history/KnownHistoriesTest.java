@@ -34,7 +34,7 @@ class KnownHistoriesTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void theDefinitionOfLinearizabilityAgrees(KnownHistory known) {
+    void referenceCheckerAgreesWithKnownHistories(KnownHistory known) {
         assertThat(NaiveRegister.isLinearizable(known.history().operations()))
                 .as(known.description())
                 .isEqualTo(!known.isBad());
@@ -42,7 +42,7 @@ class KnownHistoriesTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void namesSayWhatTheyAre(KnownHistory known) {
+    void namePrefixMatchesExpectedVerdict(KnownHistory known) {
         assertThat(known.name()).startsWith(known.isBad() ? "bad-" : "good-");
     }
 
@@ -57,7 +57,7 @@ class KnownHistoriesTest {
     }
 
     @Test
-    void aCheckThatAcceptsEverythingMakesNoJudge() {
+    void checkerRejectsCheckThatAcceptsEverything() {
         HistoryCheck blind = named("linearizable", true);
         assertThatThrownBy(() -> new HistoryChecker(blind))
                 .isInstanceOf(IllegalStateException.class)
@@ -65,7 +65,7 @@ class KnownHistoriesTest {
     }
 
     @Test
-    void aCheckThatRejectsEverythingMakesNoJudge() {
+    void checkerRejectsCheckThatRejectsEverything() {
         HistoryCheck paranoid = named("linearizable", false);
         assertThatThrownBy(() -> new HistoryChecker(paranoid))
                 .isInstanceOf(IllegalStateException.class)
@@ -73,7 +73,7 @@ class KnownHistoriesTest {
     }
 
     @Test
-    void aCheckThatNoBadHistoryTestsMakesNoJudge() {
+    void checkerRejectsCheckWithoutKnownBadHistory() {
         HistoryCheck untested = named("sounds good", true);
         assertThatThrownBy(() -> new HistoryChecker(untested))
                 .isInstanceOf(IllegalStateException.class)
@@ -81,7 +81,7 @@ class KnownHistoriesTest {
     }
 
     @Test
-    void theShippedJudgesAreProven() {
+    void builtInCheckersPassSelfTest() {
         assertThat(HistoryChecker.linearizable().check(History.of()).passed()).isTrue();
         assertThat(HistoryChecker.convergent(0).check(History.of()).passed()).isTrue();
         assertThat(new HistoryChecker(new MonotonicReads()).check(History.of()).passed())

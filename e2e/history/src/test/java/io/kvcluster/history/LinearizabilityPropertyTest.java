@@ -14,15 +14,15 @@ class LinearizabilityPropertyTest {
     private final Linearizability linearizability = new Linearizability();
 
     @Property(tries = 4000)
-    void agreesWithTheDefinitionOnRandomOperations(@ForAll long seed, @ForAll @IntRange(min = 1, max = 8) int size) {
-        agree(randomOperations(new Random(seed), size));
+    void agreesWithReferenceCheckerOnRandomOperations(@ForAll long seed, @ForAll @IntRange(min = 1, max = 8) int size) {
+        assertAgreesWithReferenceChecker(randomOperations(new Random(seed), size));
     }
 
     @Property(tries = 4000)
-    void agreesWithTheDefinitionOnAtomicTrafficWithOneWrongAnswer(@ForAll long seed) {
+    void agreesWithReferenceCheckerOnAtomicTrafficWithOneAlteredRead(@ForAll long seed) {
         Random random = new Random(seed);
         List<Operation> operations = new RegisterTraffic(random).onOneKey("k", 3, 1 + random.nextInt(4), 0.2, 0.3);
-        agree(withOneAnswerChanged(operations, random));
+        assertAgreesWithReferenceChecker(withOneReadAltered(operations, random));
     }
 
     @Property(tries = 500)
@@ -35,7 +35,7 @@ class LinearizabilityPropertyTest {
     @Property(tries = 1000)
     void explanationsAreThemselvesNotLinearizableAndSmall(@ForAll long seed) {
         Random random = new Random(seed);
-        List<Operation> operations = withOneAnswerChanged(
+        List<Operation> operations = withOneReadAltered(
                 new RegisterTraffic(random).onOneKey("k", 3, 1 + random.nextInt(4), 0.2, 0.3), random);
         if (linearizability.check(new History(operations)) instanceof Verdict.Violated(List<Violation> violations)) {
             Violation violation = violations.getFirst();
@@ -50,10 +50,11 @@ class LinearizabilityPropertyTest {
 
     /** The histories include compare-and-set operations. Most of them are not linearizable. */
     @Property(tries = 4000)
-    void compareAndSetIsNeverBlamedForWhatHasAnOrder(@ForAll long seed, @ForAll @IntRange(min = 2, max = 8) int size) {
+    void compareAndSetCheckAcceptsEveryLinearizableHistory(
+            @ForAll long seed, @ForAll @IntRange(min = 2, max = 8) int size) {
         Random random = new Random(seed);
         List<Operation> operations = randomOperations(random, size).stream()
-                .map(operation -> random.nextBoolean() ? overAnother(operation, random, size) : operation)
+                .map(operation -> random.nextBoolean() ? asCompareAndSet(operation, random, size) : operation)
                 .toList();
         boolean right = NaiveRegister.isLinearizable(operations);
         boolean accepted = new CompareAndSet().check(new History(operations)).holds();
@@ -61,7 +62,7 @@ class LinearizabilityPropertyTest {
         assertThat(accepted || !right).as(operations.toString()).isTrue();
     }
 
-    private static Operation overAnother(Operation operation, Random random, int size) {
+    private static Operation asCompareAndSet(Operation operation, Random random, int size) {
         return operation.action() instanceof Action.Put(String value, String _)
                 ? new Operation(
                         operation.id(),
@@ -74,7 +75,7 @@ class LinearizabilityPropertyTest {
                 : operation;
     }
 
-    private void agree(List<Operation> operations) {
+    private void assertAgreesWithReferenceChecker(List<Operation> operations) {
         boolean expected = NaiveRegister.isLinearizable(operations);
         Statistics.label("linearizable").collect(expected);
         assertThat(linearizability.check(new History(operations)).holds())
@@ -108,7 +109,7 @@ class LinearizabilityPropertyTest {
         return Outcome.applied();
     }
 
-    private static List<Operation> withOneAnswerChanged(List<Operation> operations, Random random) {
+    private static List<Operation> withOneReadAltered(List<Operation> operations, Random random) {
         List<Operation> changed = new ArrayList<>(operations);
         List<Integer> reads = new ArrayList<>();
         List<String> values = new ArrayList<>();

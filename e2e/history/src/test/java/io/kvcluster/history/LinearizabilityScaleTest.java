@@ -15,7 +15,7 @@ class LinearizabilityScaleTest {
     private static final int KEYS = 50;
 
     @Test
-    void judgesTwoHundredThousandOperationsOnFiftyHotKeys() {
+    void checksTwoHundredThousandOperationsOnFiftyHotKeys() {
         History history = new History(traffic());
         assertThat(history.operations()).hasSize(200_000);
         Verdict verdict = new Linearizability().check(history);
@@ -23,7 +23,7 @@ class LinearizabilityScaleTest {
     }
 
     @Test
-    void findsTheOneStaleReadAmongThem() {
+    void findsSingleStaleReadInLargeHistory() {
         List<Operation> operations = traffic();
         int victim = lastReadOf("key7", operations);
         operations.set(victim, RegisterTraffic.withOutcome(operations.get(victim), firstPutOf("key7", operations)));
@@ -37,7 +37,7 @@ class LinearizabilityScaleTest {
     }
 
     @Test
-    void findsAnAcknowledgedPutThatIsGoneAmongDeletesAndExplainsItWithAFewOperations() {
+    void findsLostWriteAmongDeletesWithMinimalCounterexample() {
         List<Operation> operations = traffic();
         long end =
                 operations.stream().mapToLong(Operation::completedNanos).max().orElseThrow();
@@ -58,10 +58,9 @@ class LinearizabilityScaleTest {
     @Tag("timing")
     void eachCheckTakesAtMostTwentySeconds() {
         Duration limit = Duration.ofSeconds(20);
-        Assertions.assertTimeout(limit, this::judgesTwoHundredThousandOperationsOnFiftyHotKeys);
-        Assertions.assertTimeout(limit, this::findsTheOneStaleReadAmongThem);
-        Assertions.assertTimeout(
-                limit, this::findsAnAcknowledgedPutThatIsGoneAmongDeletesAndExplainsItWithAFewOperations);
+        Assertions.assertTimeout(limit, this::checksTwoHundredThousandOperationsOnFiftyHotKeys);
+        Assertions.assertTimeout(limit, this::findsSingleStaleReadInLargeHistory);
+        Assertions.assertTimeout(limit, this::findsLostWriteAmongDeletesWithMinimalCounterexample);
     }
 
     private static List<Operation> traffic() {

@@ -37,8 +37,8 @@ final class NaiveRegister {
                 continue;
             }
             finished &= operation.outcome() instanceof Outcome.Unknown;
-            if (mayBeNext(operation, state) && explains(operation, state)) {
-                if (canFinish(new State(state.done | 1L << i, after(operation, state)))) {
+            if (mayBeNext(operation, state) && isConsistentWith(operation, state)) {
+                if (canFinish(new State(state.done | 1L << i, valueAfter(operation, state)))) {
                     return true;
                 }
             }
@@ -55,7 +55,7 @@ final class NaiveRegister {
         return true;
     }
 
-    private static boolean explains(Operation operation, State state) {
+    private static boolean isConsistentWith(Operation operation, State state) {
         if (operation.action() instanceof Action.Put put && put.expected() != null) {
             return state.value.equals(Optional.of(put.expected()));
         }
@@ -66,7 +66,7 @@ final class NaiveRegister {
         };
     }
 
-    private static Optional<String> after(Operation operation, State state) {
+    private static Optional<String> valueAfter(Operation operation, State state) {
         return switch (operation.action()) {
             case Action.Get _ -> state.value;
             case Action.Put(String value, String _) -> Optional.of(value);

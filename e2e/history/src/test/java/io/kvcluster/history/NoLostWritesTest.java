@@ -12,13 +12,13 @@ class NoLostWritesTest {
             new Operation(4, "b", "k", Action.get(), Outcome.found("2"), 60, 70));
 
     @Test
-    void judgesOnlyReadsFromTheGivenMoment() {
+    void checksOnlyReadsFromGivenTimeOnwards() {
         assertThat(new NoLostWrites(40).check(LATE_LOSS)).isInstanceOf(Verdict.Violated.class);
         assertThat(new NoLostWrites(41).check(LATE_LOSS)).isEqualTo(new Verdict.Holds(4, 1));
     }
 
     @Test
-    void anUnknownPutMayComeBackOverALaterOne() {
+    void putWithUnknownOutcomeMayOverwriteLaterPut() {
         History history = History.of(
                 new Operation(1, "a", "k", Action.put("1"), Outcome.unknown("TIMEOUT"), 0, 10),
                 new Operation(2, "a", "k", Action.put("2"), Outcome.applied(), 20, 30),
@@ -27,7 +27,7 @@ class NoLostWritesTest {
     }
 
     @Test
-    void aDeleteInvokedAfterTheReadExplainsNothing() {
+    void laterDeleteDoesNotJustifyAbsentRead() {
         History history = History.of(
                 new Operation(1, "a", "k", Action.put("1"), Outcome.applied(), 0, 10),
                 new Operation(2, "b", "k", Action.get(), Outcome.absent(), 20, 30),

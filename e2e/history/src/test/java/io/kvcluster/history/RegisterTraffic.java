@@ -41,7 +41,7 @@ final class RegisterTraffic {
             }
         }
         timed.sort(Comparator.comparingLong(Timed::instant));
-        return answered(timed);
+        return withReadResults(timed);
     }
 
     private Operation draft(String client, String key, long from, long to, double unknown, double deletes) {
@@ -56,7 +56,7 @@ final class RegisterTraffic {
         return new Operation(++id, client, key, Action.get(), Outcome.absent(), from, to);
     }
 
-    private static List<Operation> answered(List<Timed> timed) {
+    private static List<Operation> withReadResults(List<Timed> timed) {
         Optional<String> held = Optional.empty();
         List<Operation> operations = new ArrayList<>();
         for (Timed one : timed) {

@@ -42,7 +42,7 @@ final class Availability {
     }
 
     Availability(ChaosRun run) {
-        run.faults().stream().filter(fault -> fault.kind().takesReplicaAway()).forEach(this::addWindow);
+        run.faults().stream().filter(fault -> fault.kind().disablesReplica()).forEach(this::addWindow);
         for (Population population : run.populations()) {
             population.history().operations().stream()
                     .filter(Traffic::isRequest)
@@ -53,7 +53,7 @@ final class Availability {
     private void addWindow(InjectedFault fault) {
         long from = fault.fault().fromNanos();
         long to = fault.fault().toNanos()
-                + fault.recovery().whole().orElse(Duration.ZERO).toNanos();
+                + fault.recovery().timeToHealthy().orElse(Duration.ZERO).toNanos();
         for (Window other : windows) {
             if (other.overlaps(from, to)) {
                 overlaps.add(new Window("", Math.max(from, other.fromNanos()), Math.min(to, other.toNanos())));

@@ -19,18 +19,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * deliberately overlap with node faults. Restarts and lost disks do not (see {@link ChaosState}).
  */
 final class ChangeLane implements Runnable {
-    static final Shape HOME = Shape.of(3, 3);
-    private static final Shape SIX = Shape.of(6, 3);
-    private static final Shape FOUR_COPIES = Shape.of(6, 4);
+    static final Shape INITIAL_SHAPE = Shape.of(3, 3);
+    private static final Shape SIX_MEMBERS = Shape.of(6, 3);
+    private static final Shape FOUR_REPLICAS = Shape.of(6, 4);
     private static final Shape OTHER_QUORUMS = new Shape(6, 4, 2, 3);
     /** Single-leader mode, with read quorum 1 and write quorum 2. */
-    private static final Shape LED = new Shape(3, 3, 1, 2);
+    private static final Shape SINGLE_LEADER_SHAPE = new Shape(3, 3, 1, 2);
 
     private static final Duration LIMIT = Duration.ofMinutes(8 * Settings.slowness());
-    private static final Duration BETWEEN = Duration.ofSeconds(1);
-    private static final Duration LED_FOR = Duration.ofSeconds(15);
+    private static final Duration STEP_PAUSE = Duration.ofSeconds(1);
+    private static final Duration SINGLE_LEADER_DURATION = Duration.ofSeconds(15);
 
-    private static final List<FaultKind> CHANGES_OF_MEMBERS = List.of(
+    private static final List<FaultKind> RING_CHANGES = List.of(
             FaultKind.SCALE_UP, FaultKind.MORE_COPIES, FaultKind.QUORUMS, FaultKind.FEWER_COPIES, FaultKind.SCALE_DOWN);
 
     private final ChaosState state;
@@ -39,8 +39,8 @@ final class ChangeLane implements Runnable {
     private final Restarts restarts;
     private final LostDisks disks;
     private final Random random;
-    private final Set<String> home;
-    private Shape shape = HOME;
+    private final Set<String> initialPods;
+    private Shape shape = INITIAL_SHAPE;
 
     ChangeLane(ChaosState state, List<FaultKind> kinds, long seed) {
         this.state = state;
@@ -49,13 +49,13 @@ final class ChangeLane implements Runnable {
         this.random = new Random(seed);
         this.restarts = new Restarts(state, LIMIT);
         this.disks = new LostDisks(state, LIMIT, random);
-        this.home = Set.copyOf(cluster.podNames());
+        this.initialPods = Set.copyOf(cluster.podNames());
     }
 
     @Override
     public void run() {
         while (!state.isOver()) {
-            if (state.isExtended() && CHANGES_OF_MEMBERS.stream().allMatch(state::isOften)) {
+            if (state.isExtended() && RING_CHANGES.stream().allMatch(state::isInjectedOftenEnough)) {
                 restartsAndDisks();
                 continue;
             }
@@ -64,15 +64,15 @@ final class ChangeLane implements Runnable {
             if (lostAtSix) {
                 step(FaultKind.LOST_DISK, () -> disks.lose(shape));
             }
-            step(FaultKind.MORE_COPIES, this::moreCopies);
+            step(FaultKind.MORE_COPIES, this::raiseReplicationFactor);
             step(FaultKind.QUORUMS, () -> quorums("2 and 3 of 4", "{\"read\": 2, \"write\": 3}", OTHER_QUORUMS));
-            step(FaultKind.QUORUMS, () -> quorums("a majority of 4", "null", FOUR_COPIES));
-            step(FaultKind.FEWER_COPIES, this::fewerCopies);
+            step(FaultKind.QUORUMS, () -> quorums("a majority of 4", "null", FOUR_REPLICAS));
+            step(FaultKind.FEWER_COPIES, this::lowerReplicationFactor);
             step(FaultKind.SCALE_DOWN, this::scaleDown);
             step(FaultKind.SINGLE_LEADER, this::singleLeader);
             if (lostAtSix) {
-                step(FaultKind.MIXED_VERSIONS, () -> restarts.mixed(HOME));
-                step(FaultKind.ROLLING_RESTART, () -> restarts.rolling(HOME));
+                step(FaultKind.MIXED_VERSIONS, () -> restarts.mixed(INITIAL_SHAPE));
+                step(FaultKind.ROLLING_RESTART, () -> restarts.rolling(INITIAL_SHAPE));
             } else {
                 restartsAndDisks();
             }
@@ -80,52 +80,52 @@ final class ChangeLane implements Runnable {
     }
 
     private void restartsAndDisks() {
-        step(FaultKind.MIXED_VERSIONS, () -> restarts.mixed(HOME));
+        step(FaultKind.MIXED_VERSIONS, () -> restarts.mixed(INITIAL_SHAPE));
         step(FaultKind.LOST_DISK, () -> disks.lose(shape));
-        step(FaultKind.ROLLING_RESTART, () -> restarts.rolling(HOME));
-        ChaosState.letPass(BETWEEN);
+        step(FaultKind.ROLLING_RESTART, () -> restarts.rolling(INITIAL_SHAPE));
+        ChaosState.sleep(STEP_PAUSE);
     }
 
     /** Runs a step. An extended run skips restarts, mode changes and lost disks that have already run often enough. */
     private void step(FaultKind kind, Runnable step) {
-        boolean enough = state.isExtended() && !CHANGES_OF_MEMBERS.contains(kind) && state.isOften(kind);
+        boolean enough = state.isExtended() && !RING_CHANGES.contains(kind) && state.isInjectedOftenEnough(kind);
         if (kinds.contains(kind) && !enough && !state.isOver()) {
             state.progress.change(kind.label());
             step.run();
             state.progress.change("");
-            ChaosState.letPass(BETWEEN);
+            ChaosState.sleep(STEP_PAUSE);
         }
     }
 
     private void scaleUp() {
-        change(FaultKind.SCALE_UP, "3 to 6", "{\"replicas\": 6}", SIX);
+        change(FaultKind.SCALE_UP, "3 to 6", "{\"replicas\": 6}", SIX_MEMBERS);
     }
 
     private void scaleDown() {
-        state.whileNobodyBreaksNodes(() -> {
+        state.withNodeLock(() -> {
             Set<String> more = new HashSet<>();
             state.withApi(() -> more.addAll(cluster.podNames()));
-            more.removeAll(home);
+            more.removeAll(initialPods);
             state.leaving(more);
         });
-        change(FaultKind.SCALE_DOWN, "6 to 3", "{\"replicas\": 3}", HOME);
+        change(FaultKind.SCALE_DOWN, "6 to 3", "{\"replicas\": 3}", INITIAL_SHAPE);
         state.leaving(Set.of());
     }
 
-    private void moreCopies() {
-        state.whileNobodyBreaksNodes(() -> state.oneCopyAZone(false));
-        change(FaultKind.MORE_COPIES, "3 to 4", "{\"replicationFactor\": 4}", FOUR_COPIES);
+    private void raiseReplicationFactor() {
+        state.withNodeLock(() -> state.setOneReplicaPerZone(false));
+        change(FaultKind.MORE_COPIES, "3 to 4", "{\"replicationFactor\": 4}", FOUR_REPLICAS);
     }
 
-    private void fewerCopies() {
-        change(FaultKind.FEWER_COPIES, "4 to 3", "{\"replicationFactor\": 3}", SIX);
-        state.oneCopyAZone(true);
+    private void lowerReplicationFactor() {
+        change(FaultKind.FEWER_COPIES, "4 to 3", "{\"replicationFactor\": 3}", SIX_MEMBERS);
+        state.setOneReplicaPerZone(true);
     }
 
     private void singleLeader() {
-        change(FaultKind.SINGLE_LEADER, "to SingleLeader", "{\"mode\": \"SingleLeader\"}", LED);
-        ChaosState.letPass(LED_FOR);
-        change(FaultKind.SINGLE_LEADER, "to Leaderless", "{\"mode\": \"Leaderless\"}", HOME);
+        change(FaultKind.SINGLE_LEADER, "to SingleLeader", "{\"mode\": \"SingleLeader\"}", SINGLE_LEADER_SHAPE);
+        ChaosState.sleep(SINGLE_LEADER_DURATION);
+        change(FaultKind.SINGLE_LEADER, "to Leaderless", "{\"mode\": \"Leaderless\"}", INITIAL_SHAPE);
     }
 
     private void quorums(String what, String quorums, Shape wanted) {
@@ -134,23 +134,24 @@ final class ChangeLane implements Runnable {
 
     private void change(FaultKind kind, String subject, String spec, Shape wanted) {
         AtomicBoolean done = new AtomicBoolean();
-        FaultInterval fault = FaultInterval.make(kind.label(), () -> {
+        FaultInterval fault = FaultInterval.measure(kind.label(), () -> {
             state.withApi(() -> cluster.patchSpec(spec));
-            done.set(state.await(kind.label() + " is done", LIMIT, () -> state.health.is(wanted)));
+            done.set(state.await(kind.label() + " is done", LIMIT, () -> state.health.hasShape(wanted)));
         });
         shape = wanted;
         if (done.get()) {
-            state.made(new InjectedFault(kind, subject, Set.of(), fault, InjectedFault.Recovery.NONE));
+            state.recordFault(new InjectedFault(kind, subject, Set.of(), fault, InjectedFault.Recovery.NONE));
         }
     }
 
     /** Restores the initial shape, because a run can end at any step of the cycle. Returns false on timeout. */
-    boolean goHome() {
-        if (!shape.equals(HOME)) {
+    boolean restoreInitialShape() {
+        if (!shape.equals(INITIAL_SHAPE)) {
             cluster.patchSpec(
                     "{\"mode\": \"Leaderless\", \"replicas\": 3, \"replicationFactor\": 3, \"quorums\": null}");
         }
-        return state.await("back at three members", LIMIT, () -> state.health.is(HOME)) && state.awaitWhole("the end");
+        return state.await("back at three members", LIMIT, () -> state.health.hasShape(INITIAL_SHAPE))
+                && state.awaitHealthy("the end");
     }
 
     /** Returns true if there are exactly {@code count} pods and all are ready. */

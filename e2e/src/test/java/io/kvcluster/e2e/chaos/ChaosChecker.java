@@ -1,6 +1,6 @@
 package io.kvcluster.e2e.chaos;
 
-import io.kvcluster.e2e.chaos.ReplicaReader.Copy;
+import io.kvcluster.e2e.chaos.ReplicaReader.ReplicaValue;
 import io.kvcluster.e2e.chaos.Violation.Guarantee;
 import io.kvcluster.history.Action;
 import io.kvcluster.history.History;
@@ -23,49 +23,49 @@ import java.util.Set;
  * non-linearizable. The weaker levels order writes by version instead of time; there, the newest acknowledged version or a later one must survive.
  */
 final class ChaosChecker {
-    private static final double MOST_UNKNOWN = 0.01;
-    /** A run of this length must inject each fault type {@link #OFTEN} times. A shorter run reports that check as "not checked". */
-    static final Duration LONG = Duration.ofMinutes(30);
+    private static final double MAX_UNKNOWN_SHARE = 0.01;
+    /** A run of this length must inject each fault type {@link #MIN_INJECTIONS} times. A shorter run reports that check as "not checked". */
+    static final Duration FULL_RUN_LENGTH = Duration.ofMinutes(30);
 
-    static final int OFTEN = 5;
-    private static final int LEAST_CLIENTS = 10;
-    private static final int LEAST_KEYS = 50;
+    static final int MIN_INJECTIONS = 5;
+    private static final int MIN_CLIENTS = 10;
+    private static final int MIN_KEYS = 50;
     private static final int EXAMPLES = 5;
 
-    private final double leastRate;
+    private final double minRate;
     // Each checker first tests itself on known-bad histories, and throws if it accepts one.
     private final HistoryChecker registers = HistoryChecker.linearizable();
     private final HistoryChecker weaker = new HistoryChecker(new NoInventedValues());
 
-    /** @param leastRate the minimum of acknowledged operations per second while no node is faulty */
-    ChaosChecker(double leastRate) {
-        this.leastRate = leastRate;
+    /** @param minRate the minimum of acknowledged operations per second while no node is faulty */
+    ChaosChecker(double minRate) {
+        this.minRate = minRate;
     }
 
     /** Returns all violations, or an empty list if the run passed. */
     List<Violation> problems(ChaosRun run) {
         List<Violation> problems = new ArrayList<>();
         for (Population population : run.populations()) {
-            histories(run, population, problems);
-            newest(run, population, problems);
+            checkHistories(run, population, problems);
+            checkNewestWrites(run, population, problems);
         }
-        equal(run, problems);
-        digests(run, problems);
+        checkConvergence(run, problems);
+        checkDigests(run, problems);
         run.flaws().forEach(flaw -> problems.add(new Violation(Guarantee.RING_WHOLE, flaw)));
-        problems.addAll(run.stuck());
+        problems.addAll(run.timeouts());
         run.recovery().ifPresent(recovery -> problems.addAll(recovery.violations()));
         run.drills().forEach(drill -> problems.addAll(drill.violations()));
-        faults(run, problems);
-        clients(run, problems);
-        load(run, problems);
-        unknown(run, problems);
+        checkFaultCounts(run, problems);
+        checkClientCount(run, problems);
+        checkThroughput(run, problems);
+        checkUnknownOutcomes(run, problems);
         return problems;
     }
 
     /** Returns false if the run did not exercise the guarantee, so that the absence of violations proves nothing. */
-    static boolean isChecked(ChaosRun run, Guarantee promise) {
-        return switch (promise) {
-            case FAULTS_OFTEN -> run.length().compareTo(LONG) >= 0;
+    static boolean isChecked(ChaosRun run, Guarantee guarantee) {
+        return switch (guarantee) {
+            case FAULTS_OFTEN -> run.length().compareTo(FULL_RUN_LENGTH) >= 0;
             case SERVICE_RESTORED -> run.recovery().isPresent();
             case SERVICE_DURING_DRILLS -> ran(run, Drill.ALL_DISKS_FULL) && ran(run, Drill.QUORUM_CHANGE);
             case RECOVERY_REQUESTED -> ran(run, Drill.LOG_DAMAGE_ON_ALL);
@@ -89,18 +89,18 @@ final class ChaosChecker {
 
     // --- guarantees
 
-    private void histories(ChaosRun run, Population population, List<Violation> problems) {
-        History whole = withFinalReads(population, run.copies());
-        HistoryChecker judge = population.isRegister() ? registers : weaker;
-        judge.check(whole).verdicts().forEach((check, verdict) -> {
+    private void checkHistories(ChaosRun run, Population population, List<Violation> problems) {
+        History whole = withFinalReads(population, run.replicaValues());
+        HistoryChecker checker = population.isRegister() ? registers : weaker;
+        checker.check(whole).verdicts().forEach((check, verdict) -> {
             if (!verdict.holds()) {
-                problems.add(
-                        new Violation(promise(verdict, population), population.name() + ", " + check + ": " + verdict));
+                problems.add(new Violation(
+                        violatedGuarantee(verdict, population), population.name() + ", " + check + ": " + verdict));
             }
         });
     }
 
-    private static Guarantee promise(Verdict verdict, Population population) {
+    private static Guarantee violatedGuarantee(Verdict verdict, Population population) {
         if (!(verdict instanceof Verdict.Violated violated)) {
             return Guarantee.LINEARIZABLE;
         }
@@ -116,16 +116,16 @@ final class ChaosChecker {
     /**
      * Appends a read of each key's final value. Skips keys whose replicas differ, which the convergence check reports.
      */
-    private static History withFinalReads(Population population, Map<String, List<Copy>> copies) {
+    private static History withFinalReads(Population population, Map<String, List<ReplicaValue>> copies) {
         List<Operation> all = new ArrayList<>(population.history().operations());
         long id = all.stream().mapToLong(Operation::id).max().orElse(0);
         long end = all.stream().mapToLong(Operation::completedNanos).max().orElse(0);
         Set<String> keys = new HashSet<>();
         all.forEach(operation -> keys.add(operation.key()));
         for (String key : keys) {
-            List<Copy> held = copies.getOrDefault(key, List.of());
+            List<ReplicaValue> held = copies.getOrDefault(key, List.of());
             if (!held.isEmpty() && ReplicaReader.areEqual(held)) {
-                Copy copy = held.getFirst();
+                ReplicaValue copy = held.getFirst();
                 all.add(new Operation(
                         ++id,
                         "every disk",
@@ -142,10 +142,10 @@ final class ChaosChecker {
     }
 
     /** Reports each key whose newest acknowledged write, or a later one, is on no replica. */
-    private static void newest(ChaosRun run, Population population, List<Violation> problems) {
+    private static void checkNewestWrites(ChaosRun run, Population population, List<Violation> problems) {
         Map<String, List<Operation>> unknown = unknownWrites(population.history());
         population.newest().forEach((key, write) -> {
-            List<Copy> answers = run.copies().getOrDefault(key, List.of()).stream()
+            List<ReplicaValue> answers = run.replicaValues().getOrDefault(key, List.of()).stream()
                     .filter(copy -> copy.problem().isEmpty())
                     .toList();
             boolean mayBeAbsent = write.isDelete()
@@ -172,20 +172,20 @@ final class ChaosChecker {
         return unknown;
     }
 
-    private static void equal(ChaosRun run, List<Violation> problems) {
-        List<Map.Entry<String, List<Copy>>> differing = run.copies().entrySet().stream()
+    private static void checkConvergence(ChaosRun run, List<Violation> problems) {
+        List<Map.Entry<String, List<ReplicaValue>>> differing = run.replicaValues().entrySet().stream()
                 .filter(entry -> !ReplicaReader.areEqual(entry.getValue()))
                 .toList();
         if (!differing.isEmpty()) {
             problems.add(new Violation(
                     Guarantee.REPLICAS_EQUAL,
-                    differing.size() + " of " + run.copies().size() + " keys differ after "
+                    differing.size() + " of " + run.replicaValues().size() + " keys differ after "
                             + run.equalAfter().toSeconds() + " s, for example "
                             + differing.stream().limit(EXAMPLES).toList()));
         }
     }
 
-    private static void digests(ChaosRun run, List<Violation> problems) {
+    private static void checkDigests(ChaosRun run, List<Violation> problems) {
         if (!run.digests().isEqual()) {
             problems.add(new Violation(Guarantee.REPLICAS_EQUAL, "partition digests differ: " + run.digests()));
         }
@@ -193,22 +193,22 @@ final class ChaosChecker {
 
     // --- minimum coverage
 
-    private static void faults(ChaosRun run, List<Violation> problems) {
+    private static void checkFaultCounts(ChaosRun run, List<Violation> problems) {
         if (isChecked(run, Guarantee.FAULTS_OFTEN)) {
-            fewerThanOften(run)
+            underrepresentedFaults(run)
                     .forEach((kind, made) -> problems.add(new Violation(
                             Guarantee.FAULTS_OFTEN,
-                            kind.label() + " was injected " + made + " times, expected at least " + OFTEN)));
+                            kind.label() + " was injected " + made + " times, expected at least " + MIN_INJECTIONS)));
         }
     }
 
-    /** Returns the fault types that were injected fewer than {@link #OFTEN} times, with their counts. */
-    static Map<FaultKind, Long> fewerThanOften(ChaosRun run) {
+    /** Returns the fault types that were injected fewer than {@link #MIN_INJECTIONS} times, with their counts. */
+    static Map<FaultKind, Long> underrepresentedFaults(ChaosRun run) {
         Map<FaultKind, Long> fewer = new EnumMap<>(FaultKind.class);
         for (FaultKind kind : run.kinds()) {
             long made =
                     run.faults().stream().filter(fault -> fault.kind() == kind).count();
-            if (made < OFTEN) {
+            if (made < MIN_INJECTIONS) {
                 fewer.put(kind, made);
             }
         }
@@ -216,7 +216,7 @@ final class ChaosChecker {
     }
 
     /** Requires one linearizable population with enough clients and keys, in which every put has a unique value. */
-    private static void clients(ChaosRun run, List<Violation> problems) {
+    private static void checkClientCount(ChaosRun run, List<Violation> problems) {
         boolean enough = run.populations().stream()
                 .filter(Population::isRegister)
                 .map(population -> population.history().operations())
@@ -224,13 +224,13 @@ final class ChaosChecker {
                                         .map(Operation::client)
                                         .distinct()
                                         .count()
-                                >= LEAST_CLIENTS
-                        && operations.stream().map(Operation::key).distinct().count() >= LEAST_KEYS
+                                >= MIN_CLIENTS
+                        && operations.stream().map(Operation::key).distinct().count() >= MIN_KEYS
                         && haveUniqueValues(operations));
         if (!enough) {
             problems.add(new Violation(
                     Guarantee.CLIENTS_ENOUGH,
-                    "no population at quorum has " + LEAST_CLIENTS + " clients on " + LEAST_KEYS
+                    "no population at quorum has " + MIN_CLIENTS + " clients on " + MIN_KEYS
                             + " keys with unique values"));
         }
     }
@@ -242,17 +242,17 @@ final class ChaosChecker {
                 .allMatch(operation -> values.add(operation.key() + "=" + ((Action.Put) operation.action()).value()));
     }
 
-    private void load(ChaosRun run, List<Violation> problems) {
+    private void checkThroughput(ChaosRun run, List<Violation> problems) {
         double rate = Timeline.of(run).rateOutsideFaults();
-        if (rate < leastRate) {
+        if (rate < minRate) {
             problems.add(new Violation(
                     Guarantee.LOAD_ENOUGH,
                     Math.round(rate) + " operations per second were acknowledged, expected at least "
-                            + Math.round(leastRate)));
+                            + Math.round(minRate)));
         }
     }
 
-    private static void unknown(ChaosRun run, List<Violation> problems) {
+    private static void checkUnknownOutcomes(ChaosRun run, List<Violation> problems) {
         long all = 0;
         List<Operation> unknown = new ArrayList<>();
         for (Population population : run.populations()) {
@@ -261,7 +261,7 @@ final class ChaosChecker {
                     .filter(operation -> operation.outcome() instanceof Unknown)
                     .forEach(unknown::add);
         }
-        if (unknown.size() > MOST_UNKNOWN * all) {
+        if (unknown.size() > MAX_UNKNOWN_SHARE * all) {
             problems.add(
                     new Violation(Guarantee.UNKNOWN_RARE, unknown.size() + " of " + all + " outcomes are unknown"));
         }

@@ -3,7 +3,7 @@ package io.kvcluster.e2e.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.client.Level;
-import io.kvcluster.e2e.chaos.ReplicaReader.Copy;
+import io.kvcluster.e2e.chaos.ReplicaReader.ReplicaValue;
 import io.kvcluster.e2e.chaos.Violation.Guarantee;
 import io.kvcluster.e2e.cluster.Digests;
 import io.kvcluster.e2e.traffic.Acknowledged;
@@ -39,7 +39,7 @@ class ChaosCheckerTest {
     private final List<Operation> eventual = new ArrayList<>();
     private final Map<String, Acknowledged> newestQuorum = new HashMap<>();
     private final Map<String, Acknowledged> newestEventual = new HashMap<>();
-    private final Map<String, List<Copy>> copies = new HashMap<>();
+    private final Map<String, List<ReplicaValue>> copies = new HashMap<>();
     private final List<InjectedFault> faults = new ArrayList<>();
     private Digests.Comparison digests = new Digests.Comparison(64, Set.of(), 0, 0);
     private Duration length = Duration.ofSeconds(SECONDS);
@@ -47,7 +47,7 @@ class ChaosCheckerTest {
     private List<Violation> stuck = List.of();
     private Optional<RecoveryCheck.Result> recovery = Optional.empty();
     private final List<Drill.Result> drills = new ArrayList<>();
-    private double leastRate = PER_SECOND;
+    private double minRate = PER_SECOND;
     private long version;
 
     ChaosCheckerTest() {
@@ -62,16 +62,16 @@ class ChaosCheckerTest {
             copies.put(
                     key,
                     REPLICAS.stream()
-                            .map(replica -> new Copy(replica, value, delete ? 0 : version, ""))
+                            .map(replica -> new ReplicaValue(replica, value, delete ? 0 : version, ""))
                             .toList());
         }
         for (FaultKind kind : FaultKind.values()) {
-            make(kind);
+            addFault(kind);
         }
     }
 
     /** Adds a two-second fault that starts five seconds after the previous one. */
-    private void make(FaultKind kind) {
+    private void addFault(FaultKind kind) {
         long from = (5 + 5L * (faults.size() % FaultKind.values().length)) * SECOND;
         faults.add(new InjectedFault(
                 kind,
@@ -112,15 +112,15 @@ class ChaosCheckerTest {
     }
 
     private List<Violation> problems() {
-        return new ChaosChecker(leastRate).problems(run());
+        return new ChaosChecker(minRate).problems(run());
     }
 
-    private void assertBroken(Guarantee... promises) {
-        assertThat(problems()).extracting(Violation::promise).containsOnly(promises);
+    private void assertViolates(Guarantee... promises) {
+        assertThat(problems()).extracting(Violation::guarantee).containsOnly(promises);
     }
 
     /** Returns a key whose last acknowledged write is a delete if {@code deleted} is set, and a put otherwise. */
-    private static String keyThatEnds(Map<String, Acknowledged> newest, boolean deleted) {
+    private static String keyWithLastWrite(Map<String, Acknowledged> newest, boolean deleted) {
         return newest.entrySet().stream()
                 .filter(entry -> entry.getValue().isDelete() == deleted)
                 .map(Map.Entry::getKey)
@@ -129,140 +129,140 @@ class ChaosCheckerTest {
                 .orElseThrow();
     }
 
-    private void everywhere(String key, String value, long valueVersion) {
+    private void setOnAllReplicas(String key, String value, long valueVersion) {
         copies.put(
                 key,
                 REPLICAS.stream()
-                        .map(replica -> new Copy(replica, value, valueVersion, ""))
+                        .map(replica -> new ReplicaValue(replica, value, valueVersion, ""))
                         .toList());
     }
 
     @Test
-    void aRunThatKeptEveryPromiseIsFoundGood() {
+    void acceptsARunThatMeetsEveryGuarantee() {
         assertThat(problems()).isEmpty();
     }
 
     @Test
-    void anAcknowledgedPutThatNoDiskHasIsSeenAtEveryLevel() {
-        everywhere(keyThatEnds(newestQuorum, false), "", 0);
-        assertBroken(Guarantee.NOTHING_LOST);
-        everywhere(keyThatEnds(newestEventual, false), "", 0);
+    void detectsALostPutAtEveryLevel() {
+        setOnAllReplicas(keyWithLastWrite(newestQuorum, false), "", 0);
+        assertViolates(Guarantee.NOTHING_LOST);
+        setOnAllReplicas(keyWithLastWrite(newestEventual, false), "", 0);
         assertThat(problems())
-                .filteredOn(problem -> problem.promise() == Guarantee.NOTHING_LOST)
+                .filteredOn(problem -> problem.guarantee() == Guarantee.NOTHING_LOST)
                 .hasSizeGreaterThanOrEqualTo(3);
     }
 
     @Test
-    void anOlderValueInPlaceOfTheNewestAcknowledgedOneIsSeen() {
-        String key = keyThatEnds(newestEventual, false);
+    void detectsAnOlderValueReplacingTheNewestWrite() {
+        String key = keyWithLastWrite(newestEventual, false);
         String older = eventual.stream()
                 .filter(operation -> operation.key().equals(key) && operation.action() instanceof Action.Put)
                 .map(operation -> ((Action.Put) operation.action()).value())
                 .findFirst()
                 .orElseThrow();
-        everywhere(key, older, 1);
-        assertBroken(Guarantee.NOTHING_LOST);
+        setOnAllReplicas(key, older, 1);
+        assertViolates(Guarantee.NOTHING_LOST);
     }
 
     @Test
-    void aDeletedKeyThatComesBackIsSeenAtEveryLevel() {
-        String weak = keyThatEnds(newestEventual, true);
+    void detectsAResurrectedKeyAtAWeakLevel() {
+        String weak = keyWithLastWrite(newestEventual, true);
         String value = eventual.stream()
                 .filter(operation -> operation.key().equals(weak) && operation.action() instanceof Action.Put)
                 .map(operation -> ((Action.Put) operation.action()).value())
                 .findFirst()
                 .orElseThrow();
-        everywhere(weak, value, 1);
-        assertBroken(Guarantee.NOTHING_RESURRECTED);
+        setOnAllReplicas(weak, value, 1);
+        assertViolates(Guarantee.NOTHING_RESURRECTED);
     }
 
     @Test
-    void aDeletedRegisterThatComesBackHasNoOrder() {
-        String key = keyThatEnds(newestQuorum, true);
+    void detectsAResurrectedKeyAtQuorum() {
+        String key = keyWithLastWrite(newestQuorum, true);
         String value = quorum.stream()
                 .filter(operation -> operation.key().equals(key) && operation.action() instanceof Action.Put)
                 .map(operation -> ((Action.Put) operation.action()).value())
                 .findFirst()
                 .orElseThrow();
-        everywhere(key, value, Long.MAX_VALUE);
+        setOnAllReplicas(key, value, Long.MAX_VALUE);
         assertThat(problems()).isNotEmpty();
     }
 
     @Test
-    void aValueThatNobodyPutIsSeenAtEveryLevel() {
-        everywhere(keyThatEnds(newestEventual, false), "from nowhere", Long.MAX_VALUE);
-        assertBroken(Guarantee.NOTHING_INVENTED);
-        everywhere(keyThatEnds(newestQuorum, false), "from nowhere", Long.MAX_VALUE);
-        assertThat(problems()).extracting(Violation::promise).contains(Guarantee.NOTHING_INVENTED);
+    void detectsAnInventedValueAtEveryLevel() {
+        setOnAllReplicas(keyWithLastWrite(newestEventual, false), "from nowhere", Long.MAX_VALUE);
+        assertViolates(Guarantee.NOTHING_INVENTED);
+        setOnAllReplicas(keyWithLastWrite(newestQuorum, false), "from nowhere", Long.MAX_VALUE);
+        assertThat(problems()).extracting(Violation::guarantee).contains(Guarantee.NOTHING_INVENTED);
     }
 
     @Test
-    void oneReplicaThatDiffersOrDoesNotAnswerIsSeen() {
-        String key = keyThatEnds(newestEventual, false);
-        List<Copy> changed = new ArrayList<>(copies.get(key));
-        changed.set(1, new Copy("kv-1", "", 0, "NODE_UNREACHABLE: gone"));
+    void detectsADifferingOrUnreachableReplica() {
+        String key = keyWithLastWrite(newestEventual, false);
+        List<ReplicaValue> changed = new ArrayList<>(copies.get(key));
+        changed.set(1, new ReplicaValue("kv-1", "", 0, "NODE_UNREACHABLE: gone"));
         copies.put(key, changed);
-        assertThat(problems()).extracting(Violation::promise).contains(Guarantee.REPLICAS_EQUAL);
-        changed.set(1, new Copy("kv-1", changed.getFirst().value(), Long.MAX_VALUE, ""));
+        assertThat(problems()).extracting(Violation::guarantee).contains(Guarantee.REPLICAS_EQUAL);
+        changed.set(1, new ReplicaValue("kv-1", changed.getFirst().value(), Long.MAX_VALUE, ""));
         copies.put(key, changed);
-        assertBroken(Guarantee.REPLICAS_EQUAL);
+        assertViolates(Guarantee.REPLICAS_EQUAL);
     }
 
     @Test
-    void whatOneReplicaMissesIsNotLostYetButTheReplicasAreNotEqual() {
-        String key = keyThatEnds(newestQuorum, false);
-        List<Copy> changed = new ArrayList<>(copies.get(key));
-        changed.set(2, new Copy("kv-2", "", 0, ""));
+    void reportsAWriteMissingOnOneReplicaAsDivergenceNotLoss() {
+        String key = keyWithLastWrite(newestQuorum, false);
+        List<ReplicaValue> changed = new ArrayList<>(copies.get(key));
+        changed.set(2, new ReplicaValue("kv-2", "", 0, ""));
         copies.put(key, changed);
-        assertBroken(Guarantee.REPLICAS_EQUAL);
+        assertViolates(Guarantee.REPLICAS_EQUAL);
     }
 
     @Test
-    void aKeyThatWasNeverReadInTheEndIsNoProofThatItIsThere() {
-        copies.remove(keyThatEnds(newestQuorum, false));
-        assertBroken(Guarantee.NOTHING_LOST);
+    void reportsAKeyWithoutAFinalReadAsLost() {
+        copies.remove(keyWithLastWrite(newestQuorum, false));
+        assertViolates(Guarantee.NOTHING_LOST);
     }
 
     @Test
-    void anUnknownDeleteExcusesThatAKeyIsGoneAndAnUnknownPutThatItHasANewerValue() {
-        String key = keyThatEnds(newestEventual, false);
+    void acceptsTheEffectsOfWritesWithUnknownOutcomes() {
+        String key = keyWithLastWrite(newestEventual, false);
         put(eventual, key, "", 61, Outcome.unknown("timeout"));
-        everywhere(key, "", 0);
-        String other = keyThatEnds(newestEventual, true);
+        setOnAllReplicas(key, "", 0);
+        String other = keyWithLastWrite(newestEventual, true);
         put(eventual, other, "late", 62, Outcome.unknown("timeout"));
-        everywhere(other, "late", Long.MAX_VALUE);
+        setOnAllReplicas(other, "late", Long.MAX_VALUE);
         assertThat(problems()).isEmpty();
     }
 
     @Test
-    void replicasWhoseDigestsDifferAreNotEqualEvenWhenEveryKeyOfTheClientsIs() {
+    void detectsDifferingDigestsWhenAllClientKeysMatch() {
         digests = new Digests.Comparison(64, Set.of(7), 0, 0);
-        assertBroken(Guarantee.REPLICAS_EQUAL);
+        assertViolates(Guarantee.REPLICAS_EQUAL);
         digests = new Digests.Comparison(64, Set.of(), 1, 0);
-        assertBroken(Guarantee.REPLICAS_EQUAL);
+        assertViolates(Guarantee.REPLICAS_EQUAL);
         digests = new Digests.Comparison(64, Set.of(), 0, 2);
-        assertBroken(Guarantee.REPLICAS_EQUAL);
+        assertViolates(Guarantee.REPLICAS_EQUAL);
         digests = new Digests.Comparison(0, Set.of(), 0, 0);
-        assertBroken(Guarantee.REPLICAS_EQUAL);
+        assertViolates(Guarantee.REPLICAS_EQUAL);
     }
 
     @Test
-    void anUnknownOutcomeFarFromAnyFaultIsSeen() {
+    void detectsAnUnknownOutcomeOutsideFaults() {
         put(quorum, "q-unknown", "v", 1_150, Outcome.unknown("timeout"));
-        copies.put("q-unknown", List.of(new Copy("kv-0", "", 0, "")));
-        assertBroken(Guarantee.UNKNOWN_RARE);
+        copies.put("q-unknown", List.of(new ReplicaValue("kv-0", "", 0, "")));
+        assertViolates(Guarantee.UNKNOWN_RARE);
     }
 
     @Test
-    void manyUnknownOutcomesAreSeenEvenNearFaults() {
+    void detectsTooManyUnknownOutcomesDuringFaults() {
         for (int i = 0; i < 20; i++) {
             put(quorum, "q-unknown-" + i, "v" + i, 60, Outcome.unknown("timeout"));
         }
-        assertBroken(Guarantee.UNKNOWN_RARE);
+        assertViolates(Guarantee.UNKNOWN_RARE);
     }
 
     @Test
-    void anUnknownOutcomeIsNotExcusedByWhatIsDoneInOrder() {
+    void gracefulOperationsDoNotExcuseAnUnknownOutcome() {
         InjectedFault restart = faults.stream()
                 .filter(fault -> fault.kind() == FaultKind.ROLLING_RESTART)
                 .findFirst()
@@ -270,15 +270,15 @@ class ChaosCheckerTest {
         faults.removeIf(fault -> fault.kind().isAbrupt());
         int at = (int) (restart.fault().fromNanos() / SECOND) * PER_SECOND;
         put(quorum, "q-unknown", "v", at, Outcome.unknown("timeout"));
-        copies.put("q-unknown", List.of(new Copy("kv-0", "", 0, "")));
-        assertBroken(Guarantee.UNKNOWN_RARE);
+        copies.put("q-unknown", List.of(new ReplicaValue("kv-0", "", 0, "")));
+        assertViolates(Guarantee.UNKNOWN_RARE);
     }
 
     @Test
-    void aLongRunThatMakesAKindLessThanFiveTimesProvesTooLittle() {
-        length = ChaosChecker.LONG;
-        for (int i = 1; i < ChaosChecker.OFTEN; i++) {
-            List.of(FaultKind.values()).forEach(this::make);
+    void rejectsALongRunWithFewerThanFiveInjectionsOfAFault() {
+        length = ChaosChecker.FULL_RUN_LENGTH;
+        for (int i = 1; i < ChaosChecker.MIN_INJECTIONS; i++) {
+            List.of(FaultKind.values()).forEach(this::addFault);
         }
         assertThat(problems()).isEmpty();
         faults.remove(faults.stream()
@@ -291,10 +291,10 @@ class ChaosCheckerTest {
     }
 
     @Test
-    void aRunWithTooLittleLoadOrTooFewClientsProvesTooLittle() {
-        leastRate = PER_SECOND * 1.5;
-        assertBroken(Guarantee.LOAD_ENOUGH);
-        leastRate = PER_SECOND;
+    void rejectsARunWithTooLittleLoadOrTooFewClients() {
+        minRate = PER_SECOND * 1.5;
+        assertViolates(Guarantee.LOAD_ENOUGH);
+        minRate = PER_SECOND;
         quorum.replaceAll(operation -> new Operation(
                 operation.id(),
                 "c" + operation.id() % 9,
@@ -303,12 +303,12 @@ class ChaosCheckerTest {
                 operation.outcome(),
                 operation.invokedNanos(),
                 operation.completedNanos()));
-        assertBroken(Guarantee.CLIENTS_ENOUGH);
+        assertViolates(Guarantee.CLIENTS_ENOUGH);
     }
 
     @Test
-    void aStaleReadIsToldFromOtherDisorder() {
-        String key = keyThatEnds(newestQuorum, false);
+    void classifiesAStaleRead() {
+        String key = keyWithLastWrite(newestQuorum, false);
         String older = quorum.stream()
                 .filter(operation -> operation.key().equals(key) && operation.action() instanceof Action.Put)
                 .map(operation -> ((Action.Put) operation.action()).value())
@@ -317,23 +317,23 @@ class ChaosCheckerTest {
         long at = SECONDS * SECOND + SECOND;
         quorum.add(
                 new Operation(quorum.size() + 1, "c1", key, Action.get(), Outcome.found(older), at, at + SECOND / 100));
-        assertThat(problems()).extracting(Violation::promise).contains(Guarantee.NOTHING_STALE);
+        assertThat(problems()).extracting(Violation::guarantee).contains(Guarantee.NOTHING_STALE);
     }
 
     @Test
-    void aRingThatIsNotWholeInTheEndAndWhatNeverCameBackAreSeen() {
+    void detectsAnUnsettledRingAndATimedOutStep() {
         flaws = List.of("partition 3 moves");
-        assertBroken(Guarantee.RING_WHOLE);
+        assertViolates(Guarantee.RING_WHOLE);
         stuck = List.of(new Violation(Guarantee.RECOVERED, "not within 480 s: 3 to 6 members is done"));
-        assertBroken(Guarantee.RING_WHOLE, Guarantee.RECOVERED);
+        assertViolates(Guarantee.RING_WHOLE, Guarantee.RECOVERED);
     }
 
     @Test
-    void theReportSaysWhatBrokeAndShowsEveryFault(@TempDir Path folder) throws IOException {
-        everywhere(keyThatEnds(newestEventual, false), "", 0);
+    void theReportListsViolationsAndFaults(@TempDir Path folder) throws IOException {
+        setOnAllReplicas(keyWithLastWrite(newestEventual, false), "", 0);
         ChaosRun run = run();
         ChaosReport report = new ChaosReport(
-                run, FaultFigures.of(run), new ChaosChecker(leastRate).problems(run), "test", "make chaos");
+                run, FaultFigures.of(run), new ChaosChecker(minRate).problems(run), "test", "make chaos");
         Path page = report.write(folder);
         assertThat(Files.readString(page))
                 .contains("| no acknowledged write is lost | 1 |")
@@ -398,13 +398,13 @@ class ChaosCheckerTest {
     @Test
     void aFailedRecoveryCheckOrDrillFailsTheRun() {
         recovery = Optional.of(recovered(false, new Violation(Guarantee.SERVICE_RESTORED, "no leader")));
-        assertBroken(Guarantee.SERVICE_RESTORED);
+        assertViolates(Guarantee.SERVICE_RESTORED);
         drills.add(new Drill.Result(
                 DrillCluster.RF3,
                 Drill.ALL_DISKS_FULL,
                 REPLICAS,
                 recovered(false, new Violation(Guarantee.SERVICE_DURING_DRILLS, "no deletes"))));
-        assertBroken(Guarantee.SERVICE_RESTORED, Guarantee.SERVICE_DURING_DRILLS);
+        assertViolates(Guarantee.SERVICE_RESTORED, Guarantee.SERVICE_DURING_DRILLS);
     }
 
     @Test
@@ -420,7 +420,7 @@ class ChaosCheckerTest {
     }
 
     @Test
-    void whatFailsNearABrokenNodeIsCountedThereAndNotForAChangeBesideIt() {
+    void attributesFailuresToANodeFaultNotAConcurrentChange() {
         InjectedFault kill = faults.getFirst();
         faults.clear();
         faults.add(kill);
@@ -439,7 +439,7 @@ class ChaosCheckerTest {
     }
 
     @Test
-    void aPlotOfHoursIsNoBiggerThanOneOfMinutes(@TempDir Path folder) throws IOException {
+    void thePlotOfALongRunStaysSmall(@TempDir Path folder) throws IOException {
         for (int i = 0; i < 7_200; i++) {
             put(quorum, "q" + i % 50, "late" + i, SECONDS * PER_SECOND + i * PER_SECOND, Outcome.applied());
         }

@@ -40,10 +40,10 @@ final class ChaosE2E {
     private static final int PARTITIONS = 16;
     private static final Duration LENGTH = Duration.ofSeconds(Settings.number("chaos.seconds", 1_800));
     private static final long SEED = Settings.number("chaos.seed", 1);
-    private static final double LEAST_RATE = 300.0 / Settings.slowness();
+    private static final double MIN_RATE = 300.0 / Settings.slowness();
     private static final int LANES = 3;
     /** Names of the fault types to exclude. */
-    private static final List<String> WITHOUT =
+    private static final List<String> EXCLUDED_FAULTS =
             List.of(Settings.text("chaos.without").orElse("").split(","));
     /** The time limit for replicas to converge after the last operation. */
     private static final Duration CONVERGENCE =
@@ -56,22 +56,22 @@ final class ChaosE2E {
     }
 
     @Test
-    void thePromisesHoldWhileNodesBreakTheOperatorDiesAndTheRingChanges() throws Exception {
-        ChaosChecker judge = new ChaosChecker(LEAST_RATE); // throws if its self-test fails
+    void guaranteesHoldDuringNodeFaultsOperatorKillsAndRingChanges() throws Exception {
+        ChaosChecker checker = new ChaosChecker(MIN_RATE); // throws if its self-test fails
         List<FaultKind> kinds = FaultKind.of(target.abilities()).stream()
-                .filter(kind -> !WITHOUT.contains(kind.name()))
+                .filter(kind -> !EXCLUDED_FAULTS.contains(kind.name()))
                 .toList();
         List<DrillCluster> drills = RecoveryDrills.selected(target);
-        Cluster cluster = fresh();
+        Cluster cluster = recreateCluster();
         ChaosRun run = mainRun(cluster, kinds);
         System.out.println("chaos: checking " + run.populations().size() + " histories");
         if (!drills.isEmpty()) {
             // Written now as well, so that the main run has its results even if a drill aborts the test.
-            write(run, judge.problems(run));
+            write(run, checker.problems(run));
             cluster.delete();
             run = run.withDrills(RecoveryDrills.run(target, drills, SEED));
         }
-        List<Violation> problems = judge.problems(run);
+        List<Violation> problems = checker.problems(run);
         System.out.println(write(run, problems));
         assertThat(problems).as("%d problems", problems.size()).isEmpty();
         cluster.delete();
@@ -86,35 +86,35 @@ final class ChaosE2E {
             ChaosState state = new ChaosState(target, cluster, health, progress, kinds, LENGTH);
             List<String> flaws = new ArrayList<>();
             ChangeLane changes = new ChangeLane(state, kinds, SEED);
-            breakEverything(
+            runLanes(
                     state,
                     List.of(
                             new NodeLane(state, new FaultInjector(state, kinds, SEED), probes),
                             new ControlPlaneLane(state, kinds, SEED),
                             changes));
             Duration lasted = state.elapsed();
-            progress.say("faults have stopped; scaling back to three members");
-            if (changes.goHome()) {
+            progress.print("faults have stopped; scaling back to three members");
+            if (changes.restoreInitialShape()) {
                 state.await("the status reports a settled cluster", target.patience(), () -> isSettled(cluster));
             }
             List<Population> populations = new ArrayList<>(clients.stop());
             populations.add(probes.stop());
-            progress.say("all clients have stopped; waiting until the replicas are equal");
+            progress.print("all clients have stopped; waiting until the replicas are equal");
             Map<String, String> stores = stores(health);
             ReplicaReader.Settled settled =
-                    new ReplicaReader(client, stores).awaitEqual(keys(populations), CONVERGENCE, progress::say);
+                    new ReplicaReader(client, stores).awaitEqual(keys(populations), CONVERGENCE, progress::print);
             List<String> storeIds = List.copyOf(stores.keySet());
             Digests.Comparison digests = new Digests(client, storeIds).awaitEqual(storeIds.size(), CONVERGENCE);
-            progress.say(digests.toString());
-            flaws.addAll(health.flaws(ChangeLane.HOME));
-            progress.say("reading and writing every key at every level");
+            progress.print(digests.toString());
+            flaws.addAll(health.flaws(ChangeLane.INITIAL_SHAPE));
+            progress.print("reading and writing every key at every level");
             RecoveryCheck.Result recovery = RecoveryCheck.run(cluster, client, ledger(settled), DataLoss.NONE);
             return new ChaosRun(
                     lasted,
                     kinds,
-                    state.made(),
+                    state.injectedFaults(),
                     populations,
-                    settled.copies(),
+                    settled.replicaValues(),
                     settled.equalAfter(),
                     digests,
                     flaws,
@@ -127,14 +127,14 @@ final class ChaosE2E {
     /** The values on the replicas, which {@link ChaosChecker} compares with the histories. */
     private static Ledger ledger(ReplicaReader.Settled settled) {
         Ledger ledger = new Ledger();
-        settled.copies()
+        settled.replicaValues()
                 .forEach((key, copies) ->
                         ledger.acknowledged(key, copies.getFirst().value()));
         return ledger;
     }
 
     /** Recreates the cluster, because one left by an earlier run holds values that no client of this run wrote. */
-    private Cluster fresh() {
+    private Cluster recreateCluster() {
         Cluster cluster = new Cluster(target, NAME);
         if (cluster.find().isPresent()) {
             cluster.delete();
@@ -149,7 +149,7 @@ final class ChaosE2E {
      *
      * @throws Exception if a lane threw, which indicates a bug in the harness
      */
-    private static void breakEverything(ChaosState state, List<Runnable> lanes) throws Exception {
+    private static void runLanes(ChaosState state, List<Runnable> lanes) throws Exception {
         try (ExecutorService threads = Executors.newFixedThreadPool(LANES)) {
             List<Future<?>> running = new ArrayList<>();
             lanes.forEach(lane -> running.add(threads.submit(() -> {

@@ -102,7 +102,7 @@ final class ChaosReport {
                         100.0 * unknown() / Math.max(1, operations()),
                         equality(),
                         shortfall(),
-                        promises(),
+                        guaranteeRows(),
                         faults(),
                         plot,
                         populations(),
@@ -117,7 +117,7 @@ final class ChaosReport {
 
     /** Lists the fault types that were injected rarely or never. */
     private String shortfall() {
-        String fewer = ChaosChecker.fewerThanOften(run).entrySet().stream()
+        String fewer = ChaosChecker.underrepresentedFaults(run).entrySet().stream()
                 .map(kind -> kind.getKey().label() + " (" + kind.getValue() + ")")
                 .collect(Collectors.joining(", "));
         String missing = java.util.Arrays.stream(FaultKind.values())
@@ -125,13 +125,14 @@ final class ChaosReport {
                 .map(FaultKind::label)
                 .collect(Collectors.joining(", "));
         return (fewer.isEmpty()
-                        ? "Every available fault type was injected at least " + ChaosChecker.OFTEN + " times."
-                        : "Injected fewer than " + ChaosChecker.OFTEN + " times: " + fewer + ".")
+                        ? "Every available fault type was injected at least " + ChaosChecker.MIN_INJECTIONS + " times."
+                        : "Injected fewer than " + ChaosChecker.MIN_INJECTIONS + " times: " + fewer + ".")
                 + (missing.isEmpty() ? "" : " Not checked in this run: " + missing + ".");
     }
 
     private String equality() {
-        boolean equal = problems.stream().noneMatch(problem -> problem.promise() == Violation.Guarantee.REPLICAS_EQUAL);
+        boolean equal =
+                problems.stream().noneMatch(problem -> problem.guarantee() == Violation.Guarantee.REPLICAS_EQUAL);
         return String.format(
                         Locale.ROOT,
                         equal
@@ -143,20 +144,22 @@ final class ChaosReport {
                 + run.digests().differing().size() + " differ.";
     }
 
-    private String promises() {
+    private String guaranteeRows() {
         return java.util.Arrays.stream(Violation.Guarantee.values())
-                .map(promise -> "| " + promise.sentence() + " | "
-                        + (isUnchecked(promise) ? RecoveryReport.NOT_CHECKED : Long.toString(violations(promise)))
+                .map(guarantee -> "| " + guarantee.sentence() + " | "
+                        + (isUnchecked(guarantee) ? RecoveryReport.NOT_CHECKED : Long.toString(violations(guarantee)))
                         + " |")
                 .collect(Collectors.joining("\n"));
     }
 
-    private long violations(Violation.Guarantee promise) {
-        return problems.stream().filter(problem -> problem.promise() == promise).count();
+    private long violations(Violation.Guarantee guarantee) {
+        return problems.stream()
+                .filter(problem -> problem.guarantee() == guarantee)
+                .count();
     }
 
-    private boolean isUnchecked(Violation.Guarantee promise) {
-        return violations(promise) == 0 && !ChaosChecker.isChecked(run, promise);
+    private boolean isUnchecked(Violation.Guarantee guarantee) {
+        return violations(guarantee) == 0 && !ChaosChecker.isChecked(run, guarantee);
     }
 
     private String faults() {
@@ -186,8 +189,8 @@ final class ChaosReport {
                         of.stream().mapToLong(FaultFigures::unknown).sum(),
                         pair(of, FaultFigures::lasted, false),
                         pair(of, FaultFigures::firstSuccess, true),
-                        pair(of, FaultFigures::whole, breaks),
-                        pair(of, FaultFigures::equal, breaks),
+                        pair(of, FaultFigures::recoveryTime, breaks),
+                        pair(of, FaultFigures::convergenceTime, breaks),
                         p99[p99.length / 2],
                         p99[p99.length - 1]);
     }
@@ -252,10 +255,10 @@ final class ChaosReport {
                 (double) operations() / MILLION,
                 timeline.rateOutsideFaults(),
                 unknown()));
-        for (Violation.Guarantee promise : Violation.Guarantee.values()) {
-            String verdict = violations(promise) == 0 ? "passed" : "FAILED";
+        for (Violation.Guarantee guarantee : Violation.Guarantee.values()) {
+            String verdict = violations(guarantee) == 0 ? "passed" : "FAILED";
             words.append("  %-11s  %s\n"
-                    .formatted(isUnchecked(promise) ? RecoveryReport.NOT_CHECKED : verdict, promise.sentence()));
+                    .formatted(isUnchecked(guarantee) ? RecoveryReport.NOT_CHECKED : verdict, guarantee.sentence()));
         }
         words.append(availability.shareTable().indent(2));
         problems.stream()

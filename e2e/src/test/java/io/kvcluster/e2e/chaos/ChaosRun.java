@@ -1,6 +1,6 @@
 package io.kvcluster.e2e.chaos;
 
-import io.kvcluster.e2e.chaos.ReplicaReader.Copy;
+import io.kvcluster.e2e.chaos.ReplicaReader.ReplicaValue;
 import io.kvcluster.e2e.cluster.Digests;
 import java.time.Duration;
 import java.util.List;
@@ -12,11 +12,11 @@ import java.util.Optional;
  *
  * @param length the duration of the fault phase
  * @param kinds the fault types that were enabled
- * @param copies the final state of every key on each replica
+ * @param replicaValues the final state of every key on each replica
  * @param equalAfter the time from the last operation until the replicas converged, or the time limit if they did not
  * @param digests the comparison of whole partitions after convergence
  * @param flaws the differences between the final cluster and its desired shape
- * @param stuck the steps that timed out
+ * @param timeouts the steps that timed out
  * @param recovery the recovery check after the main run; empty if it did not run
  * @param drills the recovery drills that ran
  */
@@ -25,25 +25,35 @@ record ChaosRun(
         List<FaultKind> kinds,
         List<InjectedFault> faults,
         List<Population> populations,
-        Map<String, List<Copy>> copies,
+        Map<String, List<ReplicaValue>> replicaValues,
         Duration equalAfter,
         Digests.Comparison digests,
         List<String> flaws,
-        List<Violation> stuck,
+        List<Violation> timeouts,
         Optional<RecoveryCheck.Result> recovery,
         List<Drill.Result> drills) {
     ChaosRun {
         kinds = List.copyOf(kinds);
         faults = List.copyOf(faults);
         populations = List.copyOf(populations);
-        copies = Map.copyOf(copies);
+        replicaValues = Map.copyOf(replicaValues);
         flaws = List.copyOf(flaws);
-        stuck = List.copyOf(stuck);
+        timeouts = List.copyOf(timeouts);
         drills = List.copyOf(drills);
     }
 
     ChaosRun withDrills(List<Drill.Result> results) {
         return new ChaosRun(
-                length, kinds, faults, populations, copies, equalAfter, digests, flaws, stuck, recovery, results);
+                length,
+                kinds,
+                faults,
+                populations,
+                replicaValues,
+                equalAfter,
+                digests,
+                flaws,
+                timeouts,
+                recovery,
+                results);
     }
 }

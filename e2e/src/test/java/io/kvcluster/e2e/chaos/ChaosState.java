@@ -27,7 +27,7 @@ import org.awaitility.core.ConditionTimeoutException;
  */
 final class ChaosState {
     /** The polling interval. Each poll sends two requests to each of up to six nodes. */
-    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     final Target target;
     final Cluster cluster;
@@ -42,13 +42,13 @@ final class ChaosState {
     /** A lane holds the read lock while it needs the API server, and the write lock while it stops the API server. */
     private final ReentrantReadWriteLock api = new ReentrantReadWriteLock(true);
 
-    private final List<Made> made = new CopyOnWriteArrayList<>();
+    private final List<RecordedFault> recordedFaults = new CopyOnWriteArrayList<>();
     private final List<Violation> problems = new CopyOnWriteArrayList<>();
     private volatile boolean ended;
     private volatile Set<String> leaving = Set.of();
-    private volatile boolean oneCopyAZone = true;
+    private volatile boolean oneReplicaPerZone = true;
 
-    private record Made(FaultKind kind, Supplier<InjectedFault> injected) {}
+    private record RecordedFault(FaultKind kind, Supplier<InjectedFault> injected) {}
 
     ChaosState(
             Target target,
@@ -74,7 +74,7 @@ final class ChaosState {
             return true;
         }
         return elapsed().compareTo(length) >= 0
-                && (!isExtended() || kinds.stream().allMatch(this::isOften));
+                && (!isExtended() || kinds.stream().allMatch(this::isInjectedOftenEnough));
     }
 
     /**
@@ -83,13 +83,13 @@ final class ChaosState {
      */
     boolean isExtended() {
         Duration elapsed = elapsed();
-        return length.compareTo(ChaosChecker.LONG) >= 0
+        return length.compareTo(ChaosChecker.FULL_RUN_LENGTH) >= 0
                 && elapsed.compareTo(length) >= 0
                 && elapsed.compareTo(length.plus(length.dividedBy(2))) < 0;
     }
 
-    boolean isOften(FaultKind kind) {
-        return made.stream().filter(each -> each.kind() == kind).count() >= ChaosChecker.OFTEN;
+    boolean isInjectedOftenEnough(FaultKind kind) {
+        return recordedFaults.stream().filter(each -> each.kind() == kind).count() >= ChaosChecker.MIN_INJECTIONS;
     }
 
     Duration elapsed() {
@@ -101,7 +101,7 @@ final class ChaosState {
     }
 
     /** Sleeps. Use it only for the duration of a fault or the gap between faults, never to wait for a condition. */
-    static void letPass(Duration time) {
+    static void sleep(Duration time) {
         long end = System.nanoTime() + time.toNanos();
         Awaitility.await("time passes")
                 .atMost(time.plusSeconds(30))
@@ -109,11 +109,11 @@ final class ChaosState {
                 .until(() -> System.nanoTime() >= end);
     }
 
-    void whileNobodyBreaksNodes(Runnable work) {
+    void withNodeLock(Runnable work) {
         holding(nodes, work);
     }
 
-    void whileNobodyTouchesTheOperator(Runnable work) {
+    void withOperatorLock(Runnable work) {
         holding(operator, work);
     }
 
@@ -145,17 +145,17 @@ final class ChaosState {
     }
 
     /** Set to false while a zone may hold two replicas of a partition. No zone may be isolated during that time. */
-    void oneCopyAZone(boolean so) {
-        oneCopyAZone = so;
+    void setOneReplicaPerZone(boolean so) {
+        oneReplicaPerZone = so;
     }
 
-    boolean isOneCopyAZone() {
-        return oneCopyAZone;
+    boolean hasOneReplicaPerZone() {
+        return oneReplicaPerZone;
     }
 
     /** Waits until every member serves and sees every other. On timeout, records a violation and returns false. */
-    boolean awaitWhole(String after) {
-        return await("every member serves and sees every other after " + after, target.patience(), health::isWhole);
+    boolean awaitHealthy(String after) {
+        return await("every member serves and sees every other after " + after, target.patience(), health::isHealthy);
     }
 
     /** Waits for the condition. On timeout, records a violation and returns false. */
@@ -163,8 +163,8 @@ final class ChaosState {
         try {
             Awaitility.await(what)
                     .atMost(limit)
-                    .pollInterval(LOOK)
-                    .ignoreExceptionsMatching(ChaosState::isOfTheApi)
+                    .pollInterval(POLL_INTERVAL)
+                    .ignoreExceptionsMatching(ChaosState::isConnectionFailure)
                     .until(condition::getAsBoolean);
             return true;
         } catch (ConditionTimeoutException late) {
@@ -174,7 +174,7 @@ final class ChaosState {
     }
 
     /** Returns true for the errors that are expected while the API server or a node is down. */
-    private static boolean isOfTheApi(Throwable failure) {
+    private static boolean isConnectionFailure(Throwable failure) {
         return failure instanceof KubernetesClientException || failure instanceof UncheckedIOException;
     }
 
@@ -191,27 +191,27 @@ final class ChaosState {
         }
     }
 
-    void problem(Guarantee promise, String what) {
-        problems.add(new Violation(promise, what));
-        progress.say("PROBLEM " + promise + ": " + what);
+    void problem(Guarantee guarantee, String what) {
+        problems.add(new Violation(guarantee, what));
+        progress.print("PROBLEM " + guarantee + ": " + what);
     }
 
     List<Violation> problems() {
         return List.copyOf(problems);
     }
 
-    void made(InjectedFault injected) {
-        made.add(new Made(injected.kind(), () -> injected));
+    void recordFault(InjectedFault injected) {
+        recordedFaults.add(new RecordedFault(injected.kind(), () -> injected));
     }
 
     /** Records a fault whose recovery times are not known yet. */
-    void made(FaultKind kind, Supplier<InjectedFault> injected) {
-        made.add(new Made(kind, injected));
+    void recordFault(FaultKind kind, Supplier<InjectedFault> injected) {
+        recordedFaults.add(new RecordedFault(kind, injected));
     }
 
-    List<InjectedFault> made() {
+    List<InjectedFault> injectedFaults() {
         List<InjectedFault> all = new ArrayList<>();
-        made.forEach(each -> all.add(each.injected().get()));
+        recordedFaults.forEach(each -> all.add(each.injected().get()));
         all.sort(Comparator.comparingLong(each -> each.fault().fromNanos()));
         return all;
     }

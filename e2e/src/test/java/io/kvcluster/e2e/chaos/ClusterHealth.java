@@ -34,7 +34,7 @@ final class ClusterHealth {
      * @param read the read quorum of level eventual
      * @param write the write quorum of level eventual
      */
-    record Shape(int members, int copies, int read, int write) {
+    record Shape(int members, int replicationFactor, int read, int write) {
         /** Returns a shape with the default majority quorums. */
         static Shape of(int members, int copies) {
             return new Shape(members, copies, copies / 2 + 1, copies / 2 + 1);
@@ -50,16 +50,16 @@ final class ClusterHealth {
     }
 
     /** Returns true if every member of the ring serves and sees every other. */
-    boolean isWhole() {
-        return ring().filter(ring -> lacking(ring).isEmpty()).isPresent();
+    boolean isHealthy() {
+        return ring().filter(ring -> memberProblems(ring).isEmpty()).isPresent();
     }
 
     String describe() {
-        return ring().map(ring -> "epoch " + ring.epoch() + ", " + lacking(ring))
+        return ring().map(ring -> "epoch " + ring.epoch() + ", " + memberProblems(ring))
                 .orElse("no ring");
     }
 
-    private List<String> lacking(Ring ring) {
+    private List<String> memberProblems(Ring ring) {
         Map<String, NodeClient> nodes =
                 cluster.nodes().stream().collect(Collectors.toMap(NodeClient::name, node -> node, (one, _) -> one));
         Set<String> needed = ring.members().stream()
@@ -87,7 +87,7 @@ final class ClusterHealth {
 
     private static Set<String> seenBy(NodeClient node) {
         try {
-            return node.ask("/nodes")
+            return node.getPath("/nodes")
                     .json()
                     .path("nodes")
                     .valueStream()
@@ -103,7 +103,7 @@ final class ClusterHealth {
      * Returns true if the ring and the pod count match the shape. Ignores readiness, because a node fault may be in
      * progress.
      */
-    boolean is(Shape shape) {
+    boolean hasShape(Shape shape) {
         return ring().filter(ring -> flaws(ring, shape).isEmpty()).isPresent()
                 && cluster.pods().size() == shape.members();
     }
@@ -119,14 +119,14 @@ final class ClusterHealth {
             return List.of("there is no ring");
         }
         List<String> flaws = new ArrayList<>(flaws(ring.get(), shape));
-        flaws.addAll(lacking(ring.get()));
+        flaws.addAll(memberProblems(ring.get()));
         if (!hasPods(shape.members())) {
             flaws.add("pods are " + cluster.podNames() + ", not " + shape.members() + " that are ready");
         }
         if (cluster.claims().size() != shape.members()) {
             flaws.add(cluster.claims().size() + " PVCs, expected " + shape.members());
         }
-        ownership(ring.get(), flaws);
+        checkOwnership(ring.get(), flaws);
         return flaws;
     }
 
@@ -143,7 +143,7 @@ final class ClusterHealth {
             if (ring.moves(p)) {
                 flaws.add("partition " + p + " moves");
             }
-            if (ring.replicas(p).size() != shape.copies()
+            if (ring.replicas(p).size() != shape.replicationFactor()
                     || ring.read(p) != shape.read()
                     || ring.write(p) != shape.write()) {
                 flaws.add("partition " + p + " has " + ring.replicas(p).size() + " replicas and quorums " + ring.read(p)
@@ -154,12 +154,12 @@ final class ClusterHealth {
     }
 
     /** Checks that each node reports as many partitions as the ring assigns to it. */
-    private void ownership(Ring ring, List<String> flaws) {
-        Map<String, Integer> told = new HashMap<>();
+    private void checkOwnership(Ring ring, List<String> flaws) {
+        Map<String, Integer> reported = new HashMap<>();
         for (NodeClient node : cluster.nodes()) {
-            for (JsonNode seen : node.ask("/nodes").json().path("nodes")) {
+            for (JsonNode seen : node.getPath("/nodes").json().path("nodes")) {
                 if (seen.path("name").asText().equals(node.name())) {
-                    told.put(
+                    reported.put(
                             seen.path("storeId").asText(),
                             seen.path("partitions").asInt());
                 }
@@ -167,8 +167,8 @@ final class ClusterHealth {
         }
         for (Member member : ring.members()) {
             int owned = ring.partitionsOf(member.getStoreId()).size();
-            if (told.getOrDefault(member.getStoreId(), -1) != owned) {
-                flaws.add(member.getName() + " reports " + told.get(member.getStoreId())
+            if (reported.getOrDefault(member.getStoreId(), -1) != owned) {
+                flaws.add(member.getName() + " reports " + reported.get(member.getStoreId())
                         + " partitions, but the ring assigns it " + owned);
             }
         }

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicReference;
 final class ControlPlaneLane implements Runnable {
     private static final Duration KILL_FIRST = Duration.ofSeconds(15);
     private static final Duration KILL_EVERY = Duration.ofSeconds(60);
-    private static final Duration AWAY_FIRST = Duration.ofSeconds(40);
-    private static final Duration AWAY_EVERY = Duration.ofSeconds(140);
-    private static final Duration LOOK = Duration.ofMillis(500);
+    private static final Duration FIRST_OUTAGE_DELAY = Duration.ofSeconds(40);
+    private static final Duration OUTAGE_INTERVAL = Duration.ofSeconds(140);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int SHORTEST_SECONDS = 4;
     private static final int LONGEST_SECONDS = 12;
 
@@ -31,43 +31,43 @@ final class ControlPlaneLane implements Runnable {
     @Override
     public void run() {
         long kill = System.nanoTime() + KILL_FIRST.toNanos();
-        long away = System.nanoTime() + AWAY_FIRST.toNanos();
+        long away = System.nanoTime() + FIRST_OUTAGE_DELAY.toNanos();
         while (!state.isOver()) {
             if (kinds.contains(FaultKind.OPERATOR_KILL) && System.nanoTime() >= kill) {
                 kill += KILL_EVERY.toNanos();
-                state.whileNobodyTouchesTheOperator(this::kill);
+                state.withOperatorLock(this::kill);
             } else if (kinds.contains(FaultKind.API_AWAY) && System.nanoTime() >= away) {
-                away += AWAY_EVERY.toNanos();
-                state.whileNobodyTouchesTheOperator(this::takeApiAway);
+                away += OUTAGE_INTERVAL.toNanos();
+                state.withOperatorLock(this::injectApiOutage);
             } else {
-                ChaosState.letPass(LOOK);
+                ChaosState.sleep(POLL_INTERVAL);
             }
         }
     }
 
     private void kill() {
-        FaultInterval fault = FaultInterval.make("operator killed", () -> state.withApi(state.target::killOperator));
-        done(FaultKind.OPERATOR_KILL, "operator", fault);
+        FaultInterval fault = FaultInterval.measure("operator killed", () -> state.withApi(state.target::killOperator));
+        awaitRecoveryAndRecord(FaultKind.OPERATOR_KILL, "operator", fault);
     }
 
-    private void takeApiAway() {
+    private void injectApiOutage() {
         Duration time = Duration.ofSeconds(random.nextInt(SHORTEST_SECONDS, LONGEST_SECONDS + 1));
         AtomicReference<FaultInterval> fault = new AtomicReference<>();
-        state.withoutApi(() -> fault.set(FaultInterval.make("API server outage", () -> {
+        state.withoutApi(() -> fault.set(FaultInterval.measure("API server outage", () -> {
             state.target.stopApiServer();
             try {
-                ChaosState.letPass(time);
+                ChaosState.sleep(time);
             } finally {
                 state.target.startApiServer();
             }
         })));
-        done(FaultKind.API_AWAY, "API server", fault.get());
+        awaitRecoveryAndRecord(FaultKind.API_AWAY, "API server", fault.get());
     }
 
-    private void done(FaultKind kind, String subject, FaultInterval fault) {
-        if (state.await("the operator has recovered", state.target.patience(), state.target::operatorWorks)) {
+    private void awaitRecoveryAndRecord(FaultKind kind, String subject, FaultInterval fault) {
+        if (state.await("the operator has recovered", state.target.patience(), state.target::isOperatorReady)) {
             Duration works = Duration.ofNanos(System.nanoTime() - fault.toNanos());
-            state.made(new InjectedFault(
+            state.recordFault(new InjectedFault(
                     kind, subject, Set.of(), fault, new InjectedFault.Recovery(Optional.of(works), Optional.empty())));
         }
     }

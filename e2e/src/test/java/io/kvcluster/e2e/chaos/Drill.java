@@ -27,8 +27,8 @@ enum Drill {
         List<Violation> violations() {
             return recovery.violations().stream()
                     .map(violation -> new Violation(
-                            violation.promise(),
-                            "%s, %s %s: %s".formatted(cluster.label(), drill.label(), victims, violation.what())))
+                            violation.guarantee(),
+                            "%s, %s %s: %s".formatted(cluster.label(), drill.label(), victims, violation.message())))
                     .toList();
         }
     }

@@ -105,7 +105,7 @@ final class DrillFaults {
     private RecoveryCheck.Result powerLossUnderLoad(List<String> victims) {
         TrafficPlan plan = new TrafficPlan(
                         kind.clusterName(), 4, 16, Duration.ofMillis(40), Level.STRONG, Duration.ofSeconds(5), 50, 5)
-                .replacing(30);
+                .withCompareAndSet(30);
         try (Traffic traffic = Traffic.start(cluster, plan)) {
             traffic.awaitMore(100, STEP);
             RecoveryCheck.Result recovery = powerLoss(victims);
@@ -201,7 +201,7 @@ final class DrillFaults {
     }
 
     private static boolean isFull(NodeClient node) {
-        return DISK_FULL.matcher(node.ask("/metrics").text()).find();
+        return DISK_FULL.matcher(node.getPath("/metrics").text()).find();
     }
 
     /**
@@ -237,7 +237,7 @@ final class DrillFaults {
 
     private void awaitShape(Shape shape) {
         new KeySweep(client, RecoveryCheck.BOUND, () -> {})
-                .await(() -> health.is(shape) ? "" : "the quorum change is incomplete: " + health.flaws(shape));
+                .await(() -> health.hasShape(shape) ? "" : "the quorum change is incomplete: " + health.flaws(shape));
     }
 
     private void duringFault(Runnable requests) {

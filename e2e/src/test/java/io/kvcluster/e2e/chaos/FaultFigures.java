@@ -88,15 +88,15 @@ record FaultFigures(
     }
 
     Optional<Duration> lasted() {
-        return Optional.of(injected.lasted());
+        return Optional.of(injected.duration());
     }
 
-    Optional<Duration> whole() {
-        return injected.recovery().whole();
+    Optional<Duration> recoveryTime() {
+        return injected.recovery().timeToHealthy();
     }
 
-    Optional<Duration> equal() {
-        return injected.recovery().equal();
+    Optional<Duration> convergenceTime() {
+        return injected.recovery().timeToConverge();
     }
 
     /** Returns the median and the maximum in seconds, or empty if no fault has the value. */

@@ -33,8 +33,8 @@ final class FaultInjector {
     private static final Duration LONG = Duration.ofSeconds(6);
 
     private static final Duration USUAL = Duration.ofSeconds(4);
-    private static final int MOST_OFFSET_MILLIS = 1_500;
-    private static final int LEAST_OFFSET_MILLIS = 500;
+    private static final int MAX_OFFSET_MILLIS = 1_500;
+    private static final int MIN_OFFSET_MILLIS = 500;
     private static final int JUMPS = 3;
 
     private final ChaosState state;
@@ -92,11 +92,11 @@ final class FaultInjector {
      */
     private List<Victim> victims(FaultKind kind, Ring ring) {
         List<Victim> all = kind == FaultKind.ZONE_CUT ? zones(ring) : pods(kind, ring);
-        boolean needsMending = kind != FaultKind.KILL_9 && kind != FaultKind.POD_DELETE;
+        boolean needsUndo = kind != FaultKind.KILL_9 && kind != FaultKind.POD_DELETE;
         return all.stream()
-                .filter(victim -> !needsMending || victim.pods().stream().noneMatch(state::isLeaving))
-                .filter(victim ->
-                        victim.pods().size() == 1 || (state.isOneCopyAZone() && holdOneCopyEach(ring, victim.pods())))
+                .filter(victim -> !needsUndo || victim.pods().stream().noneMatch(state::isLeaving))
+                .filter(victim -> victim.pods().size() == 1
+                        || (state.hasOneReplicaPerZone() && holdAtMostOneReplicaPerPartition(ring, victim.pods())))
                 .toList();
     }
 
@@ -118,7 +118,7 @@ final class FaultInjector {
         for (String pod : names) {
             List<String> hit = new ArrayList<>(List.of(pod));
             if (kind.hitsMachine()) {
-                target.onTheMachineOf(pod).stream()
+                target.podsOnSameMachine(pod).stream()
                         .filter(other -> !other.equals(pod) && names.contains(other))
                         .forEach(hit::add);
             }
@@ -131,7 +131,7 @@ final class FaultInjector {
         return ring.members().stream().filter(member -> member.getState() != MemberState.REPLACED);
     }
 
-    private static boolean holdOneCopyEach(Ring ring, List<String> pods) {
+    private static boolean holdAtMostOneReplicaPerPartition(Ring ring, List<String> pods) {
         for (int p = 0; p < ring.partitions(); p++) {
             if (count(ring.replicas(p), pods) > 1 || count(ring.target(p), pods) > 1) {
                 return false;
@@ -147,10 +147,10 @@ final class FaultInjector {
     }
 
     /** Injects and undoes the fault. Returns empty if the pod or its process was already gone. */
-    Optional<FaultInterval> make(FaultKind kind, Victim victim) {
+    Optional<FaultInterval> injectAndTime(FaultKind kind, Victim victim) {
         AtomicBoolean made = new AtomicBoolean(true);
         FaultInterval fault =
-                FaultInterval.make(kind.label() + " " + victim.name(), () -> made.set(inject(kind, victim.pods())));
+                FaultInterval.measure(kind.label() + " " + victim.name(), () -> made.set(inject(kind, victim.pods())));
         return made.get() ? Optional.of(fault) : Optional.empty();
     }
 
@@ -231,22 +231,22 @@ final class FaultInjector {
     private void jump(String pod) {
         try {
             for (int i = 0; i < JUMPS; i++) {
-                int millis = random.nextInt(LEAST_OFFSET_MILLIS, MOST_OFFSET_MILLIS + 1);
+                int millis = random.nextInt(MIN_OFFSET_MILLIS, MAX_OFFSET_MILLIS + 1);
                 Duration offset = Duration.ofMillis(random.nextBoolean() ? millis : -millis);
                 state.withApi(() -> target.shiftClock(pod, offset));
-                ChaosState.letPass(USUAL.dividedBy(JUMPS));
+                ChaosState.sleep(USUAL.dividedBy(JUMPS));
             }
         } finally {
             state.withApi(() -> target.shiftClock(pod, Duration.ZERO));
         }
     }
 
-    private void during(Duration time, Runnable breakIt, Runnable mendIt) {
+    private void during(Duration time, Runnable inject, Runnable undo) {
         try {
-            state.withApi(breakIt);
-            ChaosState.letPass(time);
+            state.withApi(inject);
+            ChaosState.sleep(time);
         } finally {
-            state.withApi(mendIt);
+            state.withApi(undo);
         }
     }
 }

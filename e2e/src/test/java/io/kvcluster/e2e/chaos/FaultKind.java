@@ -66,7 +66,7 @@ enum FaultKind {
     }
 
     /** Returns true if a replica is faulty or stopped during the fault. */
-    boolean takesReplicaAway() {
+    boolean disablesReplica() {
         return lane == Lane.NODES || this == LOST_DISK || this == ROLLING_RESTART;
     }
 

@@ -15,17 +15,17 @@ import java.util.Set;
  */
 record InjectedFault(FaultKind kind, String subject, Set<String> keys, FaultInterval fault, Recovery recovery) {
     /** The time after a fault in which failures are still attributed to it. */
-    static final Duration EXCUSED = Duration.ofSeconds(5);
+    static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
     /**
      * Recovery times, measured from the end of the fault.
      *
-     * @param whole until every member served and saw every other, or until the operator worked again; empty for a ring
+     * @param timeToHealthy until every member served and saw every other, or until the operator worked again; empty for a ring
      *     change or mixed templates
-     * @param equal until every replica had all writes acknowledged during the fault; empty if not measured or not
+     * @param timeToConverge until every replica had all writes acknowledged during the fault; empty if not measured or not
      *     reached
      */
-    record Recovery(Optional<Duration> whole, Optional<Duration> equal) {
+    record Recovery(Optional<Duration> timeToHealthy, Optional<Duration> timeToConverge) {
         static final Recovery NONE = new Recovery(Optional.empty(), Optional.empty());
     }
 
@@ -38,16 +38,16 @@ record InjectedFault(FaultKind kind, String subject, Set<String> keys, FaultInte
         return kind.isAbrupt() && isNear(nanos);
     }
 
-    /** Returns true during the fault and for {@link #EXCUSED} after it. */
+    /** Returns true during the fault and for {@link #GRACE_PERIOD} after it. */
     boolean isNear(long nanos) {
-        return nanos >= fault.fromNanos() && nanos <= fault.toNanos() + EXCUSED.toNanos();
+        return nanos >= fault.fromNanos() && nanos <= fault.toNanos() + GRACE_PERIOD.toNanos();
     }
 
-    boolean touches(long fromNanos, long toNanos) {
+    boolean overlaps(long fromNanos, long toNanos) {
         return fault.fromNanos() <= toNanos && fault.toNanos() >= fromNanos;
     }
 
-    Duration lasted() {
+    Duration duration() {
         return Duration.ofNanos(fault.toNanos() - fault.fromNanos());
     }
 }

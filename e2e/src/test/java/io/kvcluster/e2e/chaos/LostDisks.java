@@ -31,23 +31,23 @@ final class LostDisks {
     }
 
     void lose(Shape shape) {
-        state.whileNobodyBreaksNodes(() -> {
-            if (!state.awaitWhole("the fault preceding a lost disk")) {
+        state.withNodeLock(() -> {
+            if (!state.awaitHealthy("the fault preceding a lost disk")) {
                 return;
             }
             List<Member> members = new ArrayList<>();
             state.withApi(() -> members.addAll(state.health.ring().orElseThrow().members()));
             Member victim = members.get(random.nextInt(members.size()));
             AtomicBoolean done = new AtomicBoolean();
-            FaultInterval fault = FaultInterval.make("lost disk " + victim.getName(), () -> {
+            FaultInterval fault = FaultInterval.measure("lost disk " + victim.getName(), () -> {
                 state.withApi(() -> destroy(victim));
                 done.set(state.await(
                         "the store " + victim.getStoreId() + " of " + victim.getName() + " is replaced",
                         limit,
                         () -> isReplaced(victim, shape)));
             });
-            if (done.get() && state.awaitWhole("a lost disk")) {
-                state.made(new InjectedFault(
+            if (done.get() && state.awaitHealthy("a lost disk")) {
+                state.recordFault(new InjectedFault(
                         FaultKind.LOST_DISK,
                         victim.getName(),
                         Set.of(),
@@ -66,9 +66,9 @@ final class LostDisks {
     /** Confirms the loss of the data when {@code blockedBy} asks for that. */
     private boolean isReplaced(Member victim, Shape shape) {
         if (cluster.isReplacementLimited(victim.getName())) {
-            cluster.giveUp(victim.getStoreId());
+            cluster.confirmReplacement(victim.getStoreId());
         }
-        return state.health.is(shape)
+        return state.health.hasShape(shape)
                 && state.health.ring().orElseThrow().member(victim.getStoreId()).isEmpty();
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 final class NodeLane implements Runnable {
     private static final Duration QUIET = Duration.ofSeconds(2);
     /** The minimum time for which probes are written, so that an instantaneous fault is measured too. */
-    private static final Duration LEAST = Duration.ofSeconds(3);
+    private static final Duration MIN_OBSERVATION = Duration.ofSeconds(3);
 
     private final ChaosState state;
     private final FaultInjector injector;
@@ -28,16 +28,16 @@ final class NodeLane implements Runnable {
 
     @Override
     public void run() {
-        ChaosState.letPass(QUIET);
+        ChaosState.sleep(QUIET);
         while (!state.isOver()) {
-            state.whileNobodyBreaksNodes(this::one);
-            state.progress.now("");
-            ChaosState.letPass(QUIET);
+            state.withNodeLock(this::injectNextFault);
+            state.progress.setFault("");
+            ChaosState.sleep(QUIET);
         }
     }
 
-    private void one() {
-        if (!state.awaitWhole("the previous fault") || state.isOver()) {
+    private void injectNextFault() {
+        if (!state.awaitHealthy("the previous fault") || state.isOver()) {
             return;
         }
         AtomicReference<Chosen> chosen = new AtomicReference<>();
@@ -57,23 +57,24 @@ final class NodeLane implements Runnable {
         FaultKind kind = chosen.kind();
         FaultInjector.Victim victim = chosen.victim();
         String what = kind.label() + " " + victim.name();
-        state.progress.now(what);
+        state.progress.setFault(what);
         Probes.Trace trace = probes.begin();
-        Optional<FaultInterval> fault = injector.make(kind, victim);
+        Optional<FaultInterval> fault = injector.injectAndTime(kind, victim);
         if (fault.isPresent()) {
-            long rest = LEAST.toNanos() - (System.nanoTime() - fault.get().fromNanos());
+            long rest =
+                    MIN_OBSERVATION.toNanos() - (System.nanoTime() - fault.get().fromNanos());
             if (rest > 0) {
-                ChaosState.letPass(Duration.ofNanos(rest));
+                ChaosState.sleep(Duration.ofNanos(rest));
             }
         }
         probes.end();
-        state.progress.now("after " + what);
-        if (!state.awaitWhole(what) || fault.isEmpty()) {
+        state.progress.setFault("after " + what);
+        if (!state.awaitHealthy(what) || fault.isEmpty()) {
             return;
         }
         Duration whole = Duration.ofNanos(System.nanoTime() - fault.get().toNanos());
         Set<String> keys = hotKeysOf(chosen.ring(), victim.pods());
-        state.made(
+        state.recordFault(
                 kind,
                 () -> new InjectedFault(
                         kind,

@@ -19,7 +19,8 @@ final class Populations implements AutoCloseable {
             new TrafficPlan("many", 4, 4_000, Duration.ofMillis(40), Level.QUORUM, TIMEOUT, 70, 20),
             new TrafficPlan("eventual", 2, 200, Duration.ofMillis(80), Level.EVENTUAL, TIMEOUT, 50, 10),
             new TrafficPlan("one", 2, 200, Duration.ofMillis(80), Level.ONE, TIMEOUT, 50, 10),
-            new TrafficPlan("strong", 16, 64, Duration.ofMillis(64), Level.STRONG, TIMEOUT, 50, 5).replacing(30),
+            new TrafficPlan("strong", 16, 64, Duration.ofMillis(64), Level.STRONG, TIMEOUT, 50, 5)
+                    .withCompareAndSet(30),
             new TrafficPlan("mixed", 4, 64, Duration.ofMillis(40), Level.STRONG, TIMEOUT, 50, 5)
                     .mixedWith(Level.QUORUM));
 
@@ -51,7 +52,7 @@ final class Populations implements AutoCloseable {
         for (int i = 0; i < PLANS.size(); i++) {
             Traffic each = traffic.get(i);
             TrafficPlan plan = PLANS.get(i);
-            String levels = Stream.concat(Stream.of(plan.level()), plan.also().stream())
+            String levels = Stream.concat(Stream.of(plan.level()), plan.otherLevels().stream())
                     .map(Level::label)
                     .collect(Collectors.joining(" and "));
             populations.add(new Population(

@@ -34,11 +34,11 @@ import java.util.concurrent.TimeUnit;
  */
 final class Probes implements AutoCloseable {
     private static final long PUT_EVERY_MILLIS = 50;
-    private static final long LOOK_EVERY_MILLIS = 200;
-    private static final int READS_A_LOOK = 64;
+    private static final long CHECK_EVERY_MILLIS = 200;
+    private static final int READS_PER_CHECK = 64;
     private static final RequestOptions PUT =
             RequestOptions.DEFAULT.at(Level.QUORUM).within(Duration.ofSeconds(5));
-    private static final RequestOptions LOOK =
+    private static final RequestOptions LOCAL_READ =
             RequestOptions.DEFAULT.at(Level.LOCAL).within(Duration.ofSeconds(1));
 
     private final KvClient client;
@@ -53,13 +53,13 @@ final class Probes implements AutoCloseable {
     static final class Trace {
         private final List<String> acknowledged = new CopyOnWriteArrayList<>();
         /** The number of leading acknowledged keys that have been found on every replica. */
-        private int everywhere;
+        private int replicatedKeys;
 
         private volatile long endNanos;
-        private volatile long everywhereNanos;
+        private volatile long convergedNanos;
 
         private boolean isOpen() {
-            return endNanos != 0 && everywhereNanos == 0;
+            return endNanos != 0 && convergedNanos == 0;
         }
 
         /**
@@ -67,9 +67,9 @@ final class Probes implements AutoCloseable {
          * not happened.
          */
         Optional<Duration> timeToEqual() {
-            return everywhereNanos == 0
+            return convergedNanos == 0
                     ? Optional.empty()
-                    : Optional.of(Duration.ofNanos(Math.max(0, everywhereNanos - endNanos)));
+                    : Optional.of(Duration.ofNanos(Math.max(0, convergedNanos - endNanos)));
         }
     }
 
@@ -77,7 +77,7 @@ final class Probes implements AutoCloseable {
         this.client = client;
         threads.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         threads.scheduleAtFixedRate(this::put, 0, PUT_EVERY_MILLIS, TimeUnit.MILLISECONDS);
-        threads.scheduleWithFixedDelay(this::look, 0, LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        threads.scheduleWithFixedDelay(this::checkReplicas, 0, CHECK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Starts writing probe keys for a new fault. */
@@ -115,32 +115,33 @@ final class Probes implements AutoCloseable {
         });
     }
 
-    private void look() {
-        client.ring().ifPresent(ring -> traces.stream().filter(Trace::isOpen).forEach(trace -> look(trace, ring)));
+    private void checkReplicas() {
+        client.ring()
+                .ifPresent(ring -> traces.stream().filter(Trace::isOpen).forEach(trace -> checkReplicas(trace, ring)));
     }
 
     /** Checks the next keys on the replicas of the current ring, which may have changed since the writes. */
-    private void look(Trace trace, Ring ring) {
-        int end = Math.min(trace.acknowledged.size(), trace.everywhere + READS_A_LOOK);
-        List<CompletableFuture<Boolean>> answers = trace.acknowledged.subList(trace.everywhere, end).stream()
-                .map(key -> areAllHolding(key, ring))
+    private void checkReplicas(Trace trace, Ring ring) {
+        int end = Math.min(trace.acknowledged.size(), trace.replicatedKeys + READS_PER_CHECK);
+        List<CompletableFuture<Boolean>> answers = trace.acknowledged.subList(trace.replicatedKeys, end).stream()
+                .map(key -> isOnAllReplicas(key, ring))
                 .toList();
         for (CompletableFuture<Boolean> answer : answers) {
             if (!answer.join()) {
                 return;
             }
-            trace.everywhere++;
+            trace.replicatedKeys++;
         }
-        if (trace.everywhere == trace.acknowledged.size()) {
-            trace.everywhereNanos = System.nanoTime();
+        if (trace.replicatedKeys == trace.acknowledged.size()) {
+            trace.convergedNanos = System.nanoTime();
         }
     }
 
-    private CompletableFuture<Boolean> areAllHolding(String key, Ring ring) {
+    private CompletableFuture<Boolean> isOnAllReplicas(String key, Ring ring) {
         CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
         for (Member replica : ring.replicas(ring.partitionOf(key.getBytes(StandardCharsets.UTF_8)))) {
             all = all.thenCombine(
-                    client.getFromAsync(replica.getStoreId(), ByteString.copyFromUtf8(key), LOOK),
+                    client.getFromAsync(replica.getStoreId(), ByteString.copyFromUtf8(key), LOCAL_READ),
                     (so, outcome) -> so && outcome instanceof GetOutcome.Found);
         }
         return all;

@@ -12,7 +12,7 @@ final class ProgressLine implements AutoCloseable {
     private final Duration length;
     private final long beginNanos = System.nanoTime();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
-    private volatile String now = "";
+    private volatile String currentFault = "";
     private volatile String change = "";
     private long acknowledgedBefore;
 
@@ -23,8 +23,8 @@ final class ProgressLine implements AutoCloseable {
     }
 
     /** Sets the current fault, or an empty string for none. */
-    void now(String fault) {
-        now = fault;
+    void setFault(String fault) {
+        currentFault = fault;
     }
 
     /** Sets the current change, or an empty string for none. */
@@ -34,19 +34,19 @@ final class ProgressLine implements AutoCloseable {
 
     private void line() {
         long acknowledged = clients.acknowledged();
-        if (acknowledged == acknowledgedBefore && now.isEmpty()) {
+        if (acknowledged == acknowledgedBefore && currentFault.isEmpty()) {
             return; // the clients have stopped
         }
-        say(String.format(
+        print(String.format(
                 "%4d ops/s, %d acknowledged, %d failed  %s",
                 (acknowledged - acknowledgedBefore) / EVERY_SECONDS,
                 acknowledged,
                 clients.failed(),
-                String.join(" | ", change, now)));
+                String.join(" | ", change, currentFault)));
         acknowledgedBefore = acknowledged;
     }
 
-    void say(String what) {
+    void print(String what) {
         System.out.println(
                 "chaos " + (System.nanoTime() - beginNanos) / 1_000_000_000 + "/" + length.toSeconds() + " s  " + what);
     }

@@ -64,7 +64,7 @@ final class RecoveryCheck {
             if (loss == DataLoss.ALL_REPLICAS) {
                 awaitRecoveryRequest(sweep);
             }
-            sweep.await(() -> health.isWhole() ? "" : "members are missing: " + health.describe());
+            sweep.await(() -> health.isHealthy() ? "" : "members are missing: " + health.describe());
             compare(sweep.get(ledger.keys(), Level.STRONG));
             useEveryLevel(sweep, "recovered-" + start);
             sweep.await(() -> cluster.has("Available", "True") ? "" : "the cluster is not Available");

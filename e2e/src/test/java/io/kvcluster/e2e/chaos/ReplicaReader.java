@@ -20,7 +20,7 @@ import org.awaitility.core.ConditionTimeoutException;
 final class ReplicaReader {
     private static final RequestOptions LOCAL =
             RequestOptions.DEFAULT.at(Level.LOCAL).within(Duration.ofSeconds(10));
-    private static final int KEYS_AT_ONCE = 200;
+    private static final int BATCH_SIZE = 200;
 
     private final KvClient client;
     private final Map<String, String> nameByStore;
@@ -37,27 +37,27 @@ final class ReplicaReader {
      * @param version 0 if the key is absent or deleted
      * @param problem the error, or empty if the replica responded
      */
-    record Copy(String replica, String value, long version, String problem) {
+    record ReplicaValue(String replica, String value, long version, String problem) {
         boolean isAbsent() {
             return value.isEmpty();
         }
     }
 
     /**
-     * @param copies for every key, its state on each replica
+     * @param replicaValues for every key, its state on each replica
      * @param equalAfter the time from the first read until all replicas were equal, or the time limit if they never
      *     were
      */
-    record Settled(Map<String, List<Copy>> copies, Duration equalAfter) {
+    record Settled(Map<String, List<ReplicaValue>> replicaValues, Duration equalAfter) {
         List<String> differing() {
-            return copies.entrySet().stream()
+            return replicaValues.entrySet().stream()
                     .filter(entry -> !areEqual(entry.getValue()))
                     .map(Map.Entry::getKey)
                     .toList();
         }
     }
 
-    static boolean areEqual(List<Copy> copies) {
+    static boolean areEqual(List<ReplicaValue> copies) {
         return copies.stream()
                                 .map(copy -> copy.value() + " " + copy.version() + copy.problem())
                                 .distinct()
@@ -73,7 +73,7 @@ final class ReplicaReader {
      */
     Settled awaitEqual(List<String> keys, Duration limit, Consumer<String> progress) {
         long begin = System.nanoTime();
-        Map<String, List<Copy>> copies = new LinkedHashMap<>(read(keys));
+        Map<String, List<ReplicaValue>> copies = new LinkedHashMap<>(read(keys));
         try {
             await("replicas equal")
                     .atMost(limit)
@@ -93,13 +93,13 @@ final class ReplicaReader {
         return new Settled(copies, Duration.ofNanos(System.nanoTime() - begin));
     }
 
-    private Map<String, List<Copy>> read(List<String> keys) {
-        Map<String, List<Copy>> copies = new LinkedHashMap<>();
-        for (int from = 0; from < keys.size(); from += KEYS_AT_ONCE) {
-            Map<String, List<CompletableFuture<Copy>>> asked = new LinkedHashMap<>();
-            for (String key : keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE))) {
-                List<CompletableFuture<Copy>> answers = new ArrayList<>();
-                nameByStore.forEach((store, name) -> answers.add(ask(store, name, key)));
+    private Map<String, List<ReplicaValue>> read(List<String> keys) {
+        Map<String, List<ReplicaValue>> copies = new LinkedHashMap<>();
+        for (int from = 0; from < keys.size(); from += BATCH_SIZE) {
+            Map<String, List<CompletableFuture<ReplicaValue>>> asked = new LinkedHashMap<>();
+            for (String key : keys.subList(from, Math.min(keys.size(), from + BATCH_SIZE))) {
+                List<CompletableFuture<ReplicaValue>> answers = new ArrayList<>();
+                nameByStore.forEach((store, name) -> answers.add(readFromStore(store, name, key)));
                 asked.put(key, answers);
             }
             asked.forEach((key, answers) -> copies.put(
@@ -108,12 +108,12 @@ final class ReplicaReader {
         return copies;
     }
 
-    private CompletableFuture<Copy> ask(String store, String name, String key) {
+    private CompletableFuture<ReplicaValue> readFromStore(String store, String name, String key) {
         return client.getFromAsync(store, ByteString.copyFromUtf8(key), LOCAL).thenApply(outcome -> switch (outcome) {
-            case GetOutcome.Found found -> new Copy(name, found.value().toStringUtf8(), found.version(), "");
-            case GetOutcome.NotFound _ -> new Copy(name, "", 0, "");
+            case GetOutcome.Found found -> new ReplicaValue(name, found.value().toStringUtf8(), found.version(), "");
+            case GetOutcome.NotFound _ -> new ReplicaValue(name, "", 0, "");
             case GetOutcome.Failed(String reason, String message, boolean _) ->
-                new Copy(name, "", 0, reason + ": " + message);
+                new ReplicaValue(name, "", 0, reason + ": " + message);
         });
     }
 }

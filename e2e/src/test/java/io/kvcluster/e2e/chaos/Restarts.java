@@ -33,17 +33,17 @@ final class Restarts {
     }
 
     void rolling(Shape shape) {
-        state.whileNobodyBreaksNodes(() -> {
-            if (!state.awaitWhole("the fault preceding a rolling restart")) {
+        state.withNodeLock(() -> {
+            if (!state.awaitHealthy("the fault preceding a rolling restart")) {
                 return;
             }
             AtomicBoolean done = new AtomicBoolean();
-            FaultInterval fault = FaultInterval.make("rolling restart", () -> {
+            FaultInterval fault = FaultInterval.measure("rolling restart", () -> {
                 patch();
                 done.set(awaitRolledOut(shape));
             });
-            if (done.get() && state.awaitWhole("a rolling restart")) {
-                state.made(new InjectedFault(
+            if (done.get() && state.awaitHealthy("a rolling restart")) {
+                state.recordFault(new InjectedFault(
                         FaultKind.ROLLING_RESTART,
                         shape.members() + " pods",
                         Set.of(),
@@ -59,22 +59,22 @@ final class Restarts {
      * between the two.
      */
     void mixed(Shape shape) {
-        state.whileNobodyTouchesTheOperator(() -> {
+        state.withOperatorLock(() -> {
             AtomicLong updated = new AtomicLong();
             AtomicBoolean done = new AtomicBoolean();
-            FaultInterval fault = FaultInterval.make("mixed templates", () -> {
-                state.whileNobodyBreaksNodes(() -> updated.set(rollOutToTheFirst(shape)));
+            FaultInterval fault = FaultInterval.measure("mixed templates", () -> {
+                state.withNodeLock(() -> updated.set(rollOutToTheFirst(shape)));
                 if (updated.get() > 0 && updated.get() < shape.members()) {
                     state.progress.change("mixed templates, " + updated.get() + " of " + shape.members() + " new");
-                    ChaosState.letPass(MIXED);
+                    ChaosState.sleep(MIXED);
                 }
-                state.whileNobodyBreaksNodes(() -> {
+                state.withNodeLock(() -> {
                     state.withApi(state.target::startOperator);
-                    done.set(awaitRolledOut(shape) && state.awaitWhole("mixed templates"));
+                    done.set(awaitRolledOut(shape) && state.awaitHealthy("mixed templates"));
                 });
             });
             if (done.get() && updated.get() > 0 && updated.get() < shape.members()) {
-                state.made(new InjectedFault(
+                state.recordFault(new InjectedFault(
                         FaultKind.MIXED_VERSIONS,
                         updated.get() + " new of " + shape.members(),
                         Set.of(),
@@ -86,7 +86,7 @@ final class Restarts {
 
     /** Starts a rollout and leaves the operator stopped. Returns the number of updated pods, or 0 after a timeout. */
     private long rollOutToTheFirst(Shape shape) {
-        if (!state.awaitWhole("the fault preceding mixed templates")) {
+        if (!state.awaitHealthy("the fault preceding mixed templates")) {
             return 0;
         }
         patch();
@@ -97,7 +97,7 @@ final class Restarts {
                         "every pod is back without the operator",
                         limit,
                         () -> ChangeLane.areReady(cluster.pods(), shape.members()))
-                && state.awaitWhole("the first pods with the new template");
+                && state.awaitHealthy("the first pods with the new template");
         AtomicLong updated = new AtomicLong();
         state.withApi(() -> updated.set(updated(cluster.pods())));
         return whole ? updated.get() : 0;

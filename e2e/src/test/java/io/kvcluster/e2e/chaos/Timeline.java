@@ -79,7 +79,7 @@ final class Timeline {
             long from = originNanos + i * SECOND;
             if (faults.stream()
                     .noneMatch(fault ->
-                            fault.kind().lane() == FaultKind.Lane.NODES && fault.touches(from, from + SECOND))) {
+                            fault.kind().lane() == FaultKind.Lane.NODES && fault.overlaps(from, from + SECOND))) {
                 quiet.add(seconds.get(i));
             }
         }

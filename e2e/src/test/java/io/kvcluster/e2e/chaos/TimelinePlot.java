@@ -9,10 +9,10 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * Plots throughput and latency over time, above one row of bars for each fault type. Seconds are aggregated into at
- * most {@link #MOST_POINTS} points to bound the file size of long runs.
+ * most {@link #MAX_POINTS} points to bound the file size of long runs.
  */
 final class TimelinePlot {
-    private static final int MOST_POINTS = 300;
+    private static final int MAX_POINTS = 300;
     private static final int WIDTH = 1_100;
     private static final int LEFT = 170;
     private static final int RIGHT = WIDTH - 20;
@@ -21,7 +21,7 @@ final class TimelinePlot {
     private static final int TOP = 44;
     private static final int ROW = 15;
     private static final List<Integer> STEPS = List.of(10, 20, 30, 60, 120, 300, 600, 1_200, 3_600, 7_200);
-    private static final int MOST_TICKS = 14;
+    private static final int MAX_TICKS = 14;
     private static final String STYLE = """
             <style>
             .chaos{--ink:#1f2933;--soft:#6b7785;--grid:#e4e8ec;--paper:#fff;font:12px system-ui,sans-serif}
@@ -41,7 +41,7 @@ final class TimelinePlot {
     private TimelinePlot(Timeline timeline) {
         this.timeline = timeline;
         this.seconds = timeline.seconds();
-        this.binSeconds = Math.max(1, (seconds.size() + MOST_POINTS - 1) / MOST_POINTS);
+        this.binSeconds = Math.max(1, (seconds.size() + MAX_POINTS - 1) / MAX_POINTS);
     }
 
     static void write(Timeline timeline, List<InjectedFault> faults, Path file) throws IOException {
@@ -89,7 +89,7 @@ final class TimelinePlot {
 
     private void time(int bottom) {
         int step = STEPS.stream()
-                .filter(each -> seconds.size() / each <= MOST_TICKS)
+                .filter(each -> seconds.size() / each <= MAX_TICKS)
                 .findFirst()
                 .orElse(STEPS.getLast());
         for (int second = 0; second <= seconds.size(); second += step) {

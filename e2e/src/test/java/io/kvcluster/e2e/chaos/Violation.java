@@ -1,7 +1,7 @@
 package io.kvcluster.e2e.chaos;
 
 /** A failed check. Any violation fails the run. */
-record Violation(Guarantee promise, String what) {
+record Violation(Guarantee guarantee, String message) {
     /** The guarantees of the store, and the minimum coverage of a run. */
     enum Guarantee {
         LINEARIZABLE("operations at quorum and strong are linearizable"),
@@ -36,6 +36,6 @@ record Violation(Guarantee promise, String what) {
 
     @Override
     public String toString() {
-        return promise + ": " + what;
+        return guarantee + ": " + message;
     }
 }

@@ -171,7 +171,7 @@ public final class Cluster {
     }
 
     /** Confirms that the store is permanently lost, as an administrator would, so that the operator replaces it. */
-    public void giveUp(String storeId) {
+    public void confirmReplacement(String storeId) {
         annotate("kvcluster.io/replace-store", storeId);
     }
 

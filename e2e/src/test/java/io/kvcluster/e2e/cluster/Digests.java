@@ -23,13 +23,13 @@ import org.awaitility.core.ConditionTimeoutException;
  * included, not only the keys that the clients of this run know.
  */
 public final class Digests {
-    private static final Duration QUESTION = Duration.ofSeconds(10);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private final Repairs repairs;
     private final List<String> storeIds;
 
     public Digests(KvClient client, List<String> storeIds) {
-        this.repairs = new Repairs(client, QUESTION);
+        this.repairs = new Repairs(client, REQUEST_TIMEOUT);
         this.storeIds = List.copyOf(storeIds);
     }
 
@@ -58,14 +58,14 @@ public final class Digests {
      * @param replicas the replication factor
      */
     public Comparison awaitEqual(int replicas, Duration limit) {
-        all(storeId -> repairs.start(storeId, RepairRequest.getDefaultInstance()));
+        requestFromAll(storeId -> repairs.start(storeId, RepairRequest.getDefaultInstance()));
         try {
             return await("roots equal")
                     .atMost(limit)
                     .pollInterval(Duration.ofMillis(500))
-                    .until(() -> look(replicas), Comparison::isEqual);
+                    .until(() -> compare(replicas), Comparison::isEqual);
         } catch (ConditionTimeoutException notEqual) {
-            return look(replicas);
+            return compare(replicas);
         }
     }
 
@@ -75,12 +75,12 @@ public final class Digests {
         await("all replicas are equal")
                 .atMost(limit)
                 .pollInterval(Duration.ofMillis(20))
-                .until(() -> look(replicas).differing().isEmpty());
+                .until(() -> compare(replicas).differing().isEmpty());
         return Duration.ofNanos(System.nanoTime() - began);
     }
 
-    private Comparison look(int replicas) {
-        List<GetRepairResponse> answers = all(storeId -> repairs.look(storeId, true));
+    private Comparison compare(int replicas) {
+        List<GetRepairResponse> answers = requestFromAll(storeId -> repairs.look(storeId, true));
         Map<Integer, List<Long>> roots = new HashMap<>();
         long hints = 0;
         long dirtyPairs = 0;
@@ -103,7 +103,8 @@ public final class Digests {
         return new Comparison(roots.size(), differing, hints, dirtyPairs);
     }
 
-    private <R> List<R> all(Function<String, java.util.concurrent.CompletableFuture<KvClient.Answer<R>>> ask) {
+    private <R> List<R> requestFromAll(
+            Function<String, java.util.concurrent.CompletableFuture<KvClient.Answer<R>>> ask) {
         return storeIds.stream().map(ask).toList().stream()
                 .map(answer -> switch (answer.join()) {
                     case KvClient.Answer.Got(R response) -> response;

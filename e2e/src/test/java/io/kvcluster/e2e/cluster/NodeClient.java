@@ -26,7 +26,7 @@ public record NodeClient(String name, PodAddress address) {
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
 
     /** An HTTP response. */
-    public record Answer(int status, byte[] body, java.net.http.HttpHeaders headers) {
+    public record Response(int status, byte[] body, java.net.http.HttpHeaders headers) {
         public JsonNode json() {
             try {
                 return JSON.readTree(body);
@@ -58,7 +58,7 @@ public record NodeClient(String name, PodAddress address) {
     }
 
     /** @param parameters a query string such as {@code consistency=quorum}; may be empty */
-    public Answer put(String key, String value, String parameters) {
+    public Response put(String key, String value, String parameters) {
         return send(
                 "PUT",
                 kv(key, parameters),
@@ -67,7 +67,7 @@ public record NodeClient(String name, PodAddress address) {
     }
 
     /** Puts with the causal context of an earlier response. */
-    public Answer putAfter(String context, String key, String value, String parameters) {
+    public Response putAfter(String context, String key, String value, String parameters) {
         return send(
                 "PUT",
                 kv(key, parameters),
@@ -75,43 +75,43 @@ public record NodeClient(String name, PodAddress address) {
                 Map.of("X-KV-Context", context));
     }
 
-    public Answer putBytes(String key, byte[] value, String parameters) {
+    public Response putBytes(String key, byte[] value, String parameters) {
         return send("PUT", kv(key, parameters), value, Map.of("Content-Type", "application/octet-stream"));
     }
 
-    public Answer get(String key, String parameters) {
+    public Response get(String key, String parameters) {
         return send("GET", kv(key, parameters), new byte[0], Map.of());
     }
 
-    public Answer getBytes(String key, String parameters) {
+    public Response getBytes(String key, String parameters) {
         return send("GET", kv(key, parameters), new byte[0], Map.of("Accept", "application/octet-stream"));
     }
 
-    public Answer delete(String key, String parameters) {
+    public Response delete(String key, String parameters) {
         return send("DELETE", kv(key, parameters), new byte[0], Map.of());
     }
 
     /** Deletes with the causal context of an earlier response. */
-    public Answer deleteAfter(String context, String key, String parameters) {
+    public Response deleteAfter(String context, String key, String parameters) {
         return send("DELETE", kv(key, parameters), new byte[0], Map.of("X-KV-Context", context));
     }
 
-    public Answer post(String path, String json) {
+    public Response post(String path, String json) {
         return send("POST", path, json.getBytes(StandardCharsets.UTF_8), Map.of("Content-Type", "application/json"));
     }
 
-    public Answer ask(String path) {
-        return ask(path, Map.of());
+    public Response getPath(String path) {
+        return getPath(path, Map.of());
     }
 
-    public Answer ask(String path, Map<String, String> headers) {
+    public Response getPath(String path, Map<String, String> headers) {
         return send("GET", path, new byte[0], headers);
     }
 
     /** Returns false if the node is not ready or is unreachable. */
     public boolean isReady() {
         try {
-            return ask("/health/ready").status() == 200;
+            return getPath("/health/ready").status() == 200;
         } catch (UncheckedIOException _) {
             return false;
         }
@@ -120,7 +120,7 @@ public record NodeClient(String name, PodAddress address) {
     /** Returns true if this node reports every member as UP. */
     public boolean seesAllUp() {
         try {
-            JsonNode nodes = ask("/nodes").json().path("nodes");
+            JsonNode nodes = getPath("/nodes").json().path("nodes");
             return !nodes.isEmpty()
                     && nodes.valueStream()
                             .allMatch(node -> node.path("status").asText().equals("UP"));
@@ -131,7 +131,7 @@ public record NodeClient(String name, PodAddress address) {
 
     /** Returns the status that this node reports for another: UP, DOWN, or empty if it is unknown. */
     public String statusOf(String other) {
-        return ask("/nodes")
+        return getPath("/nodes")
                 .json()
                 .path("nodes")
                 .valueStream()
@@ -153,7 +153,7 @@ public record NodeClient(String name, PodAddress address) {
         return "/kv/" + encoded + (parameters.isEmpty() ? "" : "?" + parameters);
     }
 
-    private Answer send(String method, String path, byte[] body, Map<String, String> headers) {
+    private Response send(String method, String path, byte[] body, Map<String, String> headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address.http() + path))
                 .timeout(LIMIT)
                 .method(
@@ -164,7 +164,7 @@ public record NodeClient(String name, PodAddress address) {
         headers.forEach(request::header);
         try {
             HttpResponse<byte[]> response = HTTP.send(request.build(), BodyHandlers.ofByteArray());
-            return new Answer(response.statusCode(), response.body(), response.headers());
+            return new Response(response.statusCode(), response.body(), response.headers());
         } catch (IOException e) {
             throw new UncheckedIOException(method + " " + path + " at " + name + " (" + address + ")", e);
         } catch (InterruptedException e) {

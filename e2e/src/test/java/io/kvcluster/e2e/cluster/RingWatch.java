@@ -21,7 +21,7 @@ public final class RingWatch implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final List<Version> versions = new CopyOnWriteArrayList<>();
-    private final Map<String, String> endings = new ConcurrentSkipListMap<>();
+    private final Map<String, String> watchFailures = new ConcurrentSkipListMap<>();
     private final Watch watch;
 
     /** @param hash the hash stored in the ring */
@@ -37,13 +37,13 @@ public final class RingWatch implements AutoCloseable {
                     @Override
                     public void eventReceived(Action action, ConfigMap map) {
                         if (action == Action.ADDED || action == Action.MODIFIED) {
-                            saw(map);
+                            recordVersion(map);
                         }
                     }
 
                     @Override
                     public void onClose(@Nullable WatcherException cause) {
-                        endings.put("broken", String.valueOf(cause));
+                        watchFailures.put("broken", String.valueOf(cause));
                     }
                 });
     }
@@ -52,7 +52,7 @@ public final class RingWatch implements AutoCloseable {
         return new RingWatch(cluster);
     }
 
-    private void saw(ConfigMap map) {
+    private void recordVersion(ConfigMap map) {
         version(map).ifPresent(versions::add);
     }
 
@@ -77,8 +77,8 @@ public final class RingWatch implements AutoCloseable {
 
     /** Returns the versions in write order, without duplicate watch events. */
     public List<Version> versions() {
-        if (endings.containsKey("broken")) {
-            throw new AssertionError("the watch broke, so the record has gaps: " + endings);
+        if (watchFailures.containsKey("broken")) {
+            throw new AssertionError("the watch broke, so the record has gaps: " + watchFailures);
         }
         return versions.stream().distinct().toList();
     }

@@ -57,7 +57,7 @@ final class AlertRulesCheck {
     void alertsFireForFailingClustersAndNotForHealthyOrStoppedOnes(@TempDir Path folder) throws IOException {
         try (MetricsPage page = new MetricsPage(OPERATOR + NODES);
                 Prometheus prometheus =
-                        Prometheus.start(folder, List.of(new Prometheus.Scraped(page.address(), "{}")))) {
+                        Prometheus.start(folder, List.of(new Prometheus.ScrapeTarget(page.address(), "{}")))) {
             await("the operator is scraped")
                     .atMost(SCRAPES)
                     .until(() -> !prometheus.query("kvcluster_operator_stopped").isEmpty());
@@ -65,7 +65,7 @@ final class AlertRulesCheck {
             for (Observability.Query alert : Observability.alerts()) {
                 prometheus
                         .query(alert.text())
-                        .forEach(sample -> told.add(alert.where() + " "
+                        .forEach(sample -> told.add(alert.source() + " "
                                 + sample.at("/metric/cluster").asText()));
             }
             assertThat(told)

@@ -46,10 +46,10 @@ final class DashboardsCheck {
                     .atMost(SCRAPES)
                     .pollInterval(Duration.ofSeconds(2))
                     .until(() -> {
-                        empty.removeIf(query -> hasNumber(prometheus.query(query.filled())));
+                        empty.removeIf(query -> hasNumber(prometheus.query(query.withVariables())));
                         return empty.isEmpty() && traffic.acknowledged() >= 500;
                     });
-            Observability.annotations().forEach(query -> prometheus.query(query.filled()));
+            Observability.annotations().forEach(query -> prometheus.query(query.withVariables()));
             alertsSeeTheirMetrics(prometheus);
             List<String> firing = firing(prometheus);
             assertThat(firing).as("alerts on a healthy cluster").isEmpty();
@@ -90,7 +90,7 @@ final class DashboardsCheck {
             assertThat(prometheus.number(failed) - failedBefore).isEqualTo(nodes.size());
             assertThat(prometheus.number(all) - allBefore).isEqualTo(30 + 3 * nodes.size());
             assertThat(prometheus.number(Observability.panel("kvstore-cap: Availability, last 5 min")
-                            .filled()))
+                            .withVariables()))
                     .isCloseTo(1, within(1e-9));
         }
     }
@@ -104,9 +104,10 @@ final class DashboardsCheck {
                 jvm_memory_used_bytes{area="heap"} 1
                 jvm_gc_collection_seconds_sum 1
                 """)) {
-            List<Prometheus.Scraped> scraped = scraped(cluster);
-            scraped.add(new Prometheus.Scraped(other.address(), "{pod: other}"));
-            scraped.add(new Prometheus.Scraped(other.address(), "{namespace: shop, cluster: postgres, pod: other}"));
+            List<Prometheus.ScrapeTarget> scraped = scraped(cluster);
+            scraped.add(new Prometheus.ScrapeTarget(other.address(), "{pod: other}"));
+            scraped.add(
+                    new Prometheus.ScrapeTarget(other.address(), "{namespace: shop, cluster: postgres, pod: other}"));
             try (Prometheus prometheus = Prometheus.start(folder, scraped)) {
                 await("the other targets have rates")
                         .atMost(SCRAPES)
@@ -116,11 +117,11 @@ final class DashboardsCheck {
                                 == 2);
                 assertThat(Observability.panels())
                         .allSatisfy(panel -> assertThat(
-                                        prometheus.query(panel.filled()).findValuesAsText("pod"))
-                                .as(panel.where())
+                                        prometheus.query(panel.withVariables()).findValuesAsText("pod"))
+                                .as(panel.source())
                                 .doesNotContain("other"));
                 assertThat(prometheus.number(Observability.panel("kvstore-performance: Memory of the nodes")
-                                .filled()))
+                                .withVariables()))
                         .isStrictlyBetween(0.0, 1e15);
             }
         }
@@ -134,15 +135,15 @@ final class DashboardsCheck {
         List<Cluster> clusters = List.of(broken, deleted);
         clusters.forEach(cluster -> cluster.apply(Spec.single(target).with("partitions", 8)));
         clusters.forEach(Cluster::awaitSettled);
-        List<Prometheus.Scraped> both = scraped(deleted);
+        List<Prometheus.ScrapeTarget> both = scraped(deleted);
         both.addAll(nodesOf(broken));
         try (Prometheus nodesOnly = Prometheus.start(Files.createDirectory(folder.resolve("nodes")), nodesOf(broken));
                 Prometheus withOperator = Prometheus.start(Files.createDirectory(folder.resolve("all")), both)) {
             Observability.Query serving = Observability.panel("kvstore-cap: Nodes that serve");
             await("the nodes and the operator are scraped")
                     .atMost(SCRAPES)
-                    .until(() -> nodesOnly.number(serving.filled()) == 1
-                            && withOperator.number(serving.filled()) == 2
+                    .until(() -> nodesOnly.number(serving.withVariables()) == 1
+                            && withOperator.number(serving.withVariables()) == 2
                             && !withOperator
                                     .query("kvcluster_operator_stopped{cluster='deleted'}")
                                     .isEmpty());
@@ -156,7 +157,7 @@ final class DashboardsCheck {
                         .atMost(SCRAPES)
                         .until(() -> !prometheus.query(alert).isEmpty());
                 assertThat(prometheus.query(alert).findValuesAsText("cluster")).containsExactly("broken");
-                assertThat(prometheus.number(serving.filled())).isZero();
+                assertThat(prometheus.number(serving.withVariables())).isZero();
             }
         } finally {
             broken.delete();
@@ -203,17 +204,18 @@ final class DashboardsCheck {
                 .anyMatch(sample -> !sample.at("/value/1").textValue().equals("NaN"));
     }
 
-    private List<Prometheus.Scraped> scraped(Cluster cluster) {
-        List<Prometheus.Scraped> all = nodesOf(cluster);
-        target.operatorConsole().ifPresent(console -> all.add(new Prometheus.Scraped(console.getAuthority(), "{}")));
+    private List<Prometheus.ScrapeTarget> scraped(Cluster cluster) {
+        List<Prometheus.ScrapeTarget> all = nodesOf(cluster);
+        target.operatorConsole()
+                .ifPresent(console -> all.add(new Prometheus.ScrapeTarget(console.getAuthority(), "{}")));
         return all;
     }
 
-    private List<Prometheus.Scraped> nodesOf(Cluster cluster) {
-        List<Prometheus.Scraped> all = new ArrayList<>();
+    private List<Prometheus.ScrapeTarget> nodesOf(Cluster cluster) {
+        List<Prometheus.ScrapeTarget> all = new ArrayList<>();
         for (NodeClient node : cluster.nodes()) {
             URI page = node.address().http();
-            all.add(new Prometheus.Scraped(
+            all.add(new Prometheus.ScrapeTarget(
                     page.getAuthority(),
                     "{namespace: " + target.namespace() + ", cluster: " + cluster.name() + ", pod: " + node.name()
                             + "}"));

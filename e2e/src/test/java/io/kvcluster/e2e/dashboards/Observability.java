@@ -23,8 +23,8 @@ final class Observability {
 
     private Observability() {}
 
-    /** @param where the dashboard and panel, or the alert name */
-    record Query(String where, String text) {
+    /** @param source the dashboard and panel, or the alert name */
+    record Query(String source, String text) {
         TreeSet<String> metrics() {
             TreeSet<String> names = new TreeSet<>();
             Matcher matcher = METRIC.matcher(text + " ");
@@ -35,7 +35,7 @@ final class Observability {
         }
 
         /** Returns the query with its variables substituted as Grafana does when all clusters are selected. */
-        String filled() {
+        String withVariables() {
             return text.replace("$__rate_interval", "30s")
                     .replace("$namespace", allValue("namespace"))
                     .replace("$cluster", allValue("cluster"));
@@ -59,7 +59,7 @@ final class Observability {
     /** The query of a panel that has exactly one. */
     static Query panel(String where) {
         List<Query> found =
-                panels().stream().filter(query -> query.where().equals(where)).toList();
+                panels().stream().filter(query -> query.source().equals(where)).toList();
         if (found.size() != 1) {
             throw new AssertionError(where + " has " + found.size() + " queries");
         }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ObservabilityTest {
     @Test
-    void everyMetricThatIsShownOrWarnedOfIsDocumented() {
+    void everyMetricInADashboardOrAlertIsDocumented() {
         Set<String> documented = Observability.documented();
         assertThat(documented).contains("kvstore_operations_total", "kvstore_operation_duration_seconds_bucket");
         List<Observability.Query> all = new ArrayList<>(Observability.panels());

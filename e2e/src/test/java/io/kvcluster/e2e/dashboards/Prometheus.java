@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 /** A real Prometheus process that listens on loopback and scrapes every second. */
 final class Prometheus implements AutoCloseable {
     private static final Duration START = Duration.ofSeconds(60);
-    private static final Duration ANSWER = Duration.ofSeconds(30);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final long STOP_SECONDS = 10;
 
     private final HttpClient http =
@@ -32,18 +32,18 @@ final class Prometheus implements AutoCloseable {
     private final int port;
 
     /** @param labels the target labels that the chart's monitors would add, in YAML */
-    record Scraped(String address, String labels) {}
+    record ScrapeTarget(String address, String labels) {}
 
     static Path binary() {
         return Path.of(Settings.text("prometheus").orElse("/usr/bin/prometheus"));
     }
 
     /** Starts with the chart's alerting rules. */
-    static Prometheus start(Path folder, List<Scraped> scraped) throws IOException {
+    static Prometheus start(Path folder, List<ScrapeTarget> scraped) throws IOException {
         StringBuilder config = new StringBuilder("global: {scrape_interval: 1s, evaluation_interval: 1s}\n");
         config.append("rule_files: ['").append(Observability.alertFile()).append("']\n");
         config.append("scrape_configs:\n  - job_name: kvcluster\n    static_configs:\n");
-        for (Scraped each : scraped) {
+        for (ScrapeTarget each : scraped) {
             config.append("      - {targets: ['")
                     .append(each.address())
                     .append("'], labels: ")
@@ -72,7 +72,7 @@ final class Prometheus implements AutoCloseable {
 
     /** @return the result's samples; fails when the query does not parse */
     JsonNode query(String text) {
-        JsonNode answer = ask("/api/v1/query?query=" + URLEncoder.encode(text, StandardCharsets.UTF_8));
+        JsonNode answer = getJson("/api/v1/query?query=" + URLEncoder.encode(text, StandardCharsets.UTF_8));
         if (!answer.path("status").asText().equals("success")) {
             throw new AssertionError(text + ": " + answer);
         }
@@ -90,7 +90,7 @@ final class Prometheus implements AutoCloseable {
 
     /** Returns the loaded rules, including their health. */
     List<JsonNode> rules() {
-        return ask("/api/v1/rules")
+        return getJson("/api/v1/rules")
                 .at("/data/groups")
                 .valueStream()
                 .flatMap(group -> group.get("rules").valueStream())
@@ -113,12 +113,12 @@ final class Prometheus implements AutoCloseable {
         }
     }
 
-    private JsonNode ask(String path) {
+    private JsonNode getJson(String path) {
         try {
             return new ObjectMapper()
                     .readTree(http.send(
                                     HttpRequest.newBuilder(uri(path))
-                                            .timeout(ANSWER)
+                                            .timeout(REQUEST_TIMEOUT)
                                             .build(),
                                     HttpResponse.BodyHandlers.ofByteArray())
                             .body());

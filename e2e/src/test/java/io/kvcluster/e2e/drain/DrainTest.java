@@ -41,13 +41,13 @@ final class DrainTest {
     private static final Duration GRACE = Duration.ofSeconds(60);
 
     /** Whether operations use unary calls or a session stream. */
-    enum Travel {
+    enum Transport {
         CALLS,
         SESSION
     }
 
     /** The stage of the write when the shutdown starts. */
-    enum Point {
+    enum WriteStage {
         ON_ITS_WAY,
         IN_THE_NODE,
         ANSWER_ON_ITS_WAY,
@@ -60,14 +60,14 @@ final class DrainTest {
     private final Map<Key, AtomicInteger> applied = new ConcurrentHashMap<>();
     private StoppingNode first;
     private StoppingNode second;
-    private HeldLink link;
+    private HoldingProxy link;
     private CompletableFuture<Boolean> stopped = CompletableFuture.completedFuture(true);
 
     @BeforeEach
     void start() throws IOException {
         first = new StoppingNode("first", applied);
         second = new StoppingNode("second", applied);
-        link = new HeldLink(first.port());
+        link = new HoldingProxy(first.port());
     }
 
     @AfterEach
@@ -83,18 +83,18 @@ final class DrainTest {
     }
 
     /** Returns a client that uses the first node for as long as that node serves. */
-    private KvClient client(Travel travel, int port) {
+    private KvClient client(Transport travel, int port) {
         KvClientConfig config = KvClientConfig.of(
                 Address.parse("127.0.0.1:" + port, port), Address.parse("127.0.0.1:" + second.port(), second.port()));
-        return KvClient.connect(travel == Travel.SESSION ? config : config.withoutSessions());
+        return KvClient.connect(travel == Transport.SESSION ? config : config.withoutSessions());
     }
 
-    private void settle(KvClient client, Travel travel) {
+    private void settle(KvClient client, Transport travel) {
         ByteString warm = ByteString.copyFromUtf8("warm");
         patiently()
                 .until(() -> client.put(warm, warm, QUORUM) instanceof WriteOutcome.Applied(var _, var _, var servedBy)
                         && servedBy.node().equals("first")
-                        && first.requests() == (travel == Travel.SESSION ? 1 : 0));
+                        && first.requests() == (travel == Transport.SESSION ? 1 : 0));
     }
 
     private static CompletableFuture<WriteOutcome> put(KvClient client) {
@@ -107,38 +107,38 @@ final class DrainTest {
         "SESSION, ON_ITS_WAY", "SESSION, IN_THE_NODE", "SESSION, ANSWER_ON_ITS_WAY", "SESSION, NOT_SENT_YET",
         "SESSION, SENT_AFTER_THE_SESSION"
     })
-    void aWriteIsAppliedOnceWhereverItIsWhenItsNodeStops(Travel travel, Point point) throws Exception {
+    void appliesAWriteOnceAtEveryStageOfShutdown(Transport travel, WriteStage point) throws Exception {
         try (KvClient client = client(travel, link.port())) {
             settle(client, travel);
             CompletableFuture<WriteOutcome> written = switch (point) {
                 case ON_ITS_WAY -> {
-                    link.holdUp();
+                    link.holdUpstream();
                     var put = put(client);
-                    patiently().until(() -> link.heldUp() >= VALUE_BYTES);
+                    patiently().until(() -> link.heldUpstreamBytes() >= VALUE_BYTES);
                     stopFirst();
                     yield put;
                 }
                 case IN_THE_NODE -> {
-                    first.keepAnswers();
+                    first.holdResponses();
                     var put = put(client);
-                    patiently().until(() -> first.keptAnswers() > 0);
+                    patiently().until(() -> first.heldResponseCount() > 0);
                     stopFirst();
-                    first.answer();
+                    first.releaseResponses();
                     yield put;
                 }
                 case ANSWER_ON_ITS_WAY -> {
-                    link.holdDown();
+                    link.holdDownstream();
                     var put = put(client);
                     patiently().until(() -> applied.containsKey(Key.of(KEY)));
                     stopFirst();
                     yield put;
                 }
                 case NOT_SENT_YET -> {
-                    link.holdDown();
-                    link.holdUp();
+                    link.holdDownstream();
+                    link.holdUpstream();
                     stopFirst();
                     var put = put(client);
-                    patiently().until(() -> link.heldUp() >= VALUE_BYTES);
+                    patiently().until(() -> link.heldUpstreamBytes() >= VALUE_BYTES);
                     yield put;
                 }
                 case SENT_AFTER_THE_SESSION -> {
@@ -170,8 +170,8 @@ final class DrainTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Travel.class)
-    void noWriteOfManyFailsWhileANodeStopsAndStartsAgainAndAgain(Travel travel) throws Exception {
+    @EnumSource(Transport.class)
+    void noWriteFailsDuringRepeatedGracefulRestarts(Transport travel) throws Exception {
         int writers = 16;
         int rounds = 6;
         AtomicBoolean over = new AtomicBoolean();
@@ -190,7 +190,7 @@ final class DrainTest {
                 assertThat(first.stop(GRACE).get(60, TimeUnit.SECONDS))
                         .as("graceful shutdown completed in time")
                         .isTrue();
-                first.startAgain();
+                first.restart();
             }
             over.set(true);
             for (CompletableFuture<Integer> one : written) {
@@ -218,11 +218,11 @@ final class DrainTest {
 
     @Test
     @Tag(Timing.TAG)
-    void aClientThatDoesNotAnswerHoldsNoNodeUpLongerThanItsGrace() throws Exception {
-        try (KvClient client = client(Travel.CALLS, link.port())) {
-            settle(client, Travel.CALLS);
-            link.holdUp();
-            link.holdDown();
+    void anUnresponsiveClientDoesNotDelayShutdownBeyondTheGracePeriod() throws Exception {
+        try (KvClient client = client(Transport.CALLS, link.port())) {
+            settle(client, Transport.CALLS);
+            link.holdUpstream();
+            link.holdDownstream();
             long begin = System.nanoTime();
             assertThat(first.stop(Duration.ofMillis(500)).get(60, TimeUnit.SECONDS))
                     .isFalse();

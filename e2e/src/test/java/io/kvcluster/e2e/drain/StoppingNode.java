@@ -47,9 +47,9 @@ final class StoppingNode implements AutoCloseable {
 
     private final String name;
     private final Map<Key, AtomicInteger> applied;
-    private final Queue<Runnable> kept = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> heldResponses = new ConcurrentLinkedQueue<>();
     private final EventLoops eventLoops;
-    private volatile boolean keeping;
+    private volatile boolean holding;
     private final int port;
     private GrpcApiServer server;
 
@@ -88,8 +88,8 @@ final class StoppingNode implements AutoCloseable {
             case Command.Put put -> written(put.key(), service);
             case Command.Delete delete -> written(delete.key(), service);
         };
-        if (keeping) {
-            kept.add(() -> done.accept(outcome));
+        if (holding) {
+            heldResponses.add(() -> done.accept(outcome));
         } else {
             done.accept(outcome);
         }
@@ -109,18 +109,18 @@ final class StoppingNode implements AutoCloseable {
         return server.inFlightRequests();
     }
 
-    /** Holds back responses until {@link #answer} is called. */
-    void keepAnswers() {
-        keeping = true;
+    /** Holds back responses until {@link #releaseResponses} is called. */
+    void holdResponses() {
+        holding = true;
     }
 
-    int keptAnswers() {
-        return kept.size();
+    int heldResponseCount() {
+        return heldResponses.size();
     }
 
-    void answer() {
-        keeping = false;
-        for (Runnable answer = kept.poll(); answer != null; answer = kept.poll()) {
+    void releaseResponses() {
+        holding = false;
+        for (Runnable answer = heldResponses.poll(); answer != null; answer = heldResponses.poll()) {
             answer.run();
         }
     }
@@ -140,13 +140,13 @@ final class StoppingNode implements AutoCloseable {
     }
 
     /** Restarts the stopped server on the same port. */
-    void startAgain() throws IOException {
+    void restart() throws IOException {
         server = start(port);
     }
 
     @Override
     public void close() throws InterruptedException {
-        answer();
+        releaseResponses();
         server.stop(Duration.ZERO);
         eventLoops.close();
     }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Current nodes must open every type of record that an earlier release left on disk. */
 final class EarlierDataIT {
     private static final int KEYS = 40;
-    private static final int AWAY = 2;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final int KILLED_MEMBER = 2;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String ONE = "consistency=one";
 
     @TempDir
@@ -26,7 +26,7 @@ final class EarlierDataIT {
     private final Map<String, String> expected = new TreeMap<>();
 
     @Test
-    void valuesDeletesSiblingsHintsAndAMoveHalfWayAreOpenedWhole() throws Exception {
+    void opensValuesDeletesSiblingsHintsAndAnUnfinishedMove() throws Exception {
         Release earlier = Release.of(EarlierReleaseIT.EARLIER, folder);
         try (Members members = new Members(folder)) {
             RingOperator operator = new RingOperator(members);
@@ -39,8 +39,8 @@ final class EarlierDataIT {
 
             // 1. Start adding a third replica to every partition, and kill a member before the moves complete.
             assertThat(operator.step(3)).isFalse();
-            members.kill9(AWAY);
-            changeWhileOneIsAway(members.node(0));
+            members.kill9(KILLED_MEMBER);
+            writeWithOneMemberDown(members.node(0));
             assertThat(operator.status(0).getCopiesCount())
                     .as("moves in progress")
                     .isPositive();
@@ -52,15 +52,15 @@ final class EarlierDataIT {
 
             // 2. Resume on the same data with the current release.
             for (int member = 0; member < Members.COUNT; member++) {
-                members.start(member, Release.today());
+                members.start(member, Release.current());
             }
             members.awaitAllUp();
-            await("the moves complete").atMost(PATIENCE).until(() -> operator.step(3));
+            await("the moves complete").atMost(TIMEOUT).until(() -> operator.step(3));
             for (int member = 0; member < Members.COUNT; member++) {
                 assertThat(operator.status(member).getSuspectPartitions()).isZero();
                 awaitEverything(members.node(member));
             }
-            members.assertSound();
+            members.assertRunningWithoutErrors();
         }
     }
 
@@ -78,7 +78,7 @@ final class EarlierDataIT {
         node.put("cart", "bread", "consistency=quorum");
     }
 
-    private void changeWhileOneIsAway(NodeClient node) {
+    private void writeWithOneMemberDown(NodeClient node) {
         for (int i = 0; i < KEYS; i++) {
             put(node, "hinted/" + i, ONE);
             delete(node, "deleted while one is away/" + i, ONE);
@@ -86,20 +86,20 @@ final class EarlierDataIT {
     }
 
     private void put(NodeClient node, String key, String parameters) {
-        NodeClient.Answer answer = node.put(key, "of " + key, parameters);
+        NodeClient.Response answer = node.put(key, "of " + key, parameters);
         assertThat(answer.status()).as("put %s: %s", key, answer).isEqualTo(200);
         expected.put(key, "of " + key);
     }
 
     private void delete(NodeClient node, String key, String parameters) {
-        NodeClient.Answer answer = node.deleteAfter(node.get(key, parameters).context(), key, parameters);
+        NodeClient.Response answer = node.deleteAfter(node.get(key, parameters).context(), key, parameters);
         assertThat(answer.status()).as("delete %s: %s", key, answer).isEqualTo(200);
         expected.put(key, "");
     }
 
     /** Waits until the node's own replicas hold all expected data. */
     private void awaitEverything(NodeClient node) {
-        await(node.name() + " holds everything").atMost(PATIENCE).untilAsserted(() -> {
+        await(node.name() + " holds everything").atMost(TIMEOUT).untilAsserted(() -> {
             Map<String, String> held = new TreeMap<>();
             for (String key : expected.keySet()) {
                 held.put(key, node.get(key, "consistency=local").value());

@@ -35,13 +35,13 @@ final class EarlierReleaseIT {
     private static final String CART = "cart";
     private static final String CONTENDED = "contended";
     private static final String TRAFFIC = "traffic";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     private Path folder;
 
     private Release earlier;
-    private Release today;
+    private Release current;
     private Members members;
     private List<Shell> shells;
     private Path acknowledged;
@@ -56,64 +56,64 @@ final class EarlierReleaseIT {
 
     @Test
     @Tag(Scenario.LENGTHY)
-    void clientsOfBothReleasesWorkWithWhateverMixtureOfNodes() throws Exception {
-        try (Members all = halfWay("Siblings")) {
+    void clientsOfBothReleasesWorkWithEveryMixOfNodes() throws Exception {
+        try (Members all = startPartlyUpgradedCluster("Siblings")) {
             for (int member = 1; member < Members.COUNT; member++) {
-                all.replace(member, today);
+                all.restartWith(member, current);
                 check("members up to " + member);
             }
             everyCommandWorks();
-            all.assertSound();
+            all.assertRunningWithoutErrors();
         }
     }
 
     /** Each member is stopped gracefully, upgraded and later downgraded while clients read and write. */
     @Test
-    void noOperationFailsOnTheWayToTodaysReleaseAndBack() throws Exception {
-        try (Members all = halfWay("LastWriterWins");
+    void noOperationFailsDuringUpgradeAndDowngrade() throws Exception {
+        try (Members all = startPartlyUpgradedCluster("LastWriterWins");
                 Traffic traffic = Traffic.start(all.connect(), TrafficPlan.steady(TRAFFIC))) {
-            all.replace(1, today);
-            all.replace(2, today);
+            all.restartWith(1, current);
+            all.restartWith(2, current);
             check("upgraded");
             for (int member = 0; member < Members.COUNT; member++) {
-                all.replace(member, earlier);
+                all.restartWith(member, earlier);
             }
             check("back");
-            all.replace(0, today);
+            all.restartWith(0, current);
             strongWaitsForAllMembers();
             assertThat(traffic.stop().failures()).isEmpty();
-            all.assertSound();
-            strongClosesTheWayBack();
+            all.assertRunningWithoutErrors();
+            assertStrongWritePreventsDowngrade();
         }
     }
 
     private void strongWaitsForAllMembers() {
-        NodeClient.Answer refused = members.node(0).put("seat", "ada", "consistency=strong");
+        NodeClient.Response refused = members.node(0).put("seat", "ada", "consistency=strong");
         assertThat(refused.status()).as("%s", refused).isEqualTo(501);
         assertThat(refused.json().path("detail").asText()).contains("runs an older release");
     }
 
-    private void strongClosesTheWayBack() throws IOException, InterruptedException {
-        members.replace(1, today);
-        members.replace(2, today);
-        NodeClient.Answer first = members.node(1).put("seat", "ada", "if-version=0");
+    private void assertStrongWritePreventsDowngrade() throws IOException, InterruptedException {
+        members.restartWith(1, current);
+        members.restartWith(2, current);
+        NodeClient.Response first = members.node(1).put("seat", "ada", "if-version=0");
         assertThat(first.status()).as("%s", first).isEqualTo(200);
 
-        assertThat(members.refuses(2, earlier)).contains("NEWER_FORMAT");
+        assertThat(members.restartExpectingExit(2, earlier)).contains("NEWER_FORMAT");
         assertThat(members.node(0).put("seat", "bob", "if-version=0").status()).isEqualTo(412);
-        members.start(2, today);
+        members.start(2, current);
         members.awaitAllUp();
         assertThat(members.node(2).get("seat", "consistency=strong").value()).isEqualTo("ada");
         assertThat(members.node(2).get("plain", "consistency=all").value()).isEqualTo("value");
     }
 
     /** Starts a cluster of the earlier release, writes every type of data, then kills and upgrades its first member. */
-    private Members halfWay(String conflictResolution) throws Exception {
+    private Members startPartlyUpgradedCluster(String conflictResolution) throws Exception {
         members = new Members(folder);
-        today = Release.today();
+        current = Release.current();
         earlier = Release.of(EARLIER, folder);
         acknowledged = folder.resolve("acknowledged");
-        shells = List.of(new Shell(earlier, members.servers()), new Shell(today, members.servers()));
+        shells = List.of(new Shell(earlier, members.servers()), new Shell(current, members.servers()));
         for (int member = 0; member < Members.COUNT; member++) {
             members.start(member, earlier);
         }
@@ -123,8 +123,8 @@ final class EarlierReleaseIT {
         check("before");
 
         members.kill9(0);
-        changeWhileOneIsAway(); // the other members store hints for it
-        members.start(0, today);
+        writeWithOneMemberDown(); // the other members store hints for it
+        members.start(0, current);
         members.awaitAllUp();
         check("one of three");
         return members;
@@ -141,10 +141,10 @@ final class EarlierReleaseIT {
         put(kv, "deleted while one is away", "later");
         put(kv, "overwritten", "first");
         put(kv, "overwritten", "second", "--context", contexts.get("overwritten"));
-        kv.does("put", "brief", "gone", "--ttl", "1ms");
+        kv.runSuccessfully("put", "brief", "gone", "--ttl", "1ms");
         if (siblings) {
-            kv.does("put", CART, "milk");
-            kv.does("put", CART, "bread");
+            kv.runSuccessfully("put", CART, "milk");
+            kv.runSuccessfully("put", CART, "bread");
             cart = new TreeSet<>(List.of("bread", "milk"));
         }
 
@@ -157,10 +157,10 @@ final class EarlierReleaseIT {
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);
         }
-        kv.does("import", lines.toString(), "--acked", acknowledged.toString());
+        kv.runSuccessfully("import", lines.toString(), "--acked", acknowledged.toString());
     }
 
-    private void changeWhileOneIsAway() {
+    private void writeWithOneMemberDown() {
         Shell kv = shells.getFirst();
         delete(kv, "deleted while one is away");
         for (int i = 0; i < 5; i++) {
@@ -173,7 +173,7 @@ final class EarlierReleaseIT {
      * keys, and that versions keep increasing.
      */
     private void check(String stage) throws IOException {
-        writesOfEachMemberFollowEachOther(stage);
+        assertVersionsIncreaseAcrossCoordinators(stage);
         for (Shell kv : shells) {
             put(kv, stage + ", by kv of " + kv.release().name(), "value");
         }
@@ -186,7 +186,7 @@ final class EarlierReleaseIT {
         }
         Shell kv = shells.getFirst();
         await(stage + ": every replica has what was imported")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> kv.run("verify", "--replicas", "--acked", acknowledged.toString())
                                 .code()
                         == 0);
@@ -209,7 +209,7 @@ final class EarlierReleaseIT {
     private Map<String, String> exported(Shell kv) throws IOException {
         Path file = folder.resolve("exported.jsonl");
         Files.deleteIfExists(file);
-        kv.does("export", file.toString());
+        kv.runSuccessfully("export", file.toString());
         Map<String, String> all = new TreeMap<>();
         for (String line : Files.readAllLines(file)) {
             JsonNode entry = JSON.readTree(line);
@@ -221,19 +221,19 @@ final class EarlierReleaseIT {
     }
 
     /** Writes one key through each member in turn, whatever its release, and checks that the versions increase. */
-    private void writesOfEachMemberFollowEachOther(String stage) {
+    private void assertVersionsIncreaseAcrossCoordinators(String stage) {
         for (int round = 0; round < 3; round++) {
             for (NodeClient node : members.nodes()) {
                 String value = stage + " " + round + " " + node.name();
                 String context = node.get(CONTENDED, "consistency=quorum").context();
-                NodeClient.Answer written = node.putAfter(context, CONTENDED, value, "consistency=quorum");
+                NodeClient.Response written = node.putAfter(context, CONTENDED, value, "consistency=quorum");
                 assertThat(written.status()).as("%s", written).isEqualTo(200);
                 long version = Long.parseLong(written.json().path("version").asText());
                 assertThat(version).as("%s: version at %s", stage, node.name()).isGreaterThan(lastVersion);
                 lastVersion = version;
                 expected.put(CONTENDED, value);
                 for (NodeClient reader : members.nodes()) {
-                    NodeClient.Answer read = reader.get(CONTENDED, "consistency=quorum");
+                    NodeClient.Response read = reader.get(CONTENDED, "consistency=quorum");
                     assertThat(read.value()).as("%s at %s", read, reader.name()).isEqualTo(value);
                     assertThat(read.json().path("version").asText()).isEqualTo(Long.toString(version));
                 }
@@ -250,25 +250,27 @@ final class EarlierReleaseIT {
                 {"op": "get", "key": "batched"}
                 {"op": "delete", "key": "batched"}
                 """);
-        assertThat(kv.does("batch", operations.toString(), "-o", "json").json().findValuesAsText("outcome"))
+        assertThat(kv.runSuccessfully("batch", operations.toString(), "-o", "json")
+                        .json()
+                        .findValuesAsText("outcome"))
                 .containsExactly("applied", "found", "applied");
 
-        assertThat(kv.does("status").out()).contains("3 of 3 up", "all served, all replicas up");
-        assertThat(kv.does("nodes", "-o", "json").out()).contains("member-0", "member-1", "member-2");
-        assertThat(kv.does("mapping", "plain").out()).contains("member-0");
-        kv.does("ring");
-        kv.does("repair");
+        assertThat(kv.runSuccessfully("status").out()).contains("3 of 3 up", "all served, all replicas up");
+        assertThat(kv.runSuccessfully("nodes", "-o", "json").out()).contains("member-0", "member-1", "member-2");
+        assertThat(kv.runSuccessfully("mapping", "plain").out()).contains("member-0");
+        kv.runSuccessfully("ring");
+        kv.runSuccessfully("repair");
     }
 
     private void put(Shell kv, String key, String value, String... options) {
         String[] command = Stream.concat(Stream.of("put", key, value, "-o", "json"), Stream.of(options))
                 .toArray(String[]::new);
-        contexts.put(key, kv.does(command).json().path("context").asText());
+        contexts.put(key, kv.runSuccessfully(command).json().path("context").asText());
         expected.put(key, value);
     }
 
     private void delete(Shell kv, String key) {
-        kv.does("delete", key, "--context", contexts.get(key));
+        kv.runSuccessfully("delete", key, "--context", contexts.get(key));
         expected.remove(key);
     }
 }

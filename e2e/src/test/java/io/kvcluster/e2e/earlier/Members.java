@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 final class Members implements AutoCloseable {
     static final int COUNT = 3;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Path folder;
     /** Random, because other runs may be in progress on this machine. */
@@ -95,11 +95,11 @@ final class Members implements AutoCloseable {
                 .as("%s still runs", node(member).name())
                 .isTrue();
         processes[member].destroy();
-        awaitEnd(member);
+        awaitExit(member);
     }
 
     /** Gracefully restarts a member on the same data with another release. */
-    void replace(int member, Release release) throws IOException, InterruptedException {
+    void restartWith(int member, Release release) throws IOException, InterruptedException {
         stop(member);
         start(member, release);
         awaitAllUp();
@@ -107,7 +107,7 @@ final class Members implements AutoCloseable {
 
     void kill9(int member) throws InterruptedException {
         processes[member].destroyForcibly();
-        awaitEnd(member);
+        awaitExit(member);
     }
 
     /** Kills a member and gives it an empty data directory. */
@@ -118,24 +118,24 @@ final class Members implements AutoCloseable {
     }
 
     /** Restarts a member with a release that cannot read its data, waits for it to exit, and returns its log output. */
-    String refuses(int member, Release release) throws IOException, InterruptedException {
+    String restartExpectingExit(int member, Release release) throws IOException, InterruptedException {
         stop(member);
         Path log = folder.resolve(node(member).name() + ".log");
         long before = Files.size(log);
         start(member, release);
-        awaitEnd(member);
+        awaitExit(member);
         byte[] all = Files.readAllBytes(log);
         return new String(all, (int) before, all.length - (int) before, StandardCharsets.UTF_8);
     }
 
-    private void awaitEnd(int member) throws InterruptedException {
-        assertThat(processes[member].waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+    private void awaitExit(int member) throws InterruptedException {
+        assertThat(processes[member].waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .as("%s ends", node(member).name())
                 .isTrue();
     }
 
     /** Asserts that every node is running and that none has logged an error. */
-    void assertSound() throws IOException {
+    void assertRunningWithoutErrors() throws IOException {
         for (int member = 0; member < COUNT; member++) {
             assertThat(processes[member].isAlive())
                     .as("%s still runs", node(member).name())
@@ -150,7 +150,7 @@ final class Members implements AutoCloseable {
 
     void awaitAllUp() {
         await("every node serves and sees the others")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(100))
                 .failFast(
                         "a node ended; see " + folder,

@@ -60,12 +60,12 @@ final class RaftReleaseIT {
     void aRollingUpgradeUnderLoadFailsNoOperation() throws Exception {
         TrafficPlan strongPlan = new TrafficPlan(
                         "upgrade-strong", 6, 60, Duration.ofMillis(50), Level.STRONG, Duration.ofSeconds(5), 50, 5)
-                .replacing(30);
+                .withCompareAndSet(30);
         try (Traffic quorum = Traffic.start(members.connect(), TrafficPlan.steady("upgrade-quorum"));
                 Traffic strong = Traffic.start(members.connect(), strongPlan)) {
             for (int member = 0; member < Members.COUNT; member++) {
                 strong.awaitMore(OPERATIONS_PER_STAGE, PATIENCE);
-                members.replace(member, Release.today());
+                members.restartWith(member, Release.current());
             }
             strong.awaitMore(OPERATIONS_PER_STAGE, PATIENCE);
             for (Traffic traffic : List.of(quorum, strong)) {
@@ -79,7 +79,7 @@ final class RaftReleaseIT {
                         .allMatch(verdict -> verdict.holds());
             }
         }
-        members.assertSound();
+        members.assertRunningWithoutErrors();
     }
 
     /** One test, because the second half needs the cluster that the first half leaves, and starting nodes takes most of the time. */
@@ -88,7 +88,7 @@ final class RaftReleaseIT {
     void itsDataOpensAndItsClientWorksAfterAForcedRecovery() throws Exception {
         String version = leaveRaftEntriesOnDisk();
 
-        startAll(Release.today());
+        startAll(Release.current());
         members.awaitAllUp();
         assertThat(readAll(members.node(2), STRONG)).isEqualTo(expected);
         put(members.node(2), "seat", "bob", "if-version=" + version);
@@ -98,7 +98,7 @@ final class RaftReleaseIT {
                     .untilAsserted(
                             () -> assertThat(readAll(node, "consistency=local")).isEqualTo(expected));
         }
-        members.assertSound();
+        members.assertRunningWithoutErrors();
 
         List<Address> seeds =
                 members.nodes().stream().map(node -> node.address().grpc()).toList();
@@ -129,7 +129,7 @@ final class RaftReleaseIT {
         members.stop(2);
         String version = put(node, "seat", "ada", "if-version=0");
         for (int i = 0; i < KEYS; i++) {
-            NodeClient.Answer deleted = node.delete("deleted/" + i, STRONG);
+            NodeClient.Response deleted = node.delete("deleted/" + i, STRONG);
             assertThat(deleted.status()).as("%s", deleted).isEqualTo(200);
             expected.put("deleted/" + i, "");
             put(node, "overwritten/" + i, "second", STRONG);
@@ -142,8 +142,8 @@ final class RaftReleaseIT {
     private void recoverFromMemberZero() throws IOException, InterruptedException {
         members.loseDisk(1);
         members.loseDisk(2);
-        members.start(1, Release.today());
-        members.start(2, Release.today());
+        members.start(1, Release.current());
+        members.start(2, Release.current());
         operator.forceRecovery();
         await("the cluster is rebuilt").atMost(PATIENCE).until(() -> operator.step(Members.COUNT));
         members.awaitAllUp();
@@ -171,7 +171,7 @@ final class RaftReleaseIT {
     }
 
     private String put(NodeClient node, String key, String value, String parameters) {
-        NodeClient.Answer answer = node.put(key, value, parameters);
+        NodeClient.Response answer = node.put(key, value, parameters);
         assertThat(answer.status()).as("put %s: %s", key, answer).isEqualTo(200);
         expected.put(key, value);
         return answer.json().path("version").asText();
@@ -180,7 +180,7 @@ final class RaftReleaseIT {
     private Map<String, String> readAll(NodeClient node, String parameters) {
         Map<String, String> values = new TreeMap<>();
         for (String key : expected.keySet()) {
-            NodeClient.Answer answer = node.get(key, parameters);
+            NodeClient.Response answer = node.get(key, parameters);
             assertThat(answer.status()).as("get %s: %s", key, answer).isIn(200, 404);
             values.put(key, answer.value());
         }

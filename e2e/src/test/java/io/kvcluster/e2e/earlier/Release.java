@@ -22,7 +22,7 @@ import java.util.zip.GZIPInputStream;
  * @param classes the loader of its client library
  */
 record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
-    private static final String OURS = "io.kvcluster.";
+    private static final String PROJECT_PACKAGE = "io.kvcluster.";
     /** Matches the class path entries that this build produced, as opposed to libraries. */
     private static final Pattern BUILT = Pattern.compile(".*/target/(classes|test-classes|[^/]+\\.jar)/?");
 
@@ -33,7 +33,7 @@ record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
         int run(PrintWriter out, PrintWriter err, String... arguments) throws ReflectiveOperationException;
     }
 
-    static Release today() {
+    static Release current() {
         return new Release(
                 "today",
                 classPath(entry -> !TESTS.matcher(entry).matches()),
@@ -49,7 +49,7 @@ record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
         }
         List<String> path = new ArrayList<>(List.of(jar.toString()));
         path.add(classPath(entry -> !BUILT.matcher(entry).matches()));
-        ClassLoader classes = new URLClassLoader(new URL[] {jar.toUri().toURL()}, new LibrariesAlone());
+        ClassLoader classes = new URLClassLoader(new URL[] {jar.toUri().toURL()}, new LibrariesOnlyLoader());
         Method run = classes.loadClass(KvMain.class.getName())
                 .getMethod("run", PrintWriter.class, PrintWriter.class, String[].class);
         return new Release(
@@ -70,14 +70,14 @@ record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
     /**
      * A parent loader that exposes only libraries, so that current classes do not shadow those of the earlier release.
      */
-    private static final class LibrariesAlone extends ClassLoader {
-        LibrariesAlone() {
+    private static final class LibrariesOnlyLoader extends ClassLoader {
+        LibrariesOnlyLoader() {
             super(Release.class.getClassLoader());
         }
 
         @Override
         protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (name.startsWith(OURS)) {
+            if (name.startsWith(PROJECT_PACKAGE)) {
                 throw new ClassNotFoundException(name);
             }
             return super.loadClass(name, resolve);

@@ -40,7 +40,7 @@ final class RingOperator {
     static final int PARTITIONS = 8;
 
     private static final int PEER_PORT = 50052;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Members members;
     private final List<RingChange.NewMember> replacements = new ArrayList<>();
@@ -158,7 +158,7 @@ final class RingOperator {
             }
         }
         for (int member : inRing) {
-            PushRingResponse response = ask(member, admin -> admin.pushRing(push.build()));
+            PushRingResponse response = callAdmin(member, admin -> admin.pushRing(push.build()));
             assertThat(response.getVerdict()).as("%s", response).isEqualTo(PushRingResponse.Verdict.ACCEPTED);
         }
         ring = next;
@@ -166,17 +166,17 @@ final class RingOperator {
 
     NodeStatus status(int member) {
         return await("status of member " + member)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptionsMatching(e -> e instanceof StatusRuntimeException)
                 .until(
-                        () -> ask(
+                        () -> callAdmin(
                                 member,
                                 admin -> admin.watchStatus(WatchStatusRequest.getDefaultInstance())
                                         .next()),
                         _ -> true);
     }
 
-    private <T> T ask(int member, Function<NodeAdminServiceGrpc.NodeAdminServiceBlockingStub, T> question) {
+    private <T> T callAdmin(int member, Function<NodeAdminServiceGrpc.NodeAdminServiceBlockingStub, T> question) {
         ManagedChannel channel = NettyChannelBuilder.forAddress(
                         members.node(member).address().host(), PEER_PORT)
                 .usePlaintext()

@@ -18,7 +18,7 @@ record Shell(Release release, String servers) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The exit code and output of a command. */
-    record Ended(int code, String out, String err) {
+    record CommandResult(int code, String out, String err) {
         JsonNode json() {
             try {
                 return JSON.readTree(out);
@@ -28,22 +28,22 @@ record Shell(Release release, String servers) {
         }
     }
 
-    Ended run(String... arguments) {
+    CommandResult run(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         String[] whole = Stream.concat(Stream.of(arguments), Stream.of("--server", servers))
                 .toArray(String[]::new);
         try {
             int code = release.kv().run(new PrintWriter(out), new PrintWriter(err), whole);
-            return new Ended(code, out.toString(), err.toString());
+            return new CommandResult(code, out.toString(), err.toString());
         } catch (ReflectiveOperationException e) {
             throw new AssertionError(release.name() + " kv " + List.of(arguments), e);
         }
     }
 
     /** Runs a command and asserts that it succeeds. */
-    Ended does(String... arguments) {
-        Ended ended = run(arguments);
+    CommandResult runSuccessfully(String... arguments) {
+        CommandResult ended = run(arguments);
         assertThat(ended.code())
                 .as("kv of %s: %s: %s", release.name(), List.of(arguments), ended)
                 .isZero();
@@ -52,7 +52,7 @@ record Shell(Release release, String servers) {
 
     /** Returns all values of the key at quorum, or an empty set if it does not exist. */
     TreeSet<String> values(String key) {
-        Ended ended = run("get", key, "-c", "quorum", "-o", "json");
+        CommandResult ended = run("get", key, "-c", "quorum", "-o", "json");
         JsonNode answer = ended.json();
         assertThat(answer.path("outcome").asText())
                 .as("kv of %s: get %s: %s", release.name(), key, ended)

@@ -34,54 +34,55 @@ final class CapE2E {
     }
 
     @Test
-    void eachWayKeepsWhatItPromisesOnBothSides() throws InterruptedException {
+    void eachConfigurationKeepsItsGuaranteesOnBothSides() throws InterruptedException {
         cluster.apply(Spec.of(target).with("partitions", 16));
         cluster.awaitSettled();
         String any = cluster.podNames().getLast();
-        shown("one", any, "warm-up");
-        List<CapResult> ways = new ArrayList<>();
-        ways.add(shown("one", any, "leaderless, level one"));
-        ways.add(shown("quorum", any, "leaderless, level quorum"));
-        ways.add(shown("strong", any, "level strong"));
+        measure("one", any, "warm-up");
+        List<CapResult> results = new ArrayList<>();
+        results.add(measure("one", any, "leaderless, level one"));
+        results.add(measure("quorum", any, "leaderless, level quorum"));
+        results.add(measure("strong", any, "level strong"));
         cluster.patchSpec("{\"mode\": \"SingleLeader\", \"quorums\": {\"write\": 2}}");
         cluster.awaitSettled();
         String leader = cluster.status().map(KvClusterStatus::leader).orElseThrow();
-        ways.add(shown("quorum", leader, "single leader, write quorum 2"));
+        results.add(measure("quorum", leader, "single leader, write quorum 2"));
 
         ResultFolder folder = new ResultFolder();
-        CapReport report = new CapReport(ways);
+        CapReport report = new CapReport(results);
         folder.write("cap.md", report.markdown());
-        folder.write("cap.svg", CapPlot.of(ways));
+        folder.write("cap.svg", CapPlot.of(results));
         folder.write("cap.html", report.html());
-        CapResult available = ways.getFirst();
-        assertThat(available.percent(RequestSample.Side.ALONE, true, RequestSample.Answer.GIVEN))
+        CapResult available = results.getFirst();
+        assertThat(available.percent(RequestSample.Side.ALONE, true, RequestSample.RequestResult.GIVEN))
                 .isGreaterThan(90);
         assertThat(available.conflicts()).isPositive();
-        for (CapResult consistent : ways.subList(1, ways.size())) {
+        for (CapResult consistent : results.subList(1, results.size())) {
             assertThat(consistent.conflicts()).as(consistent.name()).isZero();
             for (RequestSample.Side side : RequestSample.Side.values()) {
-                assertThat(consistent.percent(side, false, RequestSample.Answer.STALE))
+                assertThat(consistent.percent(side, false, RequestSample.RequestResult.STALE))
                         .as(consistent.name())
                         .isZero();
             }
-            assertThat(consistent.percent(RequestSample.Side.OTHERS, true, RequestSample.Answer.GIVEN))
+            assertThat(consistent.percent(RequestSample.Side.OTHERS, true, RequestSample.RequestResult.GIVEN))
                     .as(consistent.name())
                     .isGreaterThan(50);
         }
         cluster.delete();
     }
 
-    private CapResult shown(String level, String alone, String name) throws InterruptedException {
+    private CapResult measure(String level, String alone, String name) throws InterruptedException {
         List<NodeClient> others = cluster.nodes().stream()
                 .filter(node -> !node.name().equals(alone))
                 .toList();
         double cutSeconds;
         List<RequestSample> asked;
-        try (BothSides sides = new BothSides(name.replaceAll("\\W+", "-"), level, cluster.node(alone), others)) {
+        try (PartitionedClients sides =
+                new PartitionedClients(name.replaceAll("\\W+", "-"), level, cluster.node(alone), others)) {
             Thread.sleep(BEFORE);
             target.partition(alone, Partition.BOTH_WAYS);
             try {
-                sides.cut();
+                sides.markPartitionStart();
                 Thread.sleep(CUT);
             } finally {
                 target.heal(alone);
@@ -89,7 +90,7 @@ final class CapE2E {
             cutSeconds = sides.seconds();
             Thread.sleep(AFTER);
             sides.close();
-            asked = sides.asked();
+            asked = sides.samples();
         }
         cluster.awaitSettled();
         return new CapResult(name, asked, cutSeconds);

@@ -21,19 +21,19 @@ final class CapPlot {
             """;
 
     private final StringBuilder svg = new StringBuilder();
-    private final List<CapResult> ways;
+    private final List<CapResult> results;
     private final double from;
     private final double to;
 
-    private CapPlot(List<CapResult> ways) {
-        this.ways = ways;
-        this.from = ways.stream()
-                .flatMap(way -> way.asked().stream())
+    private CapPlot(List<CapResult> results) {
+        this.results = results;
+        this.from = results.stream()
+                .flatMap(way -> way.samples().stream())
                 .mapToDouble(RequestSample::seconds)
                 .min()
                 .orElse(0);
-        this.to = ways.stream()
-                .flatMap(way -> way.asked().stream())
+        this.to = results.stream()
+                .flatMap(way -> way.samples().stream())
                 .mapToDouble(RequestSample::seconds)
                 .max()
                 .orElse(1);
@@ -44,7 +44,7 @@ final class CapPlot {
     }
 
     private String draw() {
-        int height = TOP + ways.size() * (TITLE + 4 * ROW + 8) + 34;
+        int height = TOP + results.size() * (TITLE + 4 * ROW + 8) + 34;
         add(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"cap\" role=\"img\" viewBox=\"0 0 %d %d\" width=\"%d\" height=\"%d\">",
                 WIDTH, height, WIDTH, height);
@@ -54,13 +54,13 @@ final class CapPlot {
         add(
                 "<text class=\"title\" x=\"16\" y=\"26\" font-size=\"15\">Responses while one of three nodes is isolated</text>");
         int x = 16;
-        for (RequestSample.Answer answer : RequestSample.Answer.values()) {
+        for (RequestSample.RequestResult answer : RequestSample.RequestResult.values()) {
             add("<rect x=\"%d\" y=\"40\" width=\"10\" height=\"10\" rx=\"2\" fill=\"%s\"/>", x, answer.colour);
             add("<text x=\"%d\" y=\"49\">%s</text>", x + 15, answer.label);
             x += 40 + answer.label.length() * 7;
         }
         int y = TOP;
-        for (CapResult way : ways) {
+        for (CapResult way : results) {
             double cutEnd = Math.min(way.partitionSeconds(), to);
             add(
                     "<rect class=\"cut\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\"/>",
@@ -86,7 +86,7 @@ final class CapPlot {
 
     private void row(CapResult way, RequestSample.Side side, boolean write, int y) {
         add("<text x=\"28\" y=\"%d\">%s, %s</text>", y + 9, write ? "writes" : "reads", side.label);
-        for (RequestSample one : way.asked()) {
+        for (RequestSample one : way.samples()) {
             if (one.side() == side && one.write() == write) {
                 add(
                         "<rect x=\"%.1f\" y=\"%d\" width=\"3\" height=\"11\" rx=\"1\" fill=\"%s\"/>",

@@ -8,22 +8,22 @@ import java.util.Map;
  * The behavior of one configuration while a node was isolated.
  *
  * @param name the name of the configuration
- * @param asked the requests of both sides, in response order
+ * @param samples the requests of both sides, in response order
  * @param partitionSeconds the duration of the partition
  */
-record CapResult(String name, List<RequestSample> asked, double partitionSeconds) {
+record CapResult(String name, List<RequestSample> samples, double partitionSeconds) {
     CapResult {
-        asked = List.copyOf(asked);
+        samples = List.copyOf(samples);
     }
 
-    boolean isCut(RequestSample one) {
+    boolean isDuringPartition(RequestSample one) {
         return one.seconds() >= 0 && one.seconds() < partitionSeconds;
     }
 
     /** Returns the percentage of one side's reads or writes during the partition that had this result. */
-    double percent(RequestSample.Side side, boolean write, RequestSample.Answer answer) {
-        List<RequestSample> some = asked.stream()
-                .filter(one -> isCut(one) && one.side() == side && one.write() == write)
+    double percent(RequestSample.Side side, boolean write, RequestSample.RequestResult answer) {
+        List<RequestSample> some = samples.stream()
+                .filter(one -> isDuringPartition(one) && one.side() == side && one.write() == write)
                 .toList();
         long such = some.stream().filter(one -> one.answer() == answer).count();
         return some.isEmpty() ? 0 : 100.0 * such / some.size();
@@ -31,9 +31,10 @@ record CapResult(String name, List<RequestSample> asked, double partitionSeconds
 
     /** Returns the time from the end of the partition until the last failed or stale request. */
     double healedSeconds() {
-        return asked.stream()
+        return samples.stream()
                 .filter(one -> one.seconds() >= partitionSeconds
-                        && (one.answer() == RequestSample.Answer.STALE || one.answer() == RequestSample.Answer.REFUSED))
+                        && (one.answer() == RequestSample.RequestResult.STALE
+                                || one.answer() == RequestSample.RequestResult.REFUSED))
                 .mapToDouble(one -> one.seconds() - partitionSeconds)
                 .max()
                 .orElse(0);
@@ -42,8 +43,9 @@ record CapResult(String name, List<RequestSample> asked, double partitionSeconds
     /** Counts the keys for which both sides acknowledged a write. One of the two values is discarded afterwards. */
     long conflicts() {
         Map<String, Integer> sides = new HashMap<>();
-        asked.stream()
-                .filter(one -> isCut(one) && one.write() && one.answer() == RequestSample.Answer.GIVEN)
+        samples.stream()
+                .filter(one ->
+                        isDuringPartition(one) && one.write() && one.answer() == RequestSample.RequestResult.GIVEN)
                 .forEach(one -> sides.merge(one.key(), 1 << one.side().ordinal(), (some, more) -> some | more));
         return sides.values().stream().filter(both -> both == 3).count();
     }

@@ -6,7 +6,7 @@ package io.kvcluster.e2e.experiments;
  * @param seconds the start time relative to the beginning of the partition; may be negative
  * @param key the key that was written or read
  */
-record RequestSample(Side side, boolean write, double seconds, Answer answer, String key) {
+record RequestSample(Side side, boolean write, double seconds, RequestResult answer, String key) {
     enum Side {
         ALONE("isolated node"),
         OTHERS("majority");
@@ -19,7 +19,7 @@ record RequestSample(Side side, boolean write, double seconds, Answer answer, St
     }
 
     /** Ordered from best to worst. */
-    enum Answer {
+    enum RequestResult {
         GIVEN("succeeded", "#009e73"),
         STALE("stale read", "#e69f00"),
         FOLLOWER("not the leader", "#9aa5b1"),
@@ -28,7 +28,7 @@ record RequestSample(Side side, boolean write, double seconds, Answer answer, St
         final String label;
         final String colour;
 
-        Answer(String label, String colour) {
+        RequestResult(String label, String colour) {
             this.label = label;
             this.colour = colour;
         }

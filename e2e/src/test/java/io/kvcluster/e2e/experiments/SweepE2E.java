@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 @Scenario
 @Tag("experiment")
 final class SweepE2E {
-    private static final List<Integer> COPIES = Stream.of(
+    private static final List<Integer> WRITE_QUORUMS = Stream.of(
                     Settings.text("sweep.copies").orElse("1 2 3 4 5").trim().split("[ ,]+"))
             .map(Integer::valueOf)
             .toList();
@@ -55,13 +55,13 @@ final class SweepE2E {
     }
 
     @Test
-    void moreCopiesCostTimeAndShowWritesAtMoreFollowers() {
+    void aLargerWriteQuorumIncreasesLatency() {
         cluster.apply(Spec.of(target)
                 .with("mode", "SingleLeader")
                 .with("replicas", MEMBERS)
                 .with("replicationFactor", MEMBERS)
                 .with("partitions", 16)
-                .with("quorums", Map.of("write", COPIES.getFirst()))
+                .with("quorums", Map.of("write", WRITE_QUORUMS.getFirst()))
                 .with("faultInjection", Map.of("replicationDelay", Map.of("min", "0ms", "max", DELAY_MILLIS + "ms"))));
         cluster.awaitSettled();
         List<SweepStep> steps = new ArrayList<>();
@@ -69,15 +69,15 @@ final class SweepE2E {
             for (int i = 0; i < WARM_UP_ROUNDS; i++) {
                 round(client, "warm-up-" + i, new ConcurrentLinkedQueue<>(), new AtomicInteger(), new AtomicInteger());
             }
-            for (int copies : COPIES) {
+            for (int copies : WRITE_QUORUMS) {
                 cluster.patchSpec("{\"quorums\": {\"write\": " + copies + "}}");
                 cluster.awaitSettled();
-                steps.add(measured(client, copies));
+                steps.add(measure(client, copies));
             }
         }
         publish(steps);
         assertThat(steps).allSatisfy(step -> assertThat(step.successPercent()).isEqualTo(100));
-        if (DELAY_MILLIS >= 100 && COPIES.size() > 1) {
+        if (DELAY_MILLIS >= 100 && WRITE_QUORUMS.size() > 1) {
             assertThat(steps.getLast().percentile(50))
                     .as("the median of %s", steps)
                     .isGreaterThan(steps.getFirst().percentile(50));
@@ -85,7 +85,7 @@ final class SweepE2E {
         cluster.delete();
     }
 
-    private SweepStep measured(KvClient client, int copies) {
+    private SweepStep measure(KvClient client, int copies) {
         ConcurrentLinkedQueue<Double> latencies = new ConcurrentLinkedQueue<>();
         AtomicInteger looks = new AtomicInteger();
         AtomicInteger stale = new AtomicInteger();

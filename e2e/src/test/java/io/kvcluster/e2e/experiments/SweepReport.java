@@ -31,7 +31,7 @@ final class SweepReport {
                                 line("p95", step -> step.percentile(95)),
                                 line("p99", step -> step.percentile(99))))
                 .withXLabels(steps.stream()
-                        .map(step -> new LineChart.XLabel(step.copies(), Integer.toString(step.copies())))
+                        .map(step -> new LineChart.XLabel(step.writeQuorum(), Integer.toString(step.writeQuorum())))
                         .toList())
                 .svg();
     }
@@ -39,7 +39,7 @@ final class SweepReport {
     private Series line(String name, ToDoubleFunction<SweepStep> figure) {
         return new Series(
                 name,
-                steps.stream().map(step -> (double) step.copies()).toList(),
+                steps.stream().map(step -> (double) step.writeQuorum()).toList(),
                 steps.stream().map(figure::applyAsDouble).toList());
     }
 
@@ -47,7 +47,9 @@ final class SweepReport {
         return new BarChart(
                         "Stale followers when a write is acknowledged",
                         "%",
-                        steps.stream().map(step -> "quorum " + step.copies()).toList(),
+                        steps.stream()
+                                .map(step -> "quorum " + step.writeQuorum())
+                                .toList(),
                         List.of("stale"),
                         List.of(steps.stream().map(SweepStep::stalePercent).toList()))
                 .svg();
@@ -63,9 +65,9 @@ final class SweepReport {
         for (SweepStep step : steps) {
             page.add(
                     "<tr><td>%s</td><td>%s of %s</td><td>%.0f ms</td><td>%.0f ms</td><td>%.0f ms</td><td>%.0f %%</td><td>%.2f s</td></tr>",
-                    step.copies(),
+                    step.writeQuorum(),
                     step.latencies().size(),
-                    step.asked(),
+                    step.writes(),
                     step.percentile(50),
                     step.percentile(95),
                     step.percentile(99),
@@ -92,9 +94,9 @@ final class SweepReport {
             page.append(String.format(
                     Locale.ROOT,
                     "| %d | %.1f %% of %d | %.0f | %.0f | %.0f | %.0f | %.2f |%n",
-                    step.copies(),
+                    step.writeQuorum(),
                     step.successPercent(),
-                    step.asked(),
+                    step.writes(),
                     step.percentile(50),
                     step.percentile(95),
                     step.percentile(99),

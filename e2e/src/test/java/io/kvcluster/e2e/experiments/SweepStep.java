@@ -5,14 +5,15 @@ import java.util.List;
 /**
  * The measurements for one write quorum.
  *
- * @param copies the write quorum
- * @param asked the number of writes sent
+ * @param writeQuorum the write quorum
+ * @param writes the number of writes sent
  * @param latencies the sorted latencies of the acknowledged writes, in milliseconds
- * @param looks the number of follower reads, each sent right after an acknowledgement
+ * @param followerReads the number of follower reads, each sent right after an acknowledgement
  * @param stale the number of follower reads that missed the write
  * @param equalSeconds the time from the last acknowledgement until all replicas were equal
  */
-record SweepStep(int copies, int asked, List<Double> latencies, int looks, int stale, double equalSeconds) {
+record SweepStep(
+        int writeQuorum, int writes, List<Double> latencies, int followerReads, int stale, double equalSeconds) {
     SweepStep {
         latencies = latencies.stream().sorted().toList();
     }
@@ -24,10 +25,10 @@ record SweepStep(int copies, int asked, List<Double> latencies, int looks, int s
     }
 
     double successPercent() {
-        return 100.0 * latencies.size() / asked;
+        return 100.0 * latencies.size() / writes;
     }
 
     double stalePercent() {
-        return looks == 0 ? 0 : 100.0 * stale / looks;
+        return followerReads == 0 ? 0 : 100.0 * stale / followerReads;
     }
 }

@@ -33,7 +33,7 @@ final class AllDisksLostE2E {
     }
 
     @Test
-    void nobodyIsReplacedAndTheStatusSaysWhy() {
+    void noMemberIsReplacedAndTheStatusReportsWhy() {
         Cluster cluster = new Cluster(target, "emptied");
         cluster.apply(Spec.of(target)
                 .without("topology")
@@ -46,12 +46,12 @@ final class AllDisksLostE2E {
             await("the status reports the blockers")
                     .atMost(target.patience())
                     .pollInterval(Cluster.POLL)
-                    .until(() -> isHeld(cluster));
+                    .until(() -> isReplacementBlocked(cluster));
             await("still blocked long after replaceAfter")
                     .during(REPLACE_AFTER.multipliedBy(2))
                     .atMost(REPLACE_AFTER.multipliedBy(3))
                     .pollInterval(Cluster.POLL)
-                    .until(() -> isHeld(cluster));
+                    .until(() -> isReplacementBlocked(cluster));
             assertThat(stores(cluster)).isEqualTo(stores);
             assertThat(record.versions()).extracting(RingWatch.Version::epoch).containsOnly(1L);
         }
@@ -60,7 +60,7 @@ final class AllDisksLostE2E {
     }
 
     /** The replacement waits for a majority, and the status offers a forced recovery that names every lost store. */
-    private static boolean isHeld(Cluster cluster) {
+    private static boolean isReplacementBlocked(Cluster cluster) {
         List<Blocker> blockers = cluster.blockers();
         return cluster.has("Available", "False")
                 && blockers.stream()

@@ -20,7 +20,7 @@ record AuditLog(List<Request> requests) {
      * @param allowed whether authorization allowed the request; the status code cannot show this, because admission
      *     also returns 403
      */
-    record Request(String right, boolean allowed, String uri) {}
+    record Request(String permission, boolean allowed, String uri) {}
 
     static AuditLog of(Path file, String user) {
         List<Request> requests = new ArrayList<>();
@@ -38,13 +38,13 @@ record AuditLog(List<Request> requests) {
     }
 
     /** Formats a permission as {@code verb group/resource}. */
-    static String right(String group, String resource, String verb) {
+    static String permission(String group, String resource, String verb) {
         return verb + " " + (group.isEmpty() ? "core" : group) + "/" + resource;
     }
 
     Set<String> allowed() {
         Set<String> rights = new TreeSet<>();
-        requests.stream().filter(Request::allowed).forEach(request -> rights.add(request.right()));
+        requests.stream().filter(Request::allowed).forEach(request -> rights.add(request.permission()));
         return rights;
     }
 
@@ -52,7 +52,7 @@ record AuditLog(List<Request> requests) {
         Set<String> rights = new TreeSet<>();
         requests.stream()
                 .filter(request -> !request.allowed())
-                .forEach(request -> rights.add(request.right() + " at " + request.uri()));
+                .forEach(request -> rights.add(request.permission() + " at " + request.uri()));
         return rights;
     }
 
@@ -61,7 +61,7 @@ record AuditLog(List<Request> requests) {
         String subresource = object.path("subresource").asText();
         String resource = object.path("resource").asText() + (subresource.isEmpty() ? "" : "/" + subresource);
         return new Request(
-                right(
+                permission(
                         object.path("apiGroup").asText(),
                         resource,
                         event.path("verb").asText()),

@@ -19,7 +19,7 @@ final class BadEditE2E {
 
     /** The pod template is the only field that the CRD schema cannot validate. */
     @Test
-    void anEditThatOnlyTheOperatorCanSeeIsWrongKeepsTheLastValidSpecRunning() {
+    void anInvalidPodTemplateKeepsTheLastValidSpecRunning() {
         Cluster cluster = Cluster.shared(target);
         Map<String, String> pods = cluster.incarnations();
 

@@ -31,7 +31,7 @@ final class BadSpecsE2E {
     }
 
     @TestFactory
-    List<DynamicTest> theApiServerGivesTheVerdictOfTheTable() {
+    List<DynamicTest> theApiServerValidatesSpecsAsTheTableSpecifies() {
         return SpecTable.load().cases().stream()
                 .map(row -> DynamicTest.dynamicTest(row.title(), () -> check(row)))
                 .toList();
@@ -39,7 +39,7 @@ final class BadSpecsE2E {
 
     private void check(SpecTable.Case row) {
         if (row.before() == null) {
-            judge(
+            assertVerdict(
                     row,
                     () -> Cluster.generic(target)
                             .resource(resource(row.name(), row.spec(), false))
@@ -55,7 +55,7 @@ final class BadSpecsE2E {
             GenericKubernetesResource after = resource(name, row.spec(), true);
             String replaceSpec = Serialization.asJson(
                     List.of(Map.of("op", "replace", "path", "/spec", "value", after.<Object>get("spec"))));
-            judge(
+            assertVerdict(
                     row,
                     () -> Cluster.generic(target)
                             .resource(after)
@@ -66,7 +66,7 @@ final class BadSpecsE2E {
         }
     }
 
-    private static void judge(SpecTable.Case row, Callable<GenericKubernetesResource> request) {
+    private static void assertVerdict(SpecTable.Case row, Callable<GenericKubernetesResource> request) {
         if (row.verdict() == Verdict.REFUSED) {
             KubernetesClientException refused = catchThrowableOfType(KubernetesClientException.class, request::call);
             assertThat(refused).as("refusal of %s", row.spec()).isNotNull();

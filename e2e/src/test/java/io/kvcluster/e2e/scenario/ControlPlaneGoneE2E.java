@@ -31,7 +31,7 @@ final class ControlPlaneGoneE2E {
     }
 
     @Test
-    void withoutOperatorAndApiServerReadsAndWritesGoOnAlsoThroughANodeRestart() {
+    void servesThroughANodeRestartWithoutOperatorAndApiServer() {
         Cluster cluster = Cluster.shared(target);
         List<NodeClient> nodes = cluster.nodes();
         NodeClient victim = nodes.get(1);
@@ -44,7 +44,7 @@ final class ControlPlaneGoneE2E {
             target.stopApiServer();
             try {
                 traffic.awaitAcknowledged(100, target.patience());
-                kill.set(FaultInterval.make(
+                kill.set(FaultInterval.measure(
                         "kill -9", () -> assertThat(target.kill9(victim.name())).isTrue()));
                 await(victim.name() + " is ready and seen as up without the control plane")
                         .atMost(target.patience())

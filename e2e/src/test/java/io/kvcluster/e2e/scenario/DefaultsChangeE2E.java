@@ -43,8 +43,8 @@ final class DefaultsChangeE2E {
         cluster.apply(Spec.of(target));
         cluster.awaitSettled();
         Map<String, String> pods = cluster.incarnations();
-        assertThat(levelOfAReadThatNamesNone()).containsOnly("eventual");
-        assertThat(valuesAfterTwoWritesThatSawTheSame("before")).isEqualTo(1);
+        assertThat(defaultLevelOnEachNode()).containsOnly("eventual");
+        assertThat(siblingsAfterConcurrentWrites("before")).isEqualTo(1);
 
         try (Traffic traffic = Traffic.start(cluster, LOAD)) {
             traffic.awaitAcknowledged(100, target.patience());
@@ -52,14 +52,14 @@ final class DefaultsChangeE2E {
             cluster.patchSpec("{\"defaultConsistency\": \"Quorum\", \"conflictResolution\": \"Siblings\"}");
             awaitEpoch(2);
             Duration taken = Duration.ofNanos(System.nanoTime() - begin);
-            assertThat(levelOfAReadThatNamesNone()).containsOnly("quorum");
-            assertThat(valuesAfterTwoWritesThatSawTheSame("siblings")).isEqualTo(2);
+            assertThat(defaultLevelOnEachNode()).containsOnly("quorum");
+            assertThat(siblingsAfterConcurrentWrites("siblings")).isEqualTo(2);
 
             traffic.awaitMore(100, target.patience());
             cluster.patchSpec("{\"defaultConsistency\": \"All\", \"conflictResolution\": \"LastWriterWins\"}");
             awaitEpoch(3);
-            assertThat(levelOfAReadThatNamesNone()).containsOnly("all");
-            assertThat(valuesAfterTwoWritesThatSawTheSame("after")).isEqualTo(1);
+            assertThat(defaultLevelOnEachNode()).containsOnly("all");
+            assertThat(siblingsAfterConcurrentWrites("after")).isEqualTo(1);
             assertThat(siblingsOf("siblings"))
                     .as("existing siblings resolve to one value")
                     .isEqualTo(1);
@@ -67,7 +67,7 @@ final class DefaultsChangeE2E {
             traffic.awaitMore(100, target.patience());
             cluster.patchSpec("{\"defaultConsistency\": \"Strong\"}");
             awaitEpoch(4);
-            assertThat(levelOfAReadThatNamesNone()).containsOnly("strong");
+            assertThat(defaultLevelOnEachNode()).containsOnly("strong");
 
             traffic.awaitMore(100, target.patience());
             TrafficReport report = traffic.stop();
@@ -95,17 +95,18 @@ final class DefaultsChangeE2E {
                 .atMost(target.patience())
                 .pollInterval(Cluster.POLL)
                 .until(() -> cluster.nodes().stream()
-                        .allMatch(node -> node.ask("/ring").json().path("epoch").asLong() == epoch));
+                        .allMatch(node ->
+                                node.getPath("/ring").json().path("epoch").asLong() == epoch));
     }
 
-    private List<String> levelOfAReadThatNamesNone() {
+    private List<String> defaultLevelOnEachNode() {
         cluster.nodes().getFirst().put("level", "x", "consistency=all");
         return cluster.nodes().stream()
                 .map(node -> node.get("level", "").json().path("consistency").asText())
                 .toList();
     }
 
-    private int valuesAfterTwoWritesThatSawTheSame(String key) {
+    private int siblingsAfterConcurrentWrites(String key) {
         NodeClient node = cluster.nodes().getFirst();
         String base = node.put(key, "base", "consistency=all").context();
         node.putAfter(base, key, "one", "consistency=all");
@@ -114,7 +115,7 @@ final class DefaultsChangeE2E {
     }
 
     private int siblingsOf(String key) {
-        NodeClient.Answer read = cluster.nodes().getFirst().get(key, "consistency=all");
+        NodeClient.Response read = cluster.nodes().getFirst().get(key, "consistency=all");
         assertThat(read.status()).as("%s", read).isEqualTo(200);
         return Math.max(1, read.json().path("siblings").size());
     }

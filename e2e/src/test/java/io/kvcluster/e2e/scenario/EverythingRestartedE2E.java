@@ -27,7 +27,7 @@ final class EverythingRestartedE2E {
     }
 
     @Test
-    void allIsStoppedAndStartedAgainAndTheDataIsThere() {
+    void dataSurvivesARestartOfAllComponents() {
         Cluster cluster = Cluster.shared(target);
         NodeClient node = cluster.nodes().getFirst();
         for (int i = 0; i < KEYS; i++) {

@@ -27,8 +27,7 @@ final class ExportImportE2E {
     }
 
     @Test
-    void whatIsExportedAndDeletedAndImportedIsThereAgainOnEveryReplica(@TempDir Path directory)
-            throws IOException, InterruptedException {
+    void importRestoresExportedKeysOnEveryReplica(@TempDir Path directory) throws IOException, InterruptedException {
         Cluster cluster = Cluster.shared(target);
         NodeClient node = cluster.nodes().getFirst();
         TreeMap<String, String> values = new TreeMap<>();

@@ -49,7 +49,7 @@ final class FullDiskStatusE2E {
         NodeClient node = cluster.nodes().getFirst();
         await().atMost(target.patience()).untilAsserted(() -> {
             // A node notices a full disk when it needs space.
-            NodeClient.Answer _ = node.putBytes("filler", new byte[1 << 20], "consistency=all");
+            NodeClient.Response _ = node.putBytes("filler", new byte[1 << 20], "consistency=all");
             StringWriter output = new StringWriter();
             int code = KvMain.run(
                     new PrintWriter(output),

@@ -37,7 +37,7 @@ final class KubectlE2E {
     }
 
     @Test
-    void describeExplainsWhatIsHeldBack() {
+    void describeShowsBlockers() {
         pause("true");
         cluster.awaitStatus("paused", status -> !status.blockedBy().isEmpty());
         assertThat(kubectl.run("describe", "kvc", Cluster.SHARED))
@@ -53,7 +53,7 @@ final class KubectlE2E {
 
     @Test
     void applyRefusesABadSpecWithASentenceThatNamesFieldValueAndRule() {
-        Kubectl.Failed refused = kubectl.fails(
+        Kubectl.ExitResult refused = kubectl.fails(
                 Spec.of(target)
                         .with("replicas", 2)
                         .with("replicationFactor", 3)

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class LargestOperation {
     private volatile @Nullable Operation largest;
 
-    void look(KvClusterStatus status) {
+    void observe(KvClusterStatus status) {
         Operation now = status.operation();
         Operation before = largest;
         if (now != null && (before == null || now.bytesTotal() > before.bytesTotal())) {
@@ -17,7 +17,7 @@ final class LargestOperation {
     }
 
     /** Returns the number of replica transfers, or 0 if no operation was observed. */
-    int copies() {
+    int transfers() {
         Operation seen = largest;
         return seen == null ? 0 : seen.copiesTotal();
     }

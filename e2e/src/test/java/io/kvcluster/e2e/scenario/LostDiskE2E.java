@@ -36,8 +36,8 @@ final class LostDiskE2E {
     }
 
     @Test
-    void aDeletedVolumeIsFilledFromTheOthersAndItsNodeAnswersNothingBeforeItsProof() {
-        HistoryChecker judge = HistoryChecker.linearizable();
+    void aReplacedVolumeIsRefilledBeforeItServesReads() {
+        HistoryChecker checker = HistoryChecker.linearizable();
         Cluster cluster = new Cluster(target, "lost");
         cluster.apply(Spec.of(target).with("partitions", PARTITIONS));
         cluster.awaitSettled();
@@ -48,15 +48,15 @@ final class LostDiskE2E {
         Duration restored;
         try (Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("lost"))) {
             traffic.awaitMore(200, target.patience());
-            FaultInterval loss = FaultInterval.make(
+            FaultInterval loss = FaultInterval.measure(
                     "loss of the disk of " + victim, () -> LostVolumes.lose(cluster, List.of(victim)));
             await("the restored replicas of " + victim)
                     .atMost(LIMIT)
                     .pollInterval(Cluster.POLL)
                     .until(() -> cluster.status()
                             .filter(status -> {
-                                peak.look(status);
-                                return Replacement.withAnotherStore(status, victim, old);
+                                peak.observe(status);
+                                return Replacement.isReplacedInPod(status, victim, old);
                             })
                             .isPresent());
             restored = Duration.ofNanos(System.nanoTime() - loss.toNanos());
@@ -77,11 +77,11 @@ final class LostDiskE2E {
                     .with("p99Micros", report.percentileMicros(99))
                     .publish();
             OperationsInFlight.assertNothingElseFailed(report, loss);
-            PreloadedKeys.assertHeld(cluster, newest);
-            CheckResults judgement = judge.check(report.history());
-            assertThat(judgement.passed()).as("%s", judgement).isTrue();
+            PreloadedKeys.assertPresent(cluster, newest);
+            CheckResults results = checker.check(report.history());
+            assertThat(results.passed()).as("%s", results).isTrue();
         }
-        CopyLog.of(cluster, victim).assertProvedBeforeAnswering(PARTITIONS);
+        TransferLog.of(cluster, victim).assertCompleteBeforeServing(PARTITIONS);
         cluster.delete();
     }
 }

@@ -84,7 +84,7 @@ final class MajorityLostE2E {
         cluster.awaitStatus(
                 "replacing the store or asking for a decision",
                 _ -> epoch(cluster) > before || blocker(cluster, "OnlyCopyLost").isPresent());
-        blocker(cluster, "OnlyCopyLost").ifPresent(_ -> cluster.giveUp(store));
+        blocker(cluster, "OnlyCopyLost").ifPresent(_ -> cluster.confirmReplacement(store));
 
         assertRebuilt(cluster);
         cluster.delete();
@@ -95,7 +95,7 @@ final class MajorityLostE2E {
     void thePluginPreviewsAndConfirms() {
         Cluster cluster = filled("plugin", spec());
         Kubectl kubectl = Kubectl.of(target);
-        Kubectl.Failed healthy = kubectl.kv("recover", "plugin", "--confirm");
+        Kubectl.ExitResult healthy = kubectl.kv("recover", "plugin", "--confirm");
         assertThat(healthy.exitCode()).as(healthy.output()).isEqualTo(1);
         assertThat(healthy.output()).contains("offers no forced recovery");
         loseAllButTheLast(cluster);
@@ -108,7 +108,7 @@ final class MajorityLostE2E {
         assertThat(kubectl.kv("recover", "plugin", "--confirm=1:plugin-0").output())
                 .contains("the current recovery is 1:plugin-0,plugin-1; nothing was changed");
         assertThat(epoch(cluster)).isEqualTo(1);
-        Kubectl.Failed confirmed = kubectl.kv("recover", "plugin", "--confirm");
+        Kubectl.ExitResult confirmed = kubectl.kv("recover", "plugin", "--confirm");
 
         assertThat(confirmed.exitCode()).as(confirmed.output()).isZero();
         assertThat(confirmed.output()).contains("Recovery complete");
@@ -169,8 +169,8 @@ final class MajorityLostE2E {
     /** Earlier clients reject unknown fields and verify the hash. */
     private void assertRingIsReadableByEarlierClients(Cluster cluster) {
         NodeClient node = cluster.nodes().getFirst();
-        assertThat(ring(node.ask("/ring")).table().hasRecovery()).isFalse();
-        assertThat(ring(node.ask("/ring?include=recovery")).recoveryEpoch()).isEqualTo(2);
+        assertThat(ring(node.getPath("/ring")).table().hasRecovery()).isFalse();
+        assertThat(ring(node.getPath("/ring?include=recovery")).recoveryEpoch()).isEqualTo(2);
         try (KvClient client = cluster.connect()) {
             await("the client accepts the ring")
                     .atMost(target.patience())
@@ -179,14 +179,14 @@ final class MajorityLostE2E {
         }
     }
 
-    private static Ring ring(NodeClient.Answer answer) {
+    private static Ring ring(NodeClient.Response answer) {
         RingCheck check = RingJson.read(answer.text());
         assertThat(check).isInstanceOf(RingCheck.Valid.class);
         return ((RingCheck.Valid) check).ring();
     }
 
     /** Sends the request to each node in turn until one succeeds: followers of a single leader refuse writes. */
-    private NodeClient.Answer succeed(Cluster cluster, Function<NodeClient, NodeClient.Answer> request) {
+    private NodeClient.Response succeed(Cluster cluster, Function<NodeClient, NodeClient.Response> request) {
         return await().atMost(target.patience())
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Cluster.POLL)

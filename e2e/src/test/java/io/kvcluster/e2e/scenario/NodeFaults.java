@@ -13,15 +13,15 @@ record NodeFaults(Target target) {
     private static final Duration PAUSE = Duration.ofSeconds(3);
 
     FaultInterval kill(String pod) {
-        return FaultInterval.make(
+        return FaultInterval.measure(
                 "kill -9 " + pod, () -> assertThat(target.kill9(pod)).isTrue());
     }
 
     FaultInterval pause(String pod) {
-        return FaultInterval.make("pause " + pod, () -> {
+        return FaultInterval.measure("pause " + pod, () -> {
             target.pause(pod);
             try {
-                letPass(PAUSE);
+                sleep(PAUSE);
             } finally {
                 target.resume(pod);
             }
@@ -29,7 +29,7 @@ record NodeFaults(Target target) {
     }
 
     /** Sleeps. Use it only for the duration of a fault or the gap between faults, never to wait for a condition. */
-    static void letPass(Duration time) {
+    static void sleep(Duration time) {
         long end = System.nanoTime() + time.toNanos();
         await("time passes")
                 .atMost(time.plusSeconds(10))

@@ -44,12 +44,12 @@ final class NodeKilledE2E {
      * The time for a client's event loop to notice closed connections. Requests sent before that also count as in
      * flight.
      */
-    private static final Duration HEARD = Duration.ofMillis(100);
+    private static final Duration DISCONNECT_DELAY = Duration.ofMillis(100);
 
-    private static final Duration STARVED = Duration.ofSeconds(30);
+    private static final Duration OVERLOAD_ALLOWANCE = Duration.ofSeconds(30);
     private static final int OPERATIONS = 120;
     /** Enough keys to cover every partition, and therefore every primary. */
-    private static final int EVERY_KEY = 512;
+    private static final int KEY_COUNT = 512;
     /** The maximum number of connections from the client to one node. */
     private static final int CONNECTIONS = 3;
 
@@ -60,7 +60,7 @@ final class NodeKilledE2E {
     }
 
     @Test
-    void aKillCostsOnlyOperationsInFlightAndTheNextSucceed() {
+    void aKillFailsOnlyOperationsInFlight() {
         Cluster cluster = Cluster.shared(target);
         String victim = cluster.podNames().getFirst();
         try (Slowness slowness = Slowness.watch();
@@ -68,7 +68,7 @@ final class NodeKilledE2E {
                 Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("killed"))) {
             traffic.awaitAcknowledged(OPERATIONS, target.patience());
             putEveryKey(client);
-            FaultInterval kill = FaultInterval.make(
+            FaultInterval kill = FaultInterval.measure(
                     "kill -9 " + victim, () -> assertThat(target.kill9(victim)).isTrue());
             Duration everyKey = putEveryKey(client).minusNanos(kill.toNanos());
             long soFar = traffic.acknowledged();
@@ -87,7 +87,7 @@ final class NodeKilledE2E {
                     .with("p99Micros", report.percentileMicros(99))
                     .with("slowness", slower)
                     .publish();
-            OperationsInFlight.assertNothingElseFailed(report, kill.noticedAfter(times(slower, HEARD)));
+            OperationsInFlight.assertNothingElseFailed(report, kill.extendedBy(times(slower, DISCONNECT_DELAY)));
             Timing.atMost(
                     "quorum: first success after a kill", report.firstSuccessAfter(kill), times(slower, FIRST_SUCCESS));
             Timing.atMost("quorum: all keys written after a kill", everyKey, times(slower, FIRST_SUCCESS));
@@ -100,7 +100,7 @@ final class NodeKilledE2E {
      */
     @Test
     @Tag(Scenario.LENGTHY)
-    void theStatusTellsThatANodeIsDownAndThatItIsUpSoonAfterTheTruth() {
+    void theStatusPromptlyReportsANodeAsDownAndUp() {
         Cluster cluster = Cluster.shared(target);
         String victim = cluster.podNames().getLast();
         try (Slowness slowness = Slowness.watch()) {
@@ -114,7 +114,7 @@ final class NodeKilledE2E {
         assertThat(target.kill9(victim)).isTrue();
         AtomicReference<KvClusterStatus> shown = new AtomicReference<>();
         await(victim + " shown as down")
-                .atMost(DOWN_AFTER.plus(STARVED))
+                .atMost(DOWN_AFTER.plus(OVERLOAD_ALLOWANCE))
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> {
                     target.kill9(victim);
@@ -135,7 +135,7 @@ final class NodeKilledE2E {
                         cluster.nodes().stream().anyMatch(node -> node.name().equals(victim) && node.isReady()));
         long serves = System.nanoTime();
         await(victim + " shown as up")
-                .atMost(UP_SEEN.plus(STARVED))
+                .atMost(UP_SEEN.plus(OVERLOAD_ALLOWANCE))
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> cluster.member(victim).filter(MemberStatus::live).isPresent());
         Duration upSeen = Duration.ofNanos(System.nanoTime() - serves);
@@ -159,7 +159,7 @@ final class NodeKilledE2E {
                 .at(Level.QUORUM)
                 .within(TrafficPlan.steady("").timeout());
         try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<WriteOutcome>> puts = IntStream.range(0, EVERY_KEY)
+            List<Future<WriteOutcome>> puts = IntStream.range(0, KEY_COUNT)
                     .mapToObj(i -> ByteString.copyFromUtf8("every-key-" + i))
                     .map(key -> all.submit(() -> putUntilAnswered(client, key, quorum)))
                     .toList();

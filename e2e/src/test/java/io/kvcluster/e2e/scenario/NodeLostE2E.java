@@ -42,8 +42,8 @@ final class NodeLostE2E {
     }
 
     @Test
-    void thePartitionsOfALostMachineMoveToOthersAndWhenItReturnsItJoinsAnew() {
-        HistoryChecker judge = HistoryChecker.linearizable();
+    void aLostMachineIsReplacedAndRejoinsAsANewMember() {
+        HistoryChecker checker = HistoryChecker.linearizable();
         Cluster cluster = new Cluster(target, "silent");
         cluster.apply(Spec.of(target)
                 .with("replicas", 4)
@@ -56,14 +56,15 @@ final class NodeLostE2E {
         LargestOperation peak = new LargestOperation();
         try (Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("silent"))) {
             traffic.awaitMore(200, target.patience());
-            FaultInterval loss = FaultInterval.make("loss of the machine of " + victim, () -> target.killNode(victim));
+            FaultInterval loss =
+                    FaultInterval.measure("loss of the machine of " + victim, () -> target.killNode(victim));
             await("full replication without " + victim)
                     .atMost(LIMIT)
                     .pollInterval(Cluster.POLL)
                     .until(() -> cluster.status()
                             .filter(status -> {
-                                lookAtReplacement(status, peak);
-                                return Replacement.without(status, store);
+                                observeReplacement(status, peak);
+                                return Replacement.isRestoredWithout(status, store);
                             })
                             .isPresent());
             Duration restored = Duration.ofNanos(System.nanoTime() - loss.toNanos());
@@ -95,19 +96,19 @@ final class NodeLostE2E {
                     .with("p99Micros", report.percentileMicros(99))
                     .publish();
             assertThat(restored).as("not before replaceAfter").isGreaterThan(REPLACE_AFTER);
-            OperationsInFlight.assertNothingElseFailed(report, loss.noticedAfter(target.unnoticedLoss()));
-            PreloadedKeys.assertHeld(cluster, newest);
-            CheckResults judgement = judge.check(report.history());
-            assertThat(judgement.passed()).as("%s", judgement).isTrue();
+            OperationsInFlight.assertNothingElseFailed(report, loss.extendedBy(target.lossDetectionTime()));
+            PreloadedKeys.assertPresent(cluster, newest);
+            CheckResults results = checker.check(report.history());
+            assertThat(results.passed()).as("%s", results).isTrue();
         }
         assertThat(cluster.status().orElseThrow().members()).hasSize(4);
         cluster.delete();
     }
 
-    private static void lookAtReplacement(KvClusterStatus status, LargestOperation peak) {
+    private static void observeReplacement(KvClusterStatus status, LargestOperation peak) {
         Operation now = status.operation();
         if (now != null && now.type().equals("Replace")) {
-            peak.look(status);
+            peak.observe(status);
         }
     }
 }

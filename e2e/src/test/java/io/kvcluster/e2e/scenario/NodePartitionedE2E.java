@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Ability.NEEDS_PARTITION)
 @Tag(Scenario.LENGTHY)
 final class NodePartitionedE2E {
-    private static final Duration EXCUSED = Duration.ofSeconds(5);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
     private static final int OPERATIONS = 400;
 
     private final Target target;
@@ -42,23 +42,23 @@ final class NodePartitionedE2E {
     @Test
     void oneNodeCutOffByAPartitionServesNoQuorumWhileTheMajorityDoes() {
         // Throws if the checker accepts a known-bad history.
-        HistoryChecker judge = HistoryChecker.linearizable();
+        HistoryChecker checker = HistoryChecker.linearizable();
         Cluster cluster = Cluster.shared(target);
         List<NodeClient> nodes = cluster.nodes();
-        NodeClient lonely = nodes.getLast();
+        NodeClient isolated = nodes.getLast();
         List<NodeClient> majority = nodes.subList(0, nodes.size() - 1);
-        assertThat(lonely.put("partition", "before", "consistency=all").status())
+        assertThat(isolated.put("partition", "before", "consistency=all").status())
                 .isEqualTo(200);
         FaultInterval partition;
         TrafficReport report;
         try (Traffic traffic = Traffic.start(cluster, TrafficPlan.hot("partitioned"))) {
             traffic.awaitAcknowledged(OPERATIONS, target.patience());
-            partition = FaultInterval.make("partition of " + lonely.name(), () -> {
-                target.partition(lonely.name(), Partition.BOTH_WAYS);
+            partition = FaultInterval.measure("partition of " + isolated.name(), () -> {
+                target.partition(isolated.name(), Partition.BOTH_WAYS);
                 try {
-                    whileCutOff(traffic, lonely, majority);
+                    whileCutOff(traffic, isolated, majority);
                 } finally {
-                    target.heal(lonely.name());
+                    target.heal(isolated.name());
                 }
             });
             cluster.awaitSettled();
@@ -79,36 +79,36 @@ final class NodePartitionedE2E {
                         report.firstSuccessAfter(partition).toMillis())
                 .with("longestGapMillis", report.longestGap().toMillis())
                 .publish();
-        CheckResults judgement = judge.check(report.history());
-        assertThat(judgement.passed()).as("%s", judgement).isTrue();
-        assertThat(report.unknownOutside(List.of(partition), EXCUSED)).isEmpty();
+        CheckResults results = checker.check(report.history());
+        assertThat(results.passed()).as("%s", results).isTrue();
+        assertThat(report.unknownOutside(List.of(partition), GRACE_PERIOD)).isEmpty();
         assertThat(report.failuresBegunBefore(partition)).hasSizeLessThanOrEqualTo(12);
         for (NodeClient node : cluster.nodes()) {
             assertThat(node.get("partition", "consistency=quorum").value()).isEqualTo("during");
         }
     }
 
-    private void whileCutOff(Traffic traffic, NodeClient lonely, List<NodeClient> majority) {
-        await("the majority knows that " + lonely.name() + " is cut off")
+    private void whileCutOff(Traffic traffic, NodeClient isolated, List<NodeClient> majority) {
+        await("the majority knows that " + isolated.name() + " is cut off")
                 .atMost(target.patience())
                 .pollInterval(Cluster.POLL)
                 .until(() -> majority.stream()
-                        .allMatch(node -> node.statusOf(lonely.name()).equals("DOWN")));
-        NodeClient.Answer put = majority.getFirst().put("partition", "during", "consistency=quorum");
+                        .allMatch(node -> node.statusOf(isolated.name()).equals("DOWN")));
+        NodeClient.Response put = majority.getFirst().put("partition", "during", "consistency=quorum");
         assertThat(put.status()).as("%s", put).isEqualTo(200);
         assertThat(majority.getLast().get("partition", "consistency=quorum").value())
                 .isEqualTo("during");
         traffic.awaitMore(OPERATIONS, target.patience());
         try {
-            await(lonely.name() + " knows that it is cut off")
+            await(isolated.name() + " knows that it is cut off")
                     .atMost(target.patience())
                     .pollInterval(Cluster.POLL)
                     .until(() -> majority.stream()
-                            .allMatch(node -> lonely.statusOf(node.name()).equals("DOWN")));
-            NodeClient.Answer refused = lonely.put("partition", "alone", "consistency=quorum");
+                            .allMatch(node -> isolated.statusOf(node.name()).equals("DOWN")));
+            NodeClient.Response refused = isolated.put("partition", "alone", "consistency=quorum");
             assertThat(refused.reason()).as("%s", refused).isEqualTo("NOT_ENOUGH_REPLICAS");
-            assertThat(lonely.get("partition", "consistency=quorum").reason()).isEqualTo("NOT_ENOUGH_REPLICAS");
-            assertThat(lonely.get("partition", "consistency=local").value()).isEqualTo("before");
+            assertThat(isolated.get("partition", "consistency=quorum").reason()).isEqualTo("NOT_ENOUGH_REPLICAS");
+            assertThat(isolated.get("partition", "consistency=local").value()).isEqualTo("before");
         } catch (UncheckedIOException unreachable) {
             // The whole machine is isolated, including from this test.
             assertThat(target.name()).as("%s", unreachable).isNotEqualTo("local");

@@ -46,10 +46,10 @@ final class NodeSettingsE2E {
 
         cluster.awaitSettled();
         NodeClient node = cluster.nodes().getFirst();
-        assertThat(node.ask("/kv/absent", Map.of("Origin", "https://shop.example"))
+        assertThat(node.getPath("/kv/absent", Map.of("Origin", "https://shop.example"))
                         .status())
                 .isEqualTo(404);
-        assertThat(node.ask("/kv/absent", Map.of("Origin", "https://other.example"))
+        assertThat(node.getPath("/kv/absent", Map.of("Origin", "https://other.example"))
                         .reason())
                 .isEqualTo("FOREIGN_ORIGIN");
         cluster.delete();

@@ -24,7 +24,7 @@ final class OperatorGoneE2E {
     }
 
     @Test
-    void theOperatorGoesAndComesBackAndNoPodIsRestarted() {
+    void anOperatorRestartRestartsNoPod() {
         Cluster cluster = Cluster.shared(target);
         Map<String, String> pods = cluster.incarnations();
         target.stopOperator();
@@ -44,7 +44,7 @@ final class OperatorGoneE2E {
     }
 
     @Test
-    void anOperatorStoppedInTheMiddleOfARolloutIsTakenUpByTheNext() {
+    void aRestartedOperatorResumesARollout() {
         Cluster cluster = Cluster.shared(target);
         Map<String, String> before = cluster.incarnations();
         cluster.patchSpec("{\"podTemplate\": {\"metadata\": {\"annotations\": {\"example.com/round\": \"interrupted-"

@@ -48,12 +48,12 @@ final class OperatorKilledE2E {
     }
 
     @Test
-    void killedEveryTwentySecondsWhileMembersComeAndGoItEndsTheSameAndWritesEachEpochOnce() {
+    void scalingCompletesAndWritesEachEpochOnceDespiteKills() {
         Cluster cluster = new Cluster(target, "orphaned");
         cluster.apply(Spec.of(target).without("topology").with("partitions", 32));
         cluster.awaitSettled();
         Map<String, String> before = cluster.incarnations();
-        whileItIsKilled(cluster, "scaling", 3, () -> {
+        runWithOperatorKills(cluster, "scaling", 3, () -> {
             // A single round may finish before the third kill.
             for (int round = 0; round < 2; round++) {
                 scale(cluster, 6);
@@ -71,27 +71,27 @@ final class OperatorKilledE2E {
     }
 
     @Test
-    void killedEveryTwentySecondsWhileALostDiskIsFilledItEndsTheSameAndWritesEachEpochOnce() {
+    void diskReplacementCompletesAndWritesEachEpochOnceDespiteKills() {
         Cluster cluster = new Cluster(target, "orphanedlost");
         cluster.apply(Spec.of(target).without("topology").with("partitions", 32));
         cluster.awaitSettled();
         PreloadedKeys.fill(cluster);
         String victim = cluster.podNames().getLast();
         String old = cluster.storeOf(victim);
-        whileItIsKilled(cluster, "lost-disk", 1, () -> {
-            FaultInterval loss = FaultInterval.make(
+        runWithOperatorKills(cluster, "lost-disk", 1, () -> {
+            FaultInterval loss = FaultInterval.measure(
                     "loss of the disk of " + victim, () -> LostVolumes.lose(cluster, List.of(victim)));
             cluster.awaitStatus(
-                    "the copies of " + victim, LIMIT, status -> Replacement.withAnotherStore(status, victim, old));
+                    "the copies of " + victim, LIMIT, status -> Replacement.isReplacedInPod(status, victim, old));
             return Optional.of(loss);
         });
-        PreloadedKeys.assertHeld(cluster, Map.of());
+        PreloadedKeys.assertPresent(cluster, Map.of());
         cluster.delete();
     }
 
     @Test
     @Tag(Ability.NEEDS_NODE_LOSS)
-    void killedEveryTwentySecondsWhileALostMachineIsReplacedItEndsTheSameAndWritesEachEpochOnce() {
+    void machineReplacementCompletesAndWritesEachEpochOnceDespiteKills() {
         Cluster cluster = new Cluster(target, "orphanedsilent");
         cluster.apply(Spec.of(target)
                 .with("replicas", 4)
@@ -101,13 +101,15 @@ final class OperatorKilledE2E {
         PreloadedKeys.fill(cluster);
         String victim = cluster.podNames().getLast();
         String old = cluster.storeOf(victim);
-        whileItIsKilled(cluster, "lost-machine", 2, () -> {
-            FaultInterval loss = FaultInterval.make("loss of the machine of " + victim, () -> target.killNode(victim));
-            cluster.awaitStatus("full copies without " + victim, LIMIT, status -> Replacement.without(status, old));
+        runWithOperatorKills(cluster, "lost-machine", 2, () -> {
+            FaultInterval loss =
+                    FaultInterval.measure("loss of the machine of " + victim, () -> target.killNode(victim));
+            cluster.awaitStatus(
+                    "full copies without " + victim, LIMIT, status -> Replacement.isRestoredWithout(status, old));
             target.startNode(victim);
-            return Optional.of(loss.noticedAfter(target.unnoticedLoss()));
+            return Optional.of(loss.extendedBy(target.lossDetectionTime()));
         });
-        PreloadedKeys.assertHeld(cluster, Map.of());
+        PreloadedKeys.assertPresent(cluster, Map.of());
         cluster.delete();
     }
 
@@ -115,9 +117,9 @@ final class OperatorKilledE2E {
      * @param leastKills the minimum number of kills during the change for the test to be meaningful
      * @param change performs the change, and returns the fault that may fail operations in flight, if any
      */
-    private void whileItIsKilled(
+    private void runWithOperatorKills(
             Cluster cluster, String what, int leastKills, Supplier<Optional<FaultInterval>> change) {
-        HistoryChecker judge = HistoryChecker.linearizable();
+        HistoryChecker checker = HistoryChecker.linearizable();
         AtomicInteger kills = new AtomicInteger();
         try (ScheduledExecutorService killer = Executors.newSingleThreadScheduledExecutor();
                 RingWatch record = RingWatch.of(cluster);
@@ -158,8 +160,8 @@ final class OperatorKilledE2E {
             loss.ifPresentOrElse(
                     fault -> OperationsInFlight.assertNothingElseFailed(report, fault),
                     () -> assertThat(report.failures()).isEmpty());
-            CheckResults judgement = judge.check(report.history());
-            assertThat(judgement.passed()).as("%s", judgement).isTrue();
+            CheckResults results = checker.check(report.history());
+            assertThat(results.passed()).as("%s", results).isTrue();
         }
     }
 

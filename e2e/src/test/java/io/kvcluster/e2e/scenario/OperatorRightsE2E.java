@@ -27,7 +27,7 @@ final class OperatorRightsE2E {
      * Permissions that are needed although no request with that verb is logged: for server-side apply, owner reference
      * admission and JOSDK's own permission check.
      */
-    private static final Set<String> NEEDED_UNSEEN = Set.of(
+    private static final Set<String> IMPLICIT_PERMISSIONS = Set.of(
             "create apps/statefulsets",
             "create core/serviceaccounts",
             "create core/services",
@@ -50,7 +50,7 @@ final class OperatorRightsE2E {
         assertThat(audit.requests()).as("requests of the operator in %s", log).isNotEmpty();
         Set<String> unused = new TreeSet<>(granted());
         unused.removeAll(audit.allowed());
-        unused.removeAll(NEEDED_UNSEEN);
+        unused.removeAll(IMPLICIT_PERMISSIONS);
         Results.of("operator-rights", target)
                 .with("requests", audit.requests().size())
                 .with("refused", audit.refused())
@@ -81,7 +81,7 @@ final class OperatorRightsE2E {
             for (String group : rule.getApiGroups()) {
                 for (String resource : rule.getResources()) {
                     for (String verb : rule.getVerbs()) {
-                        granted.add(AuditLog.right(group, resource, verb));
+                        granted.add(AuditLog.permission(group, resource, verb));
                     }
                 }
             }

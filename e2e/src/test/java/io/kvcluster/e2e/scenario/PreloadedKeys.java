@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 final class PreloadedKeys {
     private static final int KEYS = (int) Settings.number("filled.keys", 2_000);
     private static final int VALUE_BYTES = 1_000;
-    private static final int AT_A_TIME = 16;
+    private static final int CONCURRENCY = 16;
 
     private PreloadedKeys() {}
 
@@ -46,7 +46,7 @@ final class PreloadedKeys {
      * Asserts that reads at level all find every preloaded key, and the newest acknowledged write of each key in {@code
      * newest}.
      */
-    static void assertHeld(Cluster cluster, Map<String, Acknowledged> newest) {
+    static void assertPresent(Cluster cluster, Map<String, Acknowledged> newest) {
         Queue<String> lost = new ConcurrentLinkedQueue<>();
         RequestOptions all = RequestOptions.DEFAULT.at(Level.ALL).within(Duration.ofSeconds(10));
         try (KvClient client = cluster.connect()) {
@@ -74,7 +74,7 @@ final class PreloadedKeys {
     /** Runs the action concurrently to save time. It is not part of any measurement. */
     private static <T> void forEach(Stream<T> items, Consumer<T> action) {
         try (ExecutorService threads =
-                Executors.newFixedThreadPool(AT_A_TIME, Thread.ofVirtual().factory())) {
+                Executors.newFixedThreadPool(CONCURRENCY, Thread.ofVirtual().factory())) {
             List<Future<?>> all = new ArrayList<>();
             items.forEach(item -> all.add(threads.submit(() -> action.accept(item))));
             assertThat(all).allSatisfy(Future::get);

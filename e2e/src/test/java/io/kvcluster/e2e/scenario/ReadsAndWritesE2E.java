@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Scenario
 final class ReadsAndWritesE2E {
-    private static final Duration SPREAD = Duration.ofSeconds(10);
+    private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(10);
 
     private final Target target;
     private Cluster cluster;
@@ -55,7 +55,7 @@ final class ReadsAndWritesE2E {
         String parameters = "consistency=" + level;
         for (NodeClient writer : nodes) {
             String key = "http-" + level + "-" + writer.name();
-            NodeClient.Answer put = writer.put(key, "by " + writer.name(), parameters);
+            NodeClient.Response put = writer.put(key, "by " + writer.name(), parameters);
             assertThat(put.status()).as("%s", put).isEqualTo(200);
             assertThat(put.json().path("node").asText()).isEqualTo(writer.name());
             assertThat(put.json().path("consistency").asText()).isEqualTo(level);
@@ -63,10 +63,10 @@ final class ReadsAndWritesE2E {
             for (NodeClient reader : nodes) {
                 // At a weak level, a second read may use a replica that lacks the write, so keep the first successful
                 // response.
-                NodeClient.Answer got = strong || reader.equals(writer)
+                NodeClient.Response got = strong || reader.equals(writer)
                         ? reader.get(key, parameters)
                         : await(key + " at " + reader.name())
-                                .atMost(SPREAD)
+                                .atMost(REPLICATION_TIMEOUT)
                                 .pollInterval(Cluster.POLL)
                                 .until(() -> reader.get(key, parameters), answer -> answer.status() == 200);
                 assertThat(got.status()).as("%s", got).isEqualTo(200);
@@ -120,7 +120,7 @@ final class ReadsAndWritesE2E {
                         .putBytes("binary", value, "consistency=quorum")
                         .status())
                 .isEqualTo(200);
-        NodeClient.Answer got = nodes.getLast().getBytes("binary", "consistency=quorum");
+        NodeClient.Response got = nodes.getLast().getBytes("binary", "consistency=quorum");
         assertThat(got.status()).isEqualTo(200);
         assertThat(got.body()).isEqualTo(value);
         assertThat(nodes.getLast()
@@ -137,7 +137,7 @@ final class ReadsAndWritesE2E {
         String value = "línea\n\"quotes\" \\ 値 🗝\u0000end";
         assertThat(nodes.getFirst().put(key, value, "consistency=quorum").status())
                 .isEqualTo(200);
-        NodeClient.Answer got = nodes.getLast().get(key, "consistency=quorum");
+        NodeClient.Response got = nodes.getLast().get(key, "consistency=quorum");
         assertThat(got.value()).isEqualTo(value);
         assertThat(got.json().path("key").asText()).isEqualTo(key);
 
@@ -160,7 +160,7 @@ final class ReadsAndWritesE2E {
         assertThat(nodes.get(1).delete("deleted", "consistency=quorum").status())
                 .isEqualTo(200);
         for (NodeClient node : nodes) {
-            NodeClient.Answer got = node.get("deleted", "consistency=quorum");
+            NodeClient.Response got = node.get("deleted", "consistency=quorum");
             assertThat(got.status()).isEqualTo(404);
             assertThat(got.reason()).isEqualTo("NOT_FOUND");
         }
@@ -170,7 +170,7 @@ final class ReadsAndWritesE2E {
 
     @Test
     void aBatchGivesEachOperationAResultOfItsOwn() {
-        NodeClient.Answer answer = nodes.getFirst().post("/batch?consistency=quorum", """
+        NodeClient.Response answer = nodes.getFirst().post("/batch?consistency=quorum", """
                         {"operations": [
                           {"type": "PUT", "key": "batch-1", "value": "one"},
                           {"type": "GET", "key": "batch-never-put"},
@@ -185,7 +185,7 @@ final class ReadsAndWritesE2E {
     @Test
     void everyNodeNamesTheSameReplicasOfAKey() {
         List<String> mappings = nodes.stream()
-                .map(node -> node.ask("/mapping?key=key1").json())
+                .map(node -> node.getPath("/mapping?key=key1").json())
                 .map(json ->
                         json.path("partition").asText() + json.path("replicas").findValuesAsText("name"))
                 .distinct()
@@ -194,7 +194,7 @@ final class ReadsAndWritesE2E {
     }
 
     @Test
-    void theClientReadsWhatItWroteAndItsContextGrows() {
+    void theClientReadsItsWritesAndVersionsIncrease() {
         try (KvClient client = cluster.connect()) {
             ByteString key = ByteString.copyFromUtf8("client");
             RequestOptions quorum = RequestOptions.DEFAULT.at(Level.QUORUM);

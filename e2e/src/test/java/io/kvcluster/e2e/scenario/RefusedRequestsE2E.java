@@ -28,10 +28,9 @@ final class RefusedRequestsE2E {
         "ttl=soon, 400, INVALID_TTL",
         "unknown=1, 400, INVALID_PARAMETER"
     })
-    void aPutThatCannotBeDoneAsAskedIsRefusedWithItsReasonAndChangesNothing(
-            String parameters, int status, String reason) {
+    void anInvalidPutIsRejectedWithItsReasonAndChangesNothing(String parameters, int status, String reason) {
         String key = "refused-" + parameters;
-        NodeClient.Answer answer = node.put(key, "never", parameters);
+        NodeClient.Response answer = node.put(key, "never", parameters);
         assertThat(answer.status()).as("%s", answer).isEqualTo(status);
         assertThat(answer.reason()).isEqualTo(reason);
         assertThat(answer.headers().firstValue("Content-Type")).hasValue("application/problem+json");
@@ -40,8 +39,8 @@ final class RefusedRequestsE2E {
     }
 
     @Test
-    void anUnknownPathListsNothingButSaysSo() {
-        NodeClient.Answer answer = node.ask("/no-such-path");
+    void anUnknownPathReturns404WithItsReason() {
+        NodeClient.Response answer = node.getPath("/no-such-path");
         assertThat(answer.status()).isEqualTo(404);
         assertThat(answer.reason()).isEqualTo("UNKNOWN_PATH");
     }

@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Test;
 final class RegisterHistoryE2E {
     private static final long DEFAULT_SECONDS = 40;
     private static final Duration QUIET = Duration.ofSeconds(3);
-    private static final Duration EXCUSED = Duration.ofSeconds(5);
-    private static final double MOST_UNKNOWN = 0.01;
-    private static final double LEAST_RATE = 300;
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
+    private static final double MAX_UNKNOWN_SHARE = 0.01;
+    private static final double MIN_RATE = 300;
 
     private final Target target;
 
@@ -44,9 +44,9 @@ final class RegisterHistoryE2E {
     }
 
     @Test
-    void whatClientsSeeAtQuorumIsLinearizableWhileNodesAreKilledAndPaused() {
+    void quorumHistoryIsLinearizableWhileNodesAreKilledAndPaused() {
         // Throws if the checker accepts a known-bad history.
-        HistoryChecker judge = HistoryChecker.linearizable();
+        HistoryChecker checker = HistoryChecker.linearizable();
         Cluster cluster = Cluster.shared(target);
         List<String> pods = cluster.podNames();
         long seconds = Settings.number("history.seconds", DEFAULT_SECONDS);
@@ -58,19 +58,19 @@ final class RegisterHistoryE2E {
                 Traffic traffic = Traffic.start(cluster, TrafficPlan.hot("register"))) {
             long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
             for (int round = 0; round < 2 || System.nanoTime() < end; round++) {
-                NodeFaults.letPass(QUIET);
+                NodeFaults.sleep(QUIET);
                 String victim = pods.get(round % pods.size());
                 faults.add(round % 2 == 0 ? nodes.kill(victim) : nodes.pause(victim));
                 cluster.awaitSettled();
             }
-            NodeFaults.letPass(QUIET);
+            NodeFaults.sleep(QUIET);
             report = traffic.stop();
             slower = slowness.factor();
         }
 
         Results.of("register-history", target)
                 .with("seconds", seconds)
-                .with("faults", faults.stream().map(FaultInterval::what).toList())
+                .with("faults", faults.stream().map(FaultInterval::description).toList())
                 .with("operations", report.operations().size())
                 .with("acknowledged", report.acknowledged())
                 .with("unknown", report.unknown())
@@ -81,13 +81,13 @@ final class RegisterHistoryE2E {
                 .with("p99Micros", report.percentileMicros(99))
                 .with("slowness", slower)
                 .publish();
-        CheckResults judgement = judge.check(report.history());
-        assertThat(judgement.passed()).as("%s", judgement).isTrue();
+        CheckResults results = checker.check(report.history());
+        assertThat(results.passed()).as("%s", results).isTrue();
         assertThat(faults).hasSizeGreaterThanOrEqualTo(2);
         assertThat(report.rateOutside(faults, Duration.ZERO)).isPositive();
         Timing.rateAtLeast(
-                "quorum: throughput between faults", report.rateOutside(faults, Duration.ZERO), LEAST_RATE / slower);
-        assertThat(report.unknownShare()).isLessThanOrEqualTo(MOST_UNKNOWN);
-        assertThat(report.unknownOutside(faults, EXCUSED)).isEmpty();
+                "quorum: throughput between faults", report.rateOutside(faults, Duration.ZERO), MIN_RATE / slower);
+        assertThat(report.unknownShare()).isLessThanOrEqualTo(MAX_UNKNOWN_SHARE);
+        assertThat(report.unknownOutside(faults, GRACE_PERIOD)).isEmpty();
     }
 }

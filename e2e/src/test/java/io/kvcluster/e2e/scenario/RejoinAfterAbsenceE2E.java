@@ -48,9 +48,9 @@ final class RejoinAfterAbsenceE2E {
     /** Keys written per second. Each is written once. */
     private static final long RATE = Settings.number("absence.rate", 400) / Settings.slowness();
 
-    private static final int AT_ONCE = 64;
+    private static final int MAX_IN_FLIGHT = 64;
     private static final int SAMPLES = 500;
-    private static final double MOST_MOVED = 1.5;
+    private static final double MAX_TRANSFER_RATIO = 1.5;
     private static final RequestOptions EVENTUAL =
             RequestOptions.DEFAULT.at(Level.EVENTUAL).within(Duration.ofSeconds(10));
 
@@ -63,7 +63,7 @@ final class RejoinAfterAbsenceE2E {
     }
 
     @Test
-    void aNodeThatWasAwayIsEqualAgainWithLittleMoreThanWhatItMissed() throws InterruptedException {
+    void aReturningNodeConvergesWithLittleExcessTransfer() throws InterruptedException {
         Cluster cluster = new Cluster(target, "rejoin");
         cluster.apply(Spec.of(target).with("storage", Map.of("size", "4Gi", "reclaim", "Delete")));
         cluster.awaitSettled();
@@ -121,12 +121,12 @@ final class RejoinAfterAbsenceE2E {
                     .with("hintsGivenUp", (long) hintsDropped)
                     .with("keysByExchanges", (long) (sum(cluster, all, "kvstore_repaired_keys_total") - keysBefore))
                     .publish();
-            assertThat(moved).as("bytes moved").isBetween((double) missedBytes, MOST_MOVED * missedBytes);
-            assertThatItHas(client, storeOf(client, away), keys);
+            assertThat(moved).as("bytes moved").isBetween((double) missedBytes, MAX_TRANSFER_RATIO * missedBytes);
+            assertStoreHasKeys(client, storeOf(client, away), keys);
         }
         cluster.patchSpec("{\"paused\":false}");
         cluster.awaitSettled();
-        assertThatKvSaysSo(cluster);
+        assertKvRepairReportsEqual(cluster);
         cluster.delete();
     }
 
@@ -149,7 +149,7 @@ final class RejoinAfterAbsenceE2E {
      * must be acknowledged.
      */
     private static long write(KvClient client, List<String> keys, long rate) throws InterruptedException {
-        Semaphore room = new Semaphore(AT_ONCE);
+        Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
         AtomicReference<String> problem = new AtomicReference<>();
         long begin = System.nanoTime();
         long bytes = 0;
@@ -157,16 +157,16 @@ final class RejoinAfterAbsenceE2E {
             String key = keys.get(i);
             long due = begin + (long) ((double) i / rate * TimeUnit.SECONDS.toNanos(1));
             TimeUnit.NANOSECONDS.sleep(Math.max(0, due - System.nanoTime()));
-            room.acquire();
+            permits.acquire();
             bytes += key.length() + VALUE_BYTES;
             put(client, key, 5).thenAccept(outcome -> {
                 if (!(outcome instanceof WriteOutcome.Applied)) {
                     problem.set(key + ": " + outcome);
                 }
-                room.release();
+                permits.release();
             });
         }
-        room.acquire(AT_ONCE);
+        permits.acquire(MAX_IN_FLIGHT);
         assertThat(problem.get()).isNull();
         return bytes;
     }
@@ -195,7 +195,7 @@ final class RejoinAfterAbsenceE2E {
                 .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"replicas\":" + replicas + "}}");
     }
 
-    private static Map<String, GetRepairResponse> looks(KvClient client) {
+    private static Map<String, GetRepairResponse> repairStatuses(KvClient client) {
         Map<String, GetRepairResponse> looks = new TreeMap<>();
         Repairs repairs = new Repairs(client, Duration.ofSeconds(2));
         for (Member member : client.ring().orElseThrow().members()) {
@@ -212,7 +212,7 @@ final class RejoinAfterAbsenceE2E {
                 .atMost(target.patience().plusSeconds(absenceSeconds))
                 .pollInterval(Duration.ofMillis(200))
                 .until(() -> {
-                    Map<String, GetRepairResponse> looks = looks(client);
+                    Map<String, GetRepairResponse> looks = repairStatuses(client);
                     Map<Integer, List<PartitionRepair>> byPartition = new TreeMap<>();
                     looks.values().stream()
                             .flatMap(look -> look.getPartitionsList().stream())
@@ -236,7 +236,7 @@ final class RejoinAfterAbsenceE2E {
                 .atMost(target.patience().plusSeconds(absenceSeconds))
                 .pollInterval(Duration.ofMillis(500))
                 .until(() -> {
-                    Map<String, GetRepairResponse> looks = looks(client);
+                    Map<String, GetRepairResponse> looks = repairStatuses(client);
                     return looks.size() == 3
                             && looks.values().stream()
                                     .allMatch(look -> look.getRepair().getHints() == 0);
@@ -252,7 +252,7 @@ final class RejoinAfterAbsenceE2E {
     }
 
     /** Checks a sample of the values, because equal Merkle trees could all be wrong. */
-    private static void assertThatItHas(KvClient client, String storeId, List<String> keys) {
+    private static void assertStoreHasKeys(KvClient client, String storeId, List<String> keys) {
         RequestOptions local = RequestOptions.DEFAULT.at(Level.LOCAL).within(Duration.ofSeconds(10));
         int step = Math.max(1, keys.size() / SAMPLES);
         for (int i = 0; i < keys.size(); i += step) {
@@ -264,7 +264,7 @@ final class RejoinAfterAbsenceE2E {
         }
     }
 
-    private static void assertThatKvSaysSo(Cluster cluster) throws InterruptedException {
+    private static void assertKvRepairReportsEqual(Cluster cluster) throws InterruptedException {
         KvCommand repair = KvCommand.start(cluster, "repair", "--full", "--limit", "2m");
         assertThat(repair.await(180)).as("%s", repair.output()).isZero();
         assertThat(repair.output()).contains("all responding replicas are equal");
@@ -279,7 +279,7 @@ final class RejoinAfterAbsenceE2E {
     }
 
     private static double metric(NodeClient node, String series) {
-        return node.ask("/metrics")
+        return node.getPath("/metrics")
                 .text()
                 .lines()
                 .filter(line -> line.startsWith(series + " "))

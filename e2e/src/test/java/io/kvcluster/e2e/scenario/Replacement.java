@@ -7,7 +7,7 @@ final class Replacement {
     private Replacement() {}
 
     /** Returns true if a new store in the same pod has replaced the lost one and no operation is in progress. */
-    static boolean withAnotherStore(KvClusterStatus status, String pod, String lost) {
+    static boolean isReplacedInPod(KvClusterStatus status, String pod, String lost) {
         return status.operation() == null
                 && status.ring().underReplicatedPartitions() == 0
                 && status.members().stream()
@@ -20,7 +20,7 @@ final class Replacement {
      * Returns true if the lost store is neither NORMAL nor REPLACED in the status, and every partition is fully
      * replicated.
      */
-    static boolean without(KvClusterStatus status, String lost) {
+    static boolean isRestoredWithout(KvClusterStatus status, String lost) {
         return status.ring().underReplicatedPartitions() == 0
                 && status.members().stream()
                         .noneMatch(member -> lost.equals(member.storeId())

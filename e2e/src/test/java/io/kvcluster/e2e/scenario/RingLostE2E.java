@@ -32,7 +32,7 @@ final class RingLostE2E {
     }
 
     @Test
-    void theMembersRingComesBackMovesGoOnAndNoEpochHasTwoContents() {
+    void theRingIsRestoredFromTheMembersAndNoEpochForks() {
         Cluster cluster = new Cluster(target, "ringlost");
         cluster.apply(Spec.of(target).without("topology").with("partitions", 32));
         cluster.awaitSettled();
@@ -46,14 +46,14 @@ final class RingLostE2E {
             awaitMoves(cluster);
             delete(cluster);
             awaitMoves(cluster);
-            setBack(cluster, old);
+            rollBack(cluster, old);
             cluster.awaitStatus(
                     "scaled up",
                     LIMIT,
                     status -> status.operation() == null && status.members().size() == 5);
             cluster.awaitSettled(LIMIT);
             long epoch = cluster.status().orElseThrow().ring().epoch();
-            setBack(cluster, old);
+            rollBack(cluster, old);
             awaitRing(cluster, epoch);
             cluster.awaitSettled();
             assertThat(cluster.status().orElseThrow().ring().epoch()).isEqualTo(epoch);
@@ -100,7 +100,7 @@ final class RingLostE2E {
     }
 
     /** Overwrites the ConfigMap regardless of concurrent operator writes, as restoring a backup would. */
-    private void setBack(Cluster cluster, ConfigMap old) {
+    private void rollBack(Cluster cluster, ConfigMap old) {
         target.client()
                 .configMaps()
                 .inNamespace(target.namespace())

@@ -39,7 +39,7 @@ final class ScaleE2E {
 
     @Test
     void threeMembersBecomeSixAndThreeAgainAndNoOperationFails() {
-        HistoryChecker judge = HistoryChecker.linearizable();
+        HistoryChecker checker = HistoryChecker.linearizable();
         Cluster cluster = cluster("scaled");
         Map<String, String> before = cluster.incarnations();
         PreloadedKeys.fill(cluster);
@@ -73,9 +73,9 @@ final class ScaleE2E {
                     .with("p99Micros", report.percentileMicros(99))
                     .publish();
             assertThat(report.failures()).isEmpty();
-            PreloadedKeys.assertHeld(cluster, newest);
-            CheckResults judgement = judge.check(report.history());
-            assertThat(judgement.passed()).as("%s", judgement).isTrue();
+            PreloadedKeys.assertPresent(cluster, newest);
+            CheckResults results = checker.check(report.history());
+            assertThat(results.passed()).as("%s", results).isTrue();
         }
         assertThat(cluster.claims()).as("reclaim Delete").hasSize(3);
         cluster.delete();
@@ -83,7 +83,7 @@ final class ScaleE2E {
 
     @Test
     @Tag(Scenario.LENGTHY)
-    void aScaleUpThatIsTakenBackHalfWayEndsWhereItBegan() {
+    void aCancelledScaleUpRestoresTheOriginalMembers() {
         Cluster cluster = cluster("cancelled");
         Map<String, String> before = cluster.incarnations();
         PreloadedKeys.fill(cluster);
@@ -105,7 +105,7 @@ final class ScaleE2E {
                     .with("failed", report.failures().size())
                     .publish();
             assertThat(report.failures()).isEmpty();
-            PreloadedKeys.assertHeld(cluster, newest);
+            PreloadedKeys.assertPresent(cluster, newest);
         }
         assertThat(cluster.incarnations()).isEqualTo(before);
         cluster.delete();
@@ -114,7 +114,7 @@ final class ScaleE2E {
     /** Changes the replication factor to 2, then back to 3 with different quorums. */
     @Test
     @Tag(Scenario.LENGTHY)
-    void copiesAndQuorumsChangeUnderLoad() {
+    void replicationFactorAndQuorumsChangeUnderLoad() {
         Cluster cluster = cluster("copies");
         PreloadedKeys.fill(cluster);
         try (Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("copies"))) {
@@ -128,7 +128,7 @@ final class ScaleE2E {
             TrafficReport report = traffic.stop();
             Map<String, Acknowledged> newest = traffic.newestAcknowledged();
             assertThat(report.failures()).isEmpty();
-            PreloadedKeys.assertHeld(cluster, newest);
+            PreloadedKeys.assertPresent(cluster, newest);
         }
         assertThat(cluster.status().orElseThrow().quorums()).isEqualTo("1/3");
         cluster.delete();
@@ -152,7 +152,7 @@ final class ScaleE2E {
                 .pollInterval(Cluster.POLL)
                 .until(() -> cluster.currentStatus()
                         .filter(status -> {
-                            largest.look(status);
+                            largest.observe(status);
                             return status.operation() == null
                                     && status.members().size() == members
                                     && status.ring().epoch() > epoch;
@@ -163,7 +163,7 @@ final class ScaleE2E {
         assertThat(cluster.pods()).hasSize(members).allMatch((Pod pod) -> Cluster.isReady(pod));
         return new ScaleResult(
                 taken,
-                largest.copies(),
+                largest.transfers(),
                 largest.bytes(),
                 cluster.status().orElseThrow().ring().epoch() - epoch);
     }

@@ -200,7 +200,7 @@ final class ScriptsE2E {
         String series =
                 "kvstore_operations_total{consistency_level=\"strong\",operation=\"put\",outcome=\"" + outcome + "\"} ";
         return cluster.nodes().stream()
-                .flatMap(node -> node.ask("/metrics").text().lines())
+                .flatMap(node -> node.getPath("/metrics").text().lines())
                 .filter(line -> line.startsWith(series))
                 .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
                 .sum();

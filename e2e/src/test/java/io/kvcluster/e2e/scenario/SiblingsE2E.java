@@ -18,7 +18,7 @@ final class SiblingsE2E {
     }
 
     @Test
-    void writesThatDoNotKnowEachOtherAreBothKeptUntilOneHasSeenThem() {
+    void concurrentWritesRemainSiblingsUntilAWriteWithTheirContext() {
         Cluster cluster = new Cluster(target, "siblings");
         cluster.apply(Spec.single(target).with("conflictResolution", "Siblings"));
         cluster.awaitSettled();
@@ -26,14 +26,14 @@ final class SiblingsE2E {
 
         String base = node.put("cart", "empty", "consistency=quorum").context();
         node.putAfter(base, "cart", "milk", "consistency=quorum");
-        NodeClient.Answer second = node.putAfter(base, "cart", "bread", "consistency=quorum");
+        NodeClient.Response second = node.putAfter(base, "cart", "bread", "consistency=quorum");
         assertThat(second.status()).as("%s", second).isEqualTo(200);
 
-        NodeClient.Answer both = node.get("cart", "consistency=quorum");
+        NodeClient.Response both = node.get("cart", "consistency=quorum");
         assertThat(both.json().path("siblings").findValuesAsText("value")).containsExactlyInAnyOrder("milk", "bread");
 
         node.putAfter(both.context(), "cart", "milk and bread", "consistency=quorum");
-        NodeClient.Answer merged = node.get("cart", "consistency=quorum");
+        NodeClient.Response merged = node.get("cart", "consistency=quorum");
         assertThat(merged.value()).isEqualTo("milk and bread");
         assertThat(merged.json().has("siblings")).isFalse();
 

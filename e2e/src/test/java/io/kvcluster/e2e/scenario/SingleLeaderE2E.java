@@ -73,11 +73,11 @@ final class SingleLeaderE2E {
     @Test
     @Tag(Timing.TAG)
     void followersRefuseWritesAndOneOfThemTakesOverWhenTheLeaderIsKilled() {
-        HistoryChecker judge = HistoryChecker.linearizable();
+        HistoryChecker checker = HistoryChecker.linearizable();
         Cluster cluster = new Cluster(target, "led");
         cluster.apply(spec().with("mode", "SingleLeader").with("quorums", Map.of("write", 2)));
         cluster.awaitSettled();
-        refusals(cluster);
+        assertFollowersRejectWrites(cluster);
 
         NodeFaults nodes = new NodeFaults(target);
         List<FaultInterval> faults = new ArrayList<>();
@@ -91,7 +91,7 @@ final class SingleLeaderE2E {
             putEveryKey(client);
             long end = System.nanoTime() + Duration.ofSeconds(KILLING_SECONDS).toNanos();
             while (System.nanoTime() < end || faults.size() < KILLS) {
-                NodeFaults.letPass(QUIET);
+                NodeFaults.sleep(QUIET);
                 FaultInterval kill = nodes.kill(leader(cluster));
                 faults.add(kill);
                 everyKey.add(putEveryKey(client).minusNanos(kill.toNanos()));
@@ -111,8 +111,8 @@ final class SingleLeaderE2E {
                 .with("p99Micros", report.percentileMicros(99))
                 .with("slowness", slower)
                 .publish();
-        CheckResults judgement = judge.check(report.history());
-        assertThat(judgement.passed()).as("%s", judgement).isTrue();
+        CheckResults results = checker.check(report.history());
+        assertThat(results.passed()).as("%s", results).isTrue();
         assertThat(report.failures().size() - report.unknown()).isZero();
         Duration median = everyKey.stream().sorted().toList().get((everyKey.size() - 1) / 2);
         Timing.atMost("single leader: median failover", median, FAIL_OVER.multipliedBy((long) Math.ceil(slower)));
@@ -127,12 +127,12 @@ final class SingleLeaderE2E {
                 .orElseThrow();
     }
 
-    private void refusals(Cluster cluster) {
+    private void assertFollowersRejectWrites(Cluster cluster) {
         await("all nodes report the same leader")
                 .atMost(target.patience())
                 .pollInterval(Cluster.POLL)
                 .until(() -> cluster.nodes().stream()
-                        .allMatch(node -> node.ask("/health")
+                        .allMatch(node -> node.getPath("/health")
                                 .json()
                                 .path("leader")
                                 .asText()
@@ -144,9 +144,10 @@ final class SingleLeaderE2E {
                 .until(() -> cluster.node(leader).put("a", "1", "").status() == 200);
         for (NodeClient node : cluster.nodes()) {
             boolean leads = node.name().equals(leader);
-            assertThat(node.ask("/health").json().path("node_type").asText()).isEqualTo(leads ? "leader" : "follower");
+            assertThat(node.getPath("/health").json().path("node_type").asText())
+                    .isEqualTo(leads ? "leader" : "follower");
             if (!leads) {
-                NodeClient.Answer refused = node.put("a", "2", "consistency=local");
+                NodeClient.Response refused = node.put("a", "2", "consistency=local");
                 assertThat(refused.status()).as("%s", refused).isEqualTo(403);
                 assertThat(refused.reason()).isEqualTo("NOT_LEADER");
                 assertThat(refused.json().path("leader").asText()).isEqualTo(leader);
@@ -169,7 +170,7 @@ final class SingleLeaderE2E {
 
     @Test
     void modeAndQuorumsChangeUnderLoadWithoutAFailedOperation() {
-        HistoryChecker judge = HistoryChecker.linearizable();
+        HistoryChecker checker = HistoryChecker.linearizable();
         Cluster cluster = new Cluster(target, "modes");
         cluster.apply(spec());
         cluster.awaitSettled();
@@ -195,8 +196,8 @@ final class SingleLeaderE2E {
                 .with("longestGapMillis", report.longestGap().toMillis())
                 .with("p99Micros", report.percentileMicros(99))
                 .publish();
-        CheckResults judgement = judge.check(report.history());
-        assertThat(judgement.passed()).as("%s", judgement).isTrue();
+        CheckResults results = checker.check(report.history());
+        assertThat(results.passed()).as("%s", results).isTrue();
         assertThat(report.failures()).isEmpty();
         cluster.delete();
     }

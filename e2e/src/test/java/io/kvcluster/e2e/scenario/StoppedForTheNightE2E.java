@@ -33,7 +33,7 @@ final class StoppedForTheNightE2E {
         Cluster cluster = new Cluster(target, "night");
         ServiceResource<Service> theirs =
                 target.client().services().inNamespace(target.namespace()).withName("night");
-        Service made = target.client().resource(ofAnApplication()).create();
+        Service made = target.client().resource(applicationService()).create();
         cluster.apply(Spec.single(target).with("partitions", 8));
         cluster.awaitStatus(
                 "told whose name it is",
@@ -66,7 +66,7 @@ final class StoppedForTheNightE2E {
         cluster.delete();
     }
 
-    private Service ofAnApplication() {
+    private Service applicationService() {
         return new ServiceBuilder()
                 .withNewMetadata()
                 .withName("night")

@@ -45,10 +45,10 @@ import org.junit.jupiter.api.Test;
 final class StrongE2E {
     private static final long DEFAULT_SECONDS = 30;
     private static final Duration QUIET = Duration.ofSeconds(2);
-    private static final Duration EVERY_KEY = Duration.ofSeconds(1);
-    private static final double LEAST_RATE = 200;
+    private static final Duration FAILOVER_LIMIT = Duration.ofSeconds(1);
+    private static final double MIN_RATE = 200;
     private static final int KEYS = 256;
-    private static final RequestOptions ANY_PATIENCE =
+    private static final RequestOptions STRONG_OPTIONS =
             RequestOptions.DEFAULT.at(Level.STRONG).within(Duration.ofSeconds(10));
     private static final String COUNTER = "counter-0";
 
@@ -72,17 +72,17 @@ final class StrongE2E {
 
     private void conditions() {
         List<NodeClient> nodes = cluster.nodes();
-        NodeClient.Answer first = nodes.getFirst().put("seat", "ada", "if-version=0");
+        NodeClient.Response first = nodes.getFirst().put("seat", "ada", "if-version=0");
         assertThat(first.status()).as("%s", first).isEqualTo(200);
         assertThat(first.json().path("consistency").asText()).isEqualTo("strong");
         String version = first.json().path("version").asText();
         assertThat(first.headers().firstValue("ETag")).hasValue("\"" + version + "\"");
 
         for (NodeClient node : nodes) {
-            NodeClient.Answer late = node.put("seat", "bob", "if-version=0");
+            NodeClient.Response late = node.put("seat", "bob", "if-version=0");
             assertThat(late.status()).as("%s", late).isEqualTo(412);
             assertThat(late.json().path("version").asText()).isEqualTo(version);
-            NodeClient.Answer read = node.get("seat", "consistency=strong");
+            NodeClient.Response read = node.get("seat", "consistency=strong");
             assertThat(read.value()).as("%s", read).isEqualTo("ada");
         }
         assertThat(nodes.getLast().put("seat", "eve", "consistency=quorum").status())
@@ -117,14 +117,14 @@ final class StrongE2E {
     }
 
     private void history() {
-        HistoryChecker judge = HistoryChecker.linearizable();
+        HistoryChecker checker = HistoryChecker.linearizable();
         long seconds = Settings.number("strong.seconds", DEFAULT_SECONDS);
         List<Duration> everyKey = new ArrayList<>();
         NodeFaults nodes = new NodeFaults(target);
         List<FaultInterval> faults = new ArrayList<>();
         TrafficPlan plan = new TrafficPlan(
                         "strong", 16, 64, Duration.ofMillis(32), Level.STRONG, Duration.ofSeconds(5), 50, 5)
-                .replacing(30);
+                .withCompareAndSet(30);
         TrafficReport report;
         Counters.Report counted;
         double slower;
@@ -136,7 +136,7 @@ final class StrongE2E {
             putEveryKey(client);
             long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
             for (int round = 0; round < 2 || System.nanoTime() < end; round++) {
-                NodeFaults.letPass(QUIET);
+                NodeFaults.sleep(QUIET);
                 String leader = leaderOf(COUNTER);
                 if (round % 2 == 0) {
                     FaultInterval kill = nodes.kill(leader);
@@ -147,7 +147,7 @@ final class StrongE2E {
                 }
                 cluster.awaitSettled();
             }
-            NodeFaults.letPass(QUIET);
+            NodeFaults.sleep(QUIET);
             counted = counters.stop();
             report = traffic.stop();
             slower = slowness.factor();
@@ -155,7 +155,7 @@ final class StrongE2E {
         Duration failOver = everyKey.stream().sorted().toList().get(everyKey.size() / 2);
         Results.of("strong", target)
                 .with("seconds", seconds)
-                .with("faults", faults.stream().map(FaultInterval::what).toList())
+                .with("faults", faults.stream().map(FaultInterval::description).toList())
                 .with("operations", report.operations().size())
                 .with("unknown", report.unknown())
                 .with("notApplied", report.failures().size() - report.unknown())
@@ -170,8 +170,8 @@ final class StrongE2E {
                 .with("mismatches", counted.mismatches())
                 .with("slowness", slower)
                 .publish();
-        CheckResults judgement = judge.check(report.history());
-        assertThat(judgement.passed()).as("%s", judgement).isTrue();
+        CheckResults results = checker.check(report.history());
+        assertThat(results.passed()).as("%s", results).isTrue();
         assertThat(counted.wrong()).isEmpty();
         assertThat(counted.steps())
                 .as("minimum increments for a meaningful run")
@@ -179,15 +179,15 @@ final class StrongE2E {
         assertThat(faults).hasSizeGreaterThanOrEqualTo(2);
         assertThat(report.rateOutside(faults, Duration.ZERO)).isPositive();
         Timing.rateAtLeast(
-                "strong: throughput between faults", report.rateOutside(faults, Duration.ZERO), LEAST_RATE / slower);
-        Timing.atMost("strong: median failover", failOver, EVERY_KEY.multipliedBy((long) Math.ceil(slower)));
+                "strong: throughput between faults", report.rateOutside(faults, Duration.ZERO), MIN_RATE / slower);
+        Timing.atMost("strong: median failover", failOver, FAILOVER_LIMIT.multipliedBy((long) Math.ceil(slower)));
     }
 
     /** Puts keys of every partition, and returns the completion time as {@link System#nanoTime}. */
     private static Duration putEveryKey(KvClient client) {
         List<CompletableFuture<WriteOutcome>> puts = IntStream.range(0, KEYS)
                 .mapToObj(i -> client.putAsync(
-                        ByteString.copyFromUtf8("every-" + i), ByteString.copyFromUtf8("v"), ANY_PATIENCE))
+                        ByteString.copyFromUtf8("every-" + i), ByteString.copyFromUtf8("v"), STRONG_OPTIONS))
                 .toList();
         puts.forEach(put -> assertThat(put.join()).isNotInstanceOf(WriteOutcome.NotApplied.class));
         return Duration.ofNanos(System.nanoTime());
@@ -201,7 +201,8 @@ final class StrongE2E {
                 .pollInterval(Cluster.POLL)
                 .until(() -> {
                     cluster.nodes().stream()
-                            .map(node -> node.ask("/mapping?key=" + key).json().path("leader"))
+                            .map(node ->
+                                    node.getPath("/mapping?key=" + key).json().path("leader"))
                             .filter(leader -> !leader.isMissingNode())
                             .findFirst()
                             .ifPresent(leader -> found.add(leader.asText()));

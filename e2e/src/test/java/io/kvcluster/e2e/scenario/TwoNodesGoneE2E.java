@@ -36,10 +36,10 @@ final class TwoNodesGoneE2E {
                     .until(() -> left.statusOf(nodes.get(1).name()).equals("DOWN")
                             && left.statusOf(nodes.get(2).name()).equals("DOWN"));
 
-            NodeClient.Answer put = left.put("two-gone", "new", "consistency=quorum");
+            NodeClient.Response put = left.put("two-gone", "new", "consistency=quorum");
             assertThat(put.status()).as("%s", put).isEqualTo(503);
             assertThat(put.reason()).isEqualTo("NOT_ENOUGH_REPLICAS");
-            NodeClient.Answer fresh = left.put("two-gone-fresh", "new", "consistency=all");
+            NodeClient.Response fresh = left.put("two-gone-fresh", "new", "consistency=all");
             assertThat(fresh.reason()).isEqualTo("NOT_ENOUGH_REPLICAS");
             assertThat(left.get("two-gone", "consistency=quorum").reason()).isEqualTo("NOT_ENOUGH_REPLICAS");
             assertThat(left.get("two-gone", "consistency=one").value()).isEqualTo("old");

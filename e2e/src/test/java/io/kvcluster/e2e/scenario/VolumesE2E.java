@@ -55,7 +55,7 @@ final class VolumesE2E {
      */
     @Test
     @Tag(Scenario.LENGTHY)
-    void membersComeBackOnTheVolumesThatTheyLeftAndCountOnlyWithWhatTheyGetAnew() {
+    void membersRejoinOnQuarantinedVolumesWithoutServingStaleData() {
         Cluster cluster = new Cluster(target, "again");
         cluster.apply(Spec.of(target)
                 .without("topology")
@@ -63,7 +63,7 @@ final class VolumesE2E {
                 .with("storage", Map.of("size", "256Mi", "reclaim", "Quarantine")));
         cluster.awaitSettled();
         fill(cluster, "first");
-        HistoryChecker judge = HistoryChecker.linearizable();
+        HistoryChecker checker = HistoryChecker.linearizable();
         Optional<JsonNode> plan = target.operatorConsole().map(console -> planned(console, cluster, 5));
         try (Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("again"))) {
             int copies = scale(cluster, 5);
@@ -99,9 +99,9 @@ final class VolumesE2E {
             assertThat(cluster.podNames()).hasSize(5);
             TrafficReport report = traffic.stop();
             assertThat(report.failures()).isEmpty();
-            assertThat(judge.check(report.history()).passed()).isTrue();
+            assertThat(checker.check(report.history()).passed()).isTrue();
         }
-        assertHeld(cluster, "first", "second", "third");
+        assertKeysPresent(cluster, "first", "second", "third");
         cluster.patchSpec("{\"storage\": {\"reclaim\": \"Delete\"}}");
         cluster.awaitSettled();
         cluster.delete();
@@ -119,7 +119,8 @@ final class VolumesE2E {
         Map<String, String> before = cluster.incarnations();
         try (Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("grown"))) {
             cluster.patchSpec("{\"storage\": {\"size\": \"512Mi\"}}");
-            cluster.awaitStatus("grown, or told why not", status -> isGrown(cluster) || saysWhyNot(status.blockedBy()));
+            cluster.awaitStatus(
+                    "grown, or told why not", status -> isGrown(cluster) || reportsResizeBlocker(status.blockedBy()));
             System.out.println("e2e growth of volumes: " + (isGrown(cluster) ? "done" : cluster.blockers()));
             if (isGrown(cluster)) {
                 cluster.awaitSettled();
@@ -133,7 +134,7 @@ final class VolumesE2E {
         cluster.delete();
     }
 
-    private static boolean saysWhyNot(List<Blocker> blockers) {
+    private static boolean reportsResizeBlocker(List<Blocker> blockers) {
         return blockers.stream()
                 .anyMatch(blocker -> blocker.check().equals("GrowVolumeFailed")
                         || blocker.check().equals("VolumeNotResized"));
@@ -225,7 +226,7 @@ final class VolumesE2E {
     }
 
     /** Asserts that each round's own keys exist, and that the shared keys have the last round's value. */
-    private static void assertHeld(Cluster cluster, String... rounds) {
+    private static void assertKeysPresent(Cluster cluster, String... rounds) {
         RequestOptions all = RequestOptions.DEFAULT.at(Level.ALL).within(Duration.ofSeconds(10));
         try (KvClient client = cluster.connect()) {
             for (int i = 0; i < KEYS; i++) {

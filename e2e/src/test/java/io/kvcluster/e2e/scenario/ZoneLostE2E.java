@@ -40,9 +40,9 @@ final class ZoneLostE2E {
     }
 
     @Test
-    void twoZonesServeOneMemberIsGivenUpAndTheOtherWhenAHumanSaysSo() {
+    void twoZonesServeAndTheSecondReplacementNeedsConfirmation() {
         assertThat(target.zones()).as("zones of the target").hasSizeGreaterThanOrEqualTo(3);
-        HistoryChecker judge = HistoryChecker.linearizable();
+        HistoryChecker checker = HistoryChecker.linearizable();
         Cluster cluster = new Cluster(target, "zonelost");
         cluster.apply(Spec.of(target)
                 .with("replicas", 6)
@@ -56,15 +56,16 @@ final class ZoneLostE2E {
         assertThat(victims).hasSize(2);
         try (Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("zonelost"))) {
             traffic.awaitMore(200, target.patience());
-            FaultInterval loss = FaultInterval.make(
+            FaultInterval loss = FaultInterval.measure(
                     "loss of the zone " + target.zones().getLast(),
                     () -> victims.forEach(member -> target.killNode(member.name())));
-            MemberStatus held = awaitHeld(cluster, victims);
-            cluster.giveUp(held.storeId());
+            MemberStatus held = awaitBlockedReplacement(cluster, victims);
+            cluster.confirmReplacement(held.storeId());
             cluster.awaitStatus(
                     "full copies in two zones",
                     LIMIT,
-                    status -> victims.stream().allMatch(member -> Replacement.without(status, member.storeId())));
+                    status -> victims.stream()
+                            .allMatch(member -> Replacement.isRestoredWithout(status, member.storeId())));
             Duration restored = Duration.ofNanos(System.nanoTime() - loss.toNanos());
             traffic.awaitMore(200, target.patience());
             victims.forEach(member -> target.startNode(member.name()));
@@ -78,17 +79,17 @@ final class ZoneLostE2E {
                     .with("failedInFlight", report.failures().size())
                     .with("firstSuccessMillis", report.firstSuccessAfter(loss).toMillis())
                     .publish();
-            OperationsInFlight.assertNothingElseFailed(report, loss.noticedAfter(target.unnoticedLoss()));
-            PreloadedKeys.assertHeld(cluster, traffic.newestAcknowledged());
-            CheckResults judgement = judge.check(report.history());
-            assertThat(judgement.passed()).as("%s", judgement).isTrue();
+            OperationsInFlight.assertNothingElseFailed(report, loss.extendedBy(target.lossDetectionTime()));
+            PreloadedKeys.assertPresent(cluster, traffic.newestAcknowledged());
+            CheckResults results = checker.check(report.history());
+            assertThat(results.passed()).as("%s", results).isTrue();
         }
         assertThat(cluster.status().orElseThrow().members()).hasSize(6);
         cluster.delete();
     }
 
     /** Waits until the hourly limit blocks the replacement of exactly one victim, and returns that member. */
-    private static MemberStatus awaitHeld(Cluster cluster, List<MemberStatus> victims) {
+    private static MemberStatus awaitBlockedReplacement(Cluster cluster, List<MemberStatus> victims) {
         return await("one of two replacements is blocked by the hourly limit")
                 .atMost(LIMIT)
                 .pollInterval(Cluster.POLL)

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class AbilityTest {
     @Test
-    void everyTagThatAScenarioMayCarryNamesAnAbilityAndTheOtherWayRound() {
+    void tagConstantsMatchAbilitiesOneToOne() {
         var constants = Arrays.stream(Ability.class.getDeclaredFields())
                 .filter(field -> Modifier.isStatic(field.getModifiers()) && field.getType() == String.class)
                 .map(AbilityTest::value)

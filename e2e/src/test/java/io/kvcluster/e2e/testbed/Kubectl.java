@@ -25,7 +25,7 @@ public final class Kubectl {
     }
 
     /** The exit code and output of a command. */
-    public record Failed(int exitCode, String output) {}
+    public record ExitResult(int exitCode, String output) {}
 
     public static Kubectl of(Target target) {
         try {
@@ -40,7 +40,7 @@ public final class Kubectl {
 
     /** Runs a command that must succeed, and returns its output. */
     public String run(String... arguments) {
-        Failed ended = end("", arguments);
+        ExitResult ended = execute("", arguments);
         if (ended.exitCode() != 0) {
             throw new AssertionError("kubectl " + String.join(" ", arguments) + " ended with " + ended);
         }
@@ -52,8 +52,8 @@ public final class Kubectl {
      *
      * @param input its standard input
      */
-    public Failed fails(String input, String... arguments) {
-        Failed ended = end(input, arguments);
+    public ExitResult fails(String input, String... arguments) {
+        ExitResult ended = execute(input, arguments);
         if (ended.exitCode() == 0) {
             throw new AssertionError("kubectl " + String.join(" ", arguments) + " was done: " + ended.output());
         }
@@ -61,7 +61,7 @@ public final class Kubectl {
     }
 
     /** Runs the plugin {@code kubectl kv}, whatever its exit code. */
-    public Failed kv(String... arguments) {
+    public ExitResult kv(String... arguments) {
         List<String> command = new ArrayList<>(List.of("timeout", Long.toString(LIMIT_SECONDS), program, "kv"));
         command.addAll(List.of(arguments));
         command.addAll(List.of("--kubeconfig", kubeconfig.toString(), "--namespace", namespace));
@@ -70,17 +70,17 @@ public final class Kubectl {
                 + File.pathSeparator
                 + Path.of(program).toAbsolutePath().resolveSibling("");
         plugin.environment().merge("PATH", folders, (path, first) -> first + File.pathSeparator + path);
-        return end("", plugin);
+        return execute("", plugin);
     }
 
-    private Failed end(String input, String... arguments) {
+    private ExitResult execute(String input, String... arguments) {
         List<String> command =
                 new ArrayList<>(List.of(program, "--kubeconfig", kubeconfig.toString(), "--namespace", namespace));
         command.addAll(List.of(arguments));
-        return end(input, new ProcessBuilder(command));
+        return execute(input, new ProcessBuilder(command));
     }
 
-    private Failed end(String input, ProcessBuilder builder) {
+    private ExitResult execute(String input, ProcessBuilder builder) {
         List<String> command = builder.command();
         try {
             Process process = builder.redirectErrorStream(true).start();
@@ -91,7 +91,7 @@ public final class Kubectl {
                 process.destroyForcibly();
                 throw new AssertionError(command + " did not end within " + LIMIT_SECONDS + " s: " + output);
             }
-            return new Failed(process.exitValue(), output);
+            return new ExitResult(process.exitValue(), output);
         } catch (IOException e) {
             throw new UncheckedIOException(program + " cannot be run", e);
         } catch (InterruptedException e) {

@@ -135,7 +135,7 @@ class KubernetesTarget implements Target {
                                         "requests", Map.of("cpu", "100m", "memory", "256Mi"),
                                         "limits", Map.of("memory", "512Mi")),
                                 "env",
-                                List.of(FAST_TO_START)))));
+                                List.of(FAST_START_ENV)))));
     }
 
     @Override
@@ -149,7 +149,7 @@ class KubernetesTarget implements Target {
     }
 
     @Override
-    public Set<String> onTheMachineOf(String pod) {
+    public Set<String> podsOnSameMachine(String pod) {
         Optional<String> node = Optional.ofNullable(
                         client.pods().inNamespace(namespace()).withName(pod).get())
                 .flatMap(found -> Optional.ofNullable(found.getSpec().getNodeName()));
@@ -182,7 +182,7 @@ class KubernetesTarget implements Target {
         hook("pause")
                 .ifPresentOrElse(
                         hook -> hook.run(Map.of("pod", pod, "namespace", namespace())),
-                        () -> shell.signalSurely(pod, "STOP"));
+                        () -> shell.signalOrThrow(pod, "STOP"));
     }
 
     @Override
@@ -190,7 +190,7 @@ class KubernetesTarget implements Target {
         hook("resume")
                 .ifPresentOrElse(
                         hook -> hook.run(Map.of("pod", pod, "namespace", namespace())),
-                        () -> shell.signalSurely(pod, "CONT"));
+                        () -> shell.signalOrThrow(pod, "CONT"));
     }
 
     @Override
@@ -234,7 +234,7 @@ class KubernetesTarget implements Target {
     }
 
     @Override
-    public Duration unnoticedLoss() {
+    public Duration lossDetectionTime() {
         return Duration.ofMillis(500);
     }
 
@@ -259,7 +259,7 @@ class KubernetesTarget implements Target {
     }
 
     @Override
-    public boolean operatorWorks() {
+    public boolean isOperatorReady() {
         return operator.isReady();
     }
 
@@ -281,7 +281,7 @@ class KubernetesTarget implements Target {
     @Override
     public void startApiServer() {
         hook("apiUp").orElseThrow().run(Map.of());
-        await("API server").atMost(patience()).until(this::answers);
+        await("API server").atMost(patience()).until(this::isApiServerUp);
     }
 
     @Override
@@ -298,7 +298,7 @@ class KubernetesTarget implements Target {
         client.close();
     }
 
-    private boolean answers() {
+    private boolean isApiServerUp() {
         try {
             return client.getKubernetesVersion() != null;
         } catch (KubernetesClientException _) {

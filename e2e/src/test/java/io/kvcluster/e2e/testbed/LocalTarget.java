@@ -32,7 +32,7 @@ import java.util.concurrent.Callable;
 final class LocalTarget implements Target {
     private static final Path FOLDER = Path.of("target", "local-cluster");
     private static final Path CHECKOUT = Path.of("..");
-    private static final Duration DEATH = Duration.ofSeconds(10);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
     private LocalCluster cluster;
     private KubernetesClient client;
@@ -70,7 +70,7 @@ final class LocalTarget implements Target {
     }
 
     private AutoCloseable startedOperator(KubernetesClient access) {
-        if (isOperatorAProgram()) {
+        if (isOperatorSeparateProcess()) {
             program = OperatorProgram.start(
                     CHECKOUT,
                     FOLDER.resolve("kubeconfig").toAbsolutePath(),
@@ -82,7 +82,7 @@ final class LocalTarget implements Target {
         return operator;
     }
 
-    private static boolean isOperatorAProgram() {
+    private static boolean isOperatorSeparateProcess() {
         return switch (Settings.text("local.operator").orElse("inside")) {
             case "inside" -> false;
             case "process" -> true;
@@ -110,7 +110,7 @@ final class LocalTarget implements Target {
                 Ability.NODE_LOSS,
                 Ability.DISK_FAULTS,
                 Ability.CLOCK_OFFSET);
-        if (isOperatorAProgram()) {
+        if (isOperatorSeparateProcess()) {
             abilities.add(Ability.KILL_OPERATOR);
         }
         if (Settings.text("kubectl").isPresent()) {
@@ -151,7 +151,7 @@ final class LocalTarget implements Target {
                                 "resources",
                                 Map.of("limits", Map.of("memory", "320Mi")),
                                 "env",
-                                List.of(FAST_TO_START)))));
+                                List.of(FAST_START_ENV)))));
     }
 
     @Override
@@ -166,7 +166,7 @@ final class LocalTarget implements Target {
 
     /** In local mode, a fault affects only the process into which it is injected. */
     @Override
-    public Set<String> onTheMachineOf(String pod) {
+    public Set<String> podsOnSameMachine(String pod) {
         return Set.of(pod);
     }
 
@@ -176,14 +176,14 @@ final class LocalTarget implements Target {
                 cluster.pod(pod).filter(found -> found.process().isAlive());
         running.ifPresent(found -> {
             found.process().destroyForcibly();
-            awaitEnd(found);
+            awaitExit(found);
         });
         return running.isPresent();
     }
 
-    private static void awaitEnd(RunningPod pod) {
+    private static void awaitExit(RunningPod pod) {
         await("end of " + pod.name())
-                .atMost(DEATH)
+                .atMost(EXIT_TIMEOUT)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> !pod.process().isAlive());
     }
@@ -249,7 +249,7 @@ final class LocalTarget implements Target {
     public void killNode(String pod) {
         RunningPod running = cluster.pod(pod).orElseThrow();
         cluster.powerOff(pod);
-        awaitEnd(running);
+        awaitExit(running);
     }
 
     @Override
@@ -283,7 +283,7 @@ final class LocalTarget implements Target {
     }
 
     @Override
-    public Duration unnoticedLoss() {
+    public Duration lossDetectionTime() {
         return Duration.ZERO;
     }
 
@@ -295,7 +295,9 @@ final class LocalTarget implements Target {
     @Override
     public Optional<URI> operatorConsole() {
         return Optional.of(
-                isOperatorAProgram() ? program.console() : URI.create("http://127.0.0.1:" + operator.httpPort()));
+                isOperatorSeparateProcess()
+                        ? program.console()
+                        : URI.create("http://127.0.0.1:" + operator.httpPort()));
     }
 
     @Override
@@ -309,8 +311,8 @@ final class LocalTarget implements Target {
     }
 
     @Override
-    public boolean operatorWorks() {
-        return isOperatorAProgram() ? program.works() : operator != null;
+    public boolean isOperatorReady() {
+        return isOperatorSeparateProcess() ? program.isHealthy() : operator != null;
     }
 
     @Override

@@ -50,7 +50,7 @@ final class NodeHooks {
     }
 
     void partition(String pod, Partition how) {
-        make(
+        inject(
                 switch (how) {
                     case BOTH_WAYS -> "partition";
                     case OUTGOING -> "partitionOut";
@@ -61,7 +61,7 @@ final class NodeHooks {
     }
 
     void slowDown(String pod, Duration delay) {
-        make("slow", pod, Map.of("delay", Long.toString(delay.toMillis())));
+        inject("slow", pod, Map.of("delay", Long.toString(delay.toMillis())));
     }
 
     void heal(String pod) {
@@ -69,7 +69,7 @@ final class NodeHooks {
     }
 
     void fillDisk(String pod) {
-        make("fillDisk", pod, Map.of());
+        inject("fillDisk", pod, Map.of());
     }
 
     void freeDisk(String pod) {
@@ -77,18 +77,18 @@ final class NodeHooks {
     }
 
     void shiftClock(String pod, Duration offset) {
-        make("clock", pod, Map.of("offset", Long.toString(offset.toMillis())));
+        inject("clock", pod, Map.of("offset", Long.toString(offset.toMillis())));
     }
 
     void killNode(String pod) {
-        make("nodeKill", pod, Map.of());
+        inject("nodeKill", pod, Map.of());
     }
 
     void startNode(String pod) {
         undo("nodeStart", pod);
     }
 
-    private void make(String hook, String pod, Map<String, String> values) {
+    private void inject(String hook, String pod, Map<String, String> values) {
         nodeOf.put(
                 pod,
                 client.pods()

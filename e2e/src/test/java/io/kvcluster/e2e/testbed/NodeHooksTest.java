@@ -18,7 +18,7 @@ class NodeHooksTest {
     }
 
     @Test
-    void aFaultIsAnAbilityOnlyWhenItCanAlsoBeMended() {
+    void anAbilityRequiresBothItsInjectAndUndoHooks() {
         try (KubernetesClient client =
                 new KubernetesClientBuilder().withConfig(Config.empty()).build()) {
             assertThat(given(client).abilities()).isEmpty();
@@ -35,7 +35,7 @@ class NodeHooksTest {
     }
 
     @Test
-    void whatWasNotBrokenCannotBeMended() {
+    void undoingAFaultThatWasNotInjectedFails() {
         try (KubernetesClient client =
                 new KubernetesClientBuilder().withConfig(Config.empty()).build()) {
             assertThatThrownBy(() -> given(client, "heal").heal("kv-0"))

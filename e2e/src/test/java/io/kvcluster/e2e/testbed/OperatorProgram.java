@@ -21,16 +21,16 @@ import java.util.concurrent.TimeUnit;
  * is closed.
  */
 final class OperatorProgram implements AutoCloseable {
-    private static final long AGAIN_MILLIS = 1_000;
+    private static final long RESTART_DELAY_MILLIS = 1_000;
     private static final long GRACE_SECONDS = 15;
-    private static final Duration QUESTION = Duration.ofSeconds(2);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     private final ProcessBuilder program;
     private final int httpPort;
     private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(QUESTION).build();
+            HttpClient.newBuilder().connectTimeout(REQUEST_TIMEOUT).build();
     private final CountDownLatch closing = new CountDownLatch(1);
-    private final Thread keeper = new Thread(this::keep, "operator-keeper");
+    private final Thread supervisor = new Thread(this::supervise, "operator-keeper");
     private volatile Process process;
 
     private OperatorProgram(List<String> inTheCheckout, Path kubeconfig, String nodeImage, Path log) {
@@ -58,8 +58,8 @@ final class OperatorProgram implements AutoCloseable {
                         "127.0.0.1",
                         "KV_HTTP_PORT",
                         Integer.toString(httpPort)));
-        this.process = begin();
-        keeper.start();
+        this.process = startProcess();
+        supervisor.start();
     }
 
     /** @param checkout the root of a repository that has been built */
@@ -75,7 +75,7 @@ final class OperatorProgram implements AutoCloseable {
         }
     }
 
-    private Process begin() {
+    private Process startProcess() {
         try {
             return program.start();
         } catch (IOException e) {
@@ -83,14 +83,14 @@ final class OperatorProgram implements AutoCloseable {
         }
     }
 
-    private void keep() {
+    private void supervise() {
         try {
             while (true) {
                 process.waitFor();
-                if (closing.await(AGAIN_MILLIS, TimeUnit.MILLISECONDS)) {
+                if (closing.await(RESTART_DELAY_MILLIS, TimeUnit.MILLISECONDS)) {
                     return;
                 }
-                process = begin();
+                process = startProcess();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -118,15 +118,15 @@ final class OperatorProgram implements AutoCloseable {
     }
 
     /** Returns true if the readiness and liveness probes pass, so the caches are synced and the informers run. */
-    boolean works() {
-        return List.of("/health/ready", "/health/live").stream().allMatch(this::isWell);
+    boolean isHealthy() {
+        return List.of("/health/ready", "/health/live").stream().allMatch(this::probeSucceeds);
     }
 
-    private boolean isWell(String path) {
+    private boolean probeSucceeds(String path) {
         try {
             return http.send(
                                     HttpRequest.newBuilder(console().resolve(path))
-                                            .timeout(QUESTION)
+                                            .timeout(REQUEST_TIMEOUT)
                                             .build(),
                                     BodyHandlers.discarding())
                             .statusCode()
@@ -146,7 +146,7 @@ final class OperatorProgram implements AutoCloseable {
         process.destroy();
         await(process);
         try {
-            keeper.join();
+            supervisor.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

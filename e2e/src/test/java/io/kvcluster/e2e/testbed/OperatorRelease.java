@@ -49,7 +49,7 @@ final class OperatorRelease {
         command.addAll(image("image", Settings.operatorImage()));
         command.addAll(image("nodeImage", Settings.nodeImage()));
         command.addAll(List.of("--set", "watchNamespaces={" + namespace + "}", "--set", "replicas=" + REPLICAS));
-        Target.FAST_TO_START.forEach(
+        Target.FAST_START_ENV.forEach(
                 (field, value) -> command.addAll(List.of("--set-string", "extraEnv[0]." + field + "=" + value)));
         helm(command);
     }

@@ -22,7 +22,7 @@ final class PodShell {
         this.namespace = namespace;
     }
 
-    void signalSurely(String pod, String signal) {
+    void signalOrThrow(String pod, String signal) {
         if (!signal(pod, signal)) {
             throw new IllegalStateException("pod " + pod + " has no Java process to send SIG" + signal);
         }

@@ -24,7 +24,7 @@ public final class Slowness implements AutoCloseable {
     private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long PAUSE_MILLIS = 90;
     /** USER_HZ, the same on every Linux that a JDK runs on. */
-    private static final double TICKS_A_SECOND = 100;
+    private static final double TICKS_PER_SECOND = 100;
 
     private static final Path PROCESSES = Path.of("/proc");
 
@@ -96,7 +96,7 @@ public final class Slowness implements AutoCloseable {
                 ticks += Double.parseDouble(fields[i]);
             }
         }
-        return ticks / TICKS_A_SECOND;
+        return ticks / TICKS_PER_SECOND;
     }
 
     /** Returns the CPU time of this process and its descendants, including those that have exited. */
@@ -118,7 +118,7 @@ public final class Slowness implements AutoCloseable {
         // The name in parentheses may contain spaces.
         List<String> fields =
                 List.of(stat.substring(stat.lastIndexOf(')') + 1).trim().split(" +"));
-        return fields.subList(11, 15).stream().mapToDouble(Double::parseDouble).sum() / TICKS_A_SECOND;
+        return fields.subList(11, 15).stream().mapToDouble(Double::parseDouble).sum() / TICKS_PER_SECOND;
     }
 
     private static String read(Path file) {

@@ -22,7 +22,7 @@ public interface Target extends AutoCloseable {
      * An environment variable that disables the optimizing JIT compiler. Test pods run for only minutes; the compiler
      * used half of their CPU time, competed with the clients, and never paid off.
      */
-    Map<String, String> FAST_TO_START = Map.of("name", "JAVA_OPTS", "value", "-XX:TieredStopAtLevel=1");
+    Map<String, String> FAST_START_ENV = Map.of("name", "JAVA_OPTS", "value", "-XX:TieredStopAtLevel=1");
 
     /** Returns the contents of a kubeconfig for kubectl and Helm. */
     String kubeconfig();
@@ -43,7 +43,7 @@ public interface Target extends AutoCloseable {
     PodAddress reach(Pod pod);
 
     /** Returns the names of all pods, including this one, that a fault of this pod's machine affects. */
-    Set<String> onTheMachineOf(String pod);
+    Set<String> podsOnSameMachine(String pod);
 
     /** Kills the pod's process. Returns false if it has none at the moment. */
     boolean kill9(String pod);
@@ -78,7 +78,7 @@ public interface Target extends AutoCloseable {
      * Returns the time that clients need to detect a lost machine. It closes no connections, so they notice only after
      * half a second without a response. Zero if the target kills only the process, whose connections the kernel closes.
      */
-    Duration unnoticedLoss();
+    Duration lossDetectionTime();
 
     /** Present if the target has {@link Ability#DISK_FAULTS}. */
     Optional<DiskFaults> diskFaults();
@@ -93,7 +93,7 @@ public interface Target extends AutoCloseable {
     void killOperator();
 
     /** Returns true if the operator appears ready to reconcile. */
-    boolean operatorWorks();
+    boolean isOperatorReady();
 
     /** Stops the operator and waits until it has exited. */
     void stopOperator();

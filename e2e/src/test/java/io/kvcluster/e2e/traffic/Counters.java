@@ -32,7 +32,7 @@ public final class Counters implements AutoCloseable {
     private final KvClient client;
     private final List<Counter> counters = new ArrayList<>();
     private final ScheduledThreadPoolExecutor threads;
-    private final AtomicReference<Throwable> broken = new AtomicReference<>();
+    private final AtomicReference<Throwable> clientFailure = new AtomicReference<>();
     private final LongAdder mismatches = new LongAdder();
 
     private static final class Counter {
@@ -73,7 +73,7 @@ public final class Counters implements AutoCloseable {
                 case GetOutcome.Failed _ -> {} // the next step reads again
             }
         } catch (RuntimeException e) {
-            broken.compareAndSet(null, e); // the executor would swallow the exception
+            clientFailure.compareAndSet(null, e); // the executor would swallow the exception
             throw e;
         }
     }
@@ -103,7 +103,7 @@ public final class Counters implements AutoCloseable {
 
     /** Waits for the operations in flight, then verifies the counters. */
     public Report stop() {
-        end();
+        stopClients();
         List<String> wrong = new ArrayList<>();
         long steps = 0;
         for (Counter counter : counters) {
@@ -122,7 +122,7 @@ public final class Counters implements AutoCloseable {
         return new Report(steps, mismatches.sum(), wrong);
     }
 
-    private void end() {
+    private void stopClients() {
         threads.shutdown();
         try {
             if (!threads.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
@@ -131,7 +131,7 @@ public final class Counters implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        Throwable cause = broken.get();
+        Throwable cause = clientFailure.get();
         if (cause != null) {
             throw new IllegalStateException("a counting client broke", cause);
         }

@@ -8,17 +8,17 @@ import java.time.Duration;
  * @param fromNanos the time just before the injection
  * @param toNanos the time just after the fault completed or was undone
  */
-public record FaultInterval(String what, long fromNanos, long toNanos) {
+public record FaultInterval(String description, long fromNanos, long toNanos) {
     /** Runs the fault and returns its interval. */
-    public static FaultInterval make(String what, Runnable fault) {
+    public static FaultInterval measure(String what, Runnable fault) {
         long from = System.nanoTime();
         fault.run();
         return new FaultInterval(what, from, System.nanoTime());
     }
 
     /** Returns this interval with its end extended by the time that clients need to notice the fault. */
-    public FaultInterval noticedAfter(Duration time) {
-        return new FaultInterval(what, fromNanos, toNanos + time.toNanos());
+    public FaultInterval extendedBy(Duration time) {
+        return new FaultInterval(description, fromNanos, toNanos + time.toNanos());
     }
 
     /** Returns true if the time is within the fault or the grace period {@code after} it. */

@@ -49,7 +49,7 @@ public final class Traffic implements AutoCloseable {
     private final LongAdder failed = new LongAdder();
     private final Map<String, Acknowledged> newest = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor threads;
-    private final AtomicReference<Throwable> broken = new AtomicReference<>();
+    private final AtomicReference<Throwable> clientFailure = new AtomicReference<>();
 
     private Traffic(KvClient client, TrafficPlan plan) {
         this.plan = plan;
@@ -88,7 +88,7 @@ public final class Traffic implements AutoCloseable {
 
     /** Returns the number of operations acknowledged so far. */
     public long acknowledged() {
-        throwBroken();
+        throwIfClientFailed();
         return acknowledged.sum();
     }
 
@@ -121,7 +121,7 @@ public final class Traffic implements AutoCloseable {
     /** Waits for the operations in flight and returns the report. */
     public TrafficReport stop() {
         close();
-        throwBroken();
+        throwIfClientFailed();
         try {
             return new TrafficReport(HistoryFile.read(file));
         } catch (IOException e) {
@@ -154,8 +154,8 @@ public final class Traffic implements AutoCloseable {
         }
     }
 
-    private void throwBroken() {
-        Throwable cause = broken.get();
+    private void throwIfClientFailed() {
+        Throwable cause = clientFailure.get();
         if (cause != null) {
             throw new IllegalStateException("a traffic client broke", cause);
         }
@@ -180,15 +180,17 @@ public final class Traffic implements AutoCloseable {
                 operate(keys.get(random.nextInt(keys.size())), random.nextInt(100));
             } catch (RuntimeException e) {
                 // The executor would swallow the exception.
-                broken.compareAndSet(null, e);
+                clientFailure.compareAndSet(null, e);
                 throw e;
             }
         }
 
         private void operate(String key, int die) {
             ByteString bytes = ByteString.copyFromUtf8(key);
-            int which = plan.also().isEmpty() ? 0 : random.nextInt(plan.also().size() + 1);
-            Level level = which == 0 ? plan.level() : plan.also().get(which - 1);
+            int which = plan.otherLevels().isEmpty()
+                    ? 0
+                    : random.nextInt(plan.otherLevels().size() + 1);
+            Level level = which == 0 ? plan.level() : plan.otherLevels().get(which - 1);
             RequestOptions options = RequestOptions.DEFAULT.at(level).within(plan.timeout());
             if (die < plan.deletePercent()) {
                 var operation = recorder.invoke(name, key, Action.delete());
@@ -230,12 +232,12 @@ public final class Traffic implements AutoCloseable {
                 case ConditionalOutcome.Ended(WriteOutcome outcome) -> {
                     complete(operation, write(outcome));
                     boolean applied = outcome instanceof WriteOutcome.Applied;
-                    seen.complete(applied ? read(found) : Outcome.notApplied(TrafficReport.REFUSED_BY_ITS_CONDITION));
+                    seen.complete(applied ? read(found) : Outcome.notApplied(TrafficReport.CONDITION_FAILED));
                     Acknowledged.of(outcome, value).ifPresent(write -> newest.merge(key, write, Acknowledged::newer));
                 }
                 case ConditionalOutcome.Mismatch _ -> {
-                    complete(operation, Outcome.notApplied(TrafficReport.REFUSED_BY_ITS_CONDITION));
-                    seen.complete(Outcome.notApplied(TrafficReport.REFUSED_BY_ITS_CONDITION));
+                    complete(operation, Outcome.notApplied(TrafficReport.CONDITION_FAILED));
+                    seen.complete(Outcome.notApplied(TrafficReport.CONDITION_FAILED));
                 }
             }
         }

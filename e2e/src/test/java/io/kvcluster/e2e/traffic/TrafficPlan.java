@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * @param writePercent the percentage of operations that are puts or deletes
  * @param deletePercent the percentage of operations that are deletes, included in {@code writePercent}
  * @param replacePercent the percentage of puts that read the key and, if it exists, replace it by compare-and-set
- * @param also further levels, each used as often as {@code level}
+ * @param otherLevels further levels, each used as often as {@code level}
  */
 public record TrafficPlan(
         String prefix,
@@ -28,9 +28,9 @@ public record TrafficPlan(
         int writePercent,
         int deletePercent,
         int replacePercent,
-        List<Level> also) {
+        List<Level> otherLevels) {
     public TrafficPlan {
-        also = List.copyOf(also);
+        otherLevels = List.copyOf(otherLevels);
     }
 
     public TrafficPlan(
@@ -56,8 +56,9 @@ public record TrafficPlan(
     }
 
     /** Returns a plan in which this percentage of puts use compare-and-set. */
-    public TrafficPlan replacing(int percent) {
-        return new TrafficPlan(prefix, clients, keys, pace, level, timeout, writePercent, deletePercent, percent, also);
+    public TrafficPlan withCompareAndSet(int percent) {
+        return new TrafficPlan(
+                prefix, clients, keys, pace, level, timeout, writePercent, deletePercent, percent, otherLevels);
     }
 
     /** Returns a plan that also uses these levels on the same keys. */

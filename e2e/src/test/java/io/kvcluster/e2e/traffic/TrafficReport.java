@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 /** Statistics and queries over a completed history. */
 public record TrafficReport(History history) {
     /** The reason recorded when the condition of a compare-and-set fails. It counts as a successful response. */
-    static final String REFUSED_BY_ITS_CONDITION = "another value was there";
+    static final String CONDITION_FAILED = "another value was there";
 
     public List<Operation> operations() {
         return history.operations();
@@ -122,7 +122,7 @@ public record TrafficReport(History history) {
     public static boolean isAcknowledged(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Found _, Outcome.Absent _, Outcome.Applied _ -> true;
-            case Outcome.NotApplied(String why) -> why.equals(REFUSED_BY_ITS_CONDITION);
+            case Outcome.NotApplied(String why) -> why.equals(CONDITION_FAILED);
             case Outcome.Unknown _ -> false;
         };
     }

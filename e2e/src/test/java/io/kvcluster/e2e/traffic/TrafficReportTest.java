@@ -18,7 +18,7 @@ class TrafficReportTest {
     private final List<Operation> operations = new ArrayList<>();
 
     @Test
-    void anOperationInFlightWhenTheFaultIsMadeIsExcusedAndOneThatBeginsAfterwardsIsNot() {
+    void separatesFailuresInFlightFromFailuresAfterTheFault() {
         put(9.9, 10.4, Outcome.unknown("lost"));
         put(10.1, 10.2, Outcome.notApplied("refused"));
         TrafficReport report = report();
@@ -37,13 +37,13 @@ class TrafficReportTest {
     }
 
     @Test
-    void withoutAnySuccessTheFirstOneIsFarAway() {
+    void timeToFirstSuccessIsVeryLongWithoutASuccess() {
         put(10.2, 10.9, Outcome.notApplied("refused"));
         assertThat(report().firstSuccessAfter(KILL)).isGreaterThan(Duration.ofHours(1));
     }
 
     @Test
-    void anUnknownIsExcusedForAWhileAfterAFaultAndNoLonger() {
+    void unknownOutcomesAreExcusedOnlyWithinTheGracePeriod() {
         put(14.0, 14.9, Outcome.unknown("excused"));
         put(14.0, 15.1, Outcome.unknown("not excused"));
         assertThat(report().unknownOutside(List.of(KILL), Duration.ofSeconds(5)))

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class LinesUnionTest {
     @Test
-    void itKeepsTheLawsOnCarts() {
+    void satisfiesResolverLawsOnCarts() {
         ResolverLaws.ofInstalled("lines-union")
                 .values(LinesUnionTest::anyCart)
                 .cases(10_000)
@@ -18,7 +18,7 @@ class LinesUnionTest {
     }
 
     @Test
-    void itKeepsTheLawsOnAnyBytes() {
+    void satisfiesResolverLawsOnArbitraryBytes() {
         ResolverLaws.ofInstalled("lines-union").cases(10_000).check();
     }
 

@@ -23,7 +23,7 @@ class ArchitectureTest {
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages(ROOT);
 
-    private static final Map<String, List<String>> ROOMS = Map.ofEntries(
+    private static final Map<String, List<String>> ALLOWED_DEPENDENCIES = Map.ofEntries(
             Map.entry("json", List.of()),
             Map.entry("error", List.of("json")),
             Map.entry("schema", List.of("json", "error")),
@@ -46,10 +46,10 @@ class ArchitectureTest {
                     List.of("json", "error", "schema", "select", "store", "table", "kind", "builtin", "resource")));
 
     @TestFactory
-    Stream<DynamicTest> eachRoomUsesOnlyItsNeighbours() {
-        return ROOMS.entrySet().stream()
+    Stream<DynamicTest> eachPackageUsesOnlyAllowedPackages() {
+        return ALLOWED_DEPENDENCIES.entrySet().stream()
                 .map(room -> DynamicTest.dynamicTest(room.getKey(), () -> {
-                    String[] others = ROOMS.keySet().stream()
+                    String[] others = ALLOWED_DEPENDENCIES.keySet().stream()
                             .filter(name -> !name.equals(room.getKey())
                                     && !room.getValue().contains(name))
                             .map(name -> ROOT + "." + name)
@@ -65,18 +65,19 @@ class ArchitectureTest {
     }
 
     @Test
-    void everyRoomIsInTheTableAndRoomsHaveNoCycles() {
+    void everyPackageIsListedAndFreeOfCycles() {
         classes()
                 .should()
-                .resideInAnyPackage(
-                        Stream.concat(Stream.of(ROOT), ROOMS.keySet().stream().map(name -> ROOT + "." + name))
-                                .toArray(String[]::new))
+                .resideInAnyPackage(Stream.concat(
+                                Stream.of(ROOT),
+                                ALLOWED_DEPENDENCIES.keySet().stream().map(name -> ROOT + "." + name))
+                        .toArray(String[]::new))
                 .check(ALL);
         slices().matching(ROOT + ".(**)").should().beFreeOfCycles().check(ALL);
     }
 
     @Test
-    void nothingKnowsKvcluster() {
+    void dependsOnNoOtherKvclusterModule() {
         noClasses()
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.kvcluster..").and(resideOutsideOfPackage(ROOT + "..")))
@@ -84,7 +85,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheHttpRoomKnowsTheServerAndOnlyCelKnowsCel() {
+    void httpServerAndCelLibrariesAreConfinedToTheirPackages() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage(ROOT + ".http")

@@ -37,15 +37,15 @@ public final class WebhookServer implements AutoCloseable {
 
     private final HttpsServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final String authority;
+    private final String caCertificatePem;
     private final AtomicLong requests = new AtomicLong();
-    private volatile Runnable meanwhile = () -> {};
+    private volatile Runnable beforeResponse = () -> {};
 
-    private WebhookServer(HttpsServer server, String authority) {
+    private WebhookServer(HttpsServer server, String caCertificatePem) {
         this.server = server;
-        this.authority = authority;
+        this.caCertificatePem = caCertificatePem;
         server.setExecutor(threads);
-        server.createContext("/", this::answer);
+        server.createContext("/", this::handle);
         server.start();
     }
 
@@ -103,7 +103,7 @@ public final class WebhookServer implements AutoCloseable {
     }
 
     /** Returns a configuration that sends every create and update of the given resources to {@code /mark}. */
-    public MutatingWebhookConfiguration marking(String groups, String resources) {
+    public MutatingWebhookConfiguration markConfiguration(String groups, String resources) {
         return Serialization.unmarshal(
                 """
                 apiVersion: admissionregistration.k8s.io/v1
@@ -127,7 +127,7 @@ public final class WebhookServer implements AutoCloseable {
 
     /** Returns the value for {@code clientConfig.caBundle}. */
     public String caBundle() {
-        return Base64.getEncoder().encodeToString(authority.getBytes(StandardCharsets.US_ASCII));
+        return Base64.getEncoder().encodeToString(caCertificatePem.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Number of requests so far. */
@@ -136,16 +136,16 @@ public final class WebhookServer implements AutoCloseable {
     }
 
     /** Sets an action to run before each response. */
-    void meanwhile(Runnable action) {
-        meanwhile = action;
+    void beforeResponse(Runnable action) {
+        beforeResponse = action;
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             JsonNode request =
                     Json.parse(exchange.getRequestBody().readAllBytes()).path("request");
             requests.incrementAndGet();
-            meanwhile.run();
+            beforeResponse.run();
             String path = exchange.getRequestURI().getPath();
             byte[] body = path.equals("/broken")
                     ? "out of order".getBytes(StandardCharsets.UTF_8)
@@ -168,11 +168,11 @@ public final class WebhookServer implements AutoCloseable {
                     .put("code", 403);
             return review;
         }
-        response.put("allowed", true).put("patchType", "JSONPatch").put("patch", Json.write(marks(request)));
+        response.put("allowed", true).put("patchType", "JSONPatch").put("patch", Json.write(markPatch(request)));
         return review;
     }
 
-    private static JsonNode marks(JsonNode request) {
+    private static JsonNode markPatch(JsonNode request) {
         var patch = Json.array();
         if (Json.at(request, "object", "metadata", "labels").isMissingNode()) {
             patch.addObject().put("op", "add").put("path", "/metadata/labels").putObject("value");

@@ -28,7 +28,7 @@ class WebhookTest {
         api = TestApi.start(folder);
         client = api.client();
         webhook = WebhookServer.start(folder, "127.0.0.1");
-        client.resource(webhook.marking("[\"\"]", "[configmaps]")).create();
+        client.resource(webhook.markConfiguration("[\"\"]", "[configmaps]")).create();
     }
 
     @AfterEach
@@ -48,17 +48,17 @@ class WebhookTest {
     }
 
     @Test
-    void theApiServesOthersMeanwhile() {
-        webhook.meanwhile(
+    void servesOtherRequestsDuringWebhookCall() {
+        webhook.beforeResponse(
                 () -> assertThat(client.namespaces().list().getItems()).isNotEmpty());
         assertThat(map("k", "v").create().getData()).containsEntry("k", "changed");
     }
 
     @Test
-    void whatIsWrittenMeanwhileIsNotLost() {
+    void keepsWriteMadeDuringWebhookCall() {
         map("a", "1").create();
         AtomicBoolean first = new AtomicBoolean(true);
-        webhook.meanwhile(() -> {
+        webhook.beforeResponse(() -> {
             if (first.getAndSet(false)) {
                 map("b", "2").fieldManager("other").forceConflicts().serverSideApply();
             }
@@ -76,7 +76,7 @@ class WebhookTest {
 
     @Test
     void aDeletedConfigurationIsNotCalledAnyMore() {
-        client.resource(webhook.marking("[]", "[]")).delete();
+        client.resource(webhook.markConfiguration("[]", "[]")).delete();
         assertThat(map("k", "v").create().getData()).containsEntry("k", "v");
         assertThat(webhook.requests()).isZero();
     }

@@ -23,13 +23,13 @@ class LocalMainTest {
     @TempDir
     Path folder;
 
-    private record Answer(int code, String out, String err) {}
+    private record CommandResult(int code, String out, String err) {}
 
-    private static Answer kvLocal(String... args) {
+    private static CommandResult kvLocal(String... args) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int code = LocalMain.run(new PrintWriter(out, true), new PrintWriter(err, true), args);
-        return new Answer(code, out.toString(), err.toString());
+        return new CommandResult(code, out.toString(), err.toString());
     }
 
     private String dir() {
@@ -38,34 +38,34 @@ class LocalMainTest {
 
     @Test
     void withoutACommandTheUsageIsShown() {
-        Answer answer = kvLocal();
+        CommandResult answer = kvLocal();
         assertThat(answer.code()).isEqualTo(2);
         assertThat(answer.err()).contains("one of up, down, status, kill, logs").contains("Usage: kv local");
     }
 
     @Test
     void versionIsPrinted() {
-        for (Answer answer : List.of(kvLocal("--version"), kvLocal("status", "--version"))) {
+        for (CommandResult answer : List.of(kvLocal("--version"), kvLocal("status", "--version"))) {
             assertThat(answer.code()).isZero();
             assertThat(answer.out()).matches("kv local \\S.*\n");
         }
     }
 
     @Test
-    void aPortThatIsNoneIsNamed() {
-        Answer answer = kvLocal("up", dir(), "--http-port", "99999", "--node-class-path", "x");
+    void rejectsInvalidPort() {
+        CommandResult answer = kvLocal("up", dir(), "--http-port", "99999", "--node-class-path", "x");
         assertThat(answer.code()).isEqualTo(1);
         assertThat(answer.err())
                 .contains("http port 99999 is invalid: must be between 0 and 65535 (0 selects a free port)");
     }
 
     @Test
-    void whatNeedsARunningClusterSaysSo() {
+    void commandsReportThatNoClusterIsRunning() {
         assertThat(kvLocal("status", dir()).err()).contains("no local cluster is running in " + folder);
         assertThat(kvLocal("logs", dir(), "demo-0").err()).contains("no local cluster is running in " + folder);
         assertThat(kvLocal("kill", dir(), "demo-0").err()).contains("pod \"demo-0\" is not running");
         assertThat(kvLocal("down", dir()))
-                .isEqualTo(new Answer(0, "no local cluster is running in " + folder + "\n", ""));
+                .isEqualTo(new CommandResult(0, "no local cluster is running in " + folder + "\n", ""));
     }
 
     @Test
@@ -91,7 +91,7 @@ class LocalMainTest {
     }
 
     @Test
-    void upRunsUntilItIsToldToEndAndLeavesNothingRunning() throws Exception {
+    void upRunsUntilDownAndLeavesNoProcesses() throws Exception {
         Process up = up("--empty");
         try {
             Awaitility.await()
@@ -100,7 +100,7 @@ class LocalMainTest {
             assertThat(kvLocal("status", dir()).out()).contains("NAME   READY   RF", "KUBECONFIG=" + folder);
             assertThat(kvLocal("logs", dir(), "none").err()).contains("pods \"none\" not found");
 
-            Answer down = kvLocal("down", dir());
+            CommandResult down = kvLocal("down", dir());
             assertThat(down.out()).contains("Stopped. Data is kept in " + folder);
             assertThat(up.isAlive()).isFalse();
             assertThat(folder.resolve("processes"))
@@ -114,9 +114,9 @@ class LocalMainTest {
     }
 
     @Test
-    void aBusyPortEndsTheStartWithTheWayOut() throws Exception {
+    void busyPortFailsStartupAndNamesFlag() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            Answer answer = kvLocal(
+            CommandResult answer = kvLocal(
                     "up",
                     dir(),
                     "--http-port=0",

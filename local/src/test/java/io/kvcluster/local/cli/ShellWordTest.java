@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class ShellWordTest {
     @Test
-    void onlyWhatAShellWouldTakeApartIsQuoted() {
+    void quotesOnlyWordsWithSpecialCharacters() {
         assertThat(ShellWord.quote("/home/me/.kvlocal/kubeconfig")).isEqualTo("/home/me/.kvlocal/kubeconfig");
         assertThat(ShellWord.quote("/home/my files/it's")).isEqualTo("'/home/my files/it'\\''s'");
     }

@@ -17,7 +17,7 @@ class ControllersConformanceTest {
     Path dir;
 
     @TestFactory
-    Stream<DynamicTest> theyWriteWhatThoseOfARealClusterWrite() throws Exception {
+    Stream<DynamicTest> controllersMatchRealCluster() throws Exception {
         try (TestApi api = TestApi.start(dir);
                 Controllers _ = Controllers.start(api.resources(), dir.resolve("volumes"), Clock.systemUTC());
                 WebhookServer webhook = WebhookServer.start(dir, "127.0.0.1");

@@ -74,7 +74,7 @@ class ControllersTest {
                 "metadata: {name: %s, labels: {topology.kubernetes.io/zone: %s}}".formatted(name, zone));
     }
 
-    private void set(String strategy, String policy) throws IOException {
+    private void createStatefulSet(String strategy, String policy) throws IOException {
         create(BuiltInKinds.STATEFUL_SET, "default", """
                 metadata: {name: s}
                 spec:
@@ -89,7 +89,7 @@ class ControllersTest {
                 """.formatted(policy, strategy));
     }
 
-    private void ready(String pod) {
+    private void markReady(String pod) {
         api.resources().edit(BuiltInKinds.POD, "default", pod, "status", AS_TEST, object -> {
             ObjectNode status = Json.child(object, "status");
             status.put("phase", "Running").put("podIP", "127.9.9." + (pod.hashCode() & 0x7f));
@@ -106,7 +106,7 @@ class ControllersTest {
                         new DeleteOptions(false, OptionalLong.of(0), Propagation.BACKGROUND, "", ""));
     }
 
-    private void template(String image) {
+    private void setTemplateImage(String image) {
         api.resources()
                 .edit(
                         BuiltInKinds.STATEFUL_SET,
@@ -121,20 +121,20 @@ class ControllersTest {
 
     @Test
     void anOrderedSetWaitsForEachPod() throws Exception {
-        set("OnDelete", "OrderedReady");
+        createStatefulSet("OnDelete", "OrderedReady");
         await().until(() -> exists(BuiltInKinds.POD, "s-0"));
         assertThat(exists(BuiltInKinds.POD, "s-1")).isFalse();
-        ready("s-0");
+        markReady("s-0");
         await().until(() -> exists(BuiltInKinds.POD, "s-1"));
     }
 
     @Test
     void onDeleteLeavesOldPodsAndMakesNewOnesFromTheNewTemplate() throws Exception {
-        set("OnDelete", "Parallel");
+        createStatefulSet("OnDelete", "Parallel");
         await().until(() -> exists(BuiltInKinds.POD, "s-1"));
-        ready("s-0");
-        ready("s-1");
-        template("i:2");
+        markReady("s-0");
+        markReady("s-1");
+        setTemplateImage("i:2");
         await().until(() -> Json.at(get(BuiltInKinds.STATEFUL_SET, "s"), "status", "observedGeneration")
                         .asInt()
                 == 2);
@@ -156,20 +156,20 @@ class ControllersTest {
 
     @Test
     void rollingUpdateReplacesTheHighestPodFirst() throws Exception {
-        set("RollingUpdate", "Parallel");
+        createStatefulSet("RollingUpdate", "Parallel");
         await().until(() -> exists(BuiltInKinds.POD, "s-1"));
-        ready("s-0");
-        ready("s-1");
+        markReady("s-0");
+        markReady("s-1");
         await().until(() -> Json.at(get(BuiltInKinds.STATEFUL_SET, "s"), "status", "readyReplicas")
                         .asInt(0)
                 == 2);
-        template("i:2");
+        setTemplateImage("i:2");
         await().until(() -> exists(BuiltInKinds.POD, "s-1") && image("s-1").equals("i:2"));
         assertThat(image("s-0")).isEqualTo("i:1");
     }
 
     @Test
-    void podsGoToTheZoneTheyAskForOrWaitWithAReason() throws Exception {
+    void schedulesPodsByZoneAffinityOrReportsReason() throws Exception {
         node("a", "zone-a");
         node("b", "zone-b");
         String pod = """
@@ -188,14 +188,14 @@ class ControllersTest {
     }
 
     @Test
-    void readyPodsStandInTheEndpointsOfTheirService() throws Exception {
+    void readyPodsAppearInServiceEndpoints() throws Exception {
         create(
                 BuiltInKinds.SERVICE,
                 "default",
                 "{metadata: {name: s}, spec: {selector: {app: s}, ports: [{port: 80, targetPort: 8080}]}}");
-        set("OnDelete", "Parallel");
+        createStatefulSet("OnDelete", "Parallel");
         await().until(() -> exists(BuiltInKinds.POD, "s-1"));
-        ready("s-0");
+        markReady("s-0");
         await().until(() -> exists(BuiltInKinds.ENDPOINTS, "s")
                 && get(BuiltInKinds.ENDPOINTS, "s").toString().contains("\"name\":\"s-0\""));
         assertThat(get(BuiltInKinds.ENDPOINTS, "s").toString()).contains("\"port\":8080");
@@ -203,7 +203,7 @@ class ControllersTest {
     }
 
     @Test
-    void aClaimIsBoundToAFolderThatGoesWithIt() throws Exception {
+    void pvcIsBoundToDirectoryThatIsDeletedWithIt() throws Exception {
         create(
                 BuiltInKinds.PERSISTENT_VOLUME_CLAIM,
                 "default",
@@ -225,7 +225,7 @@ class ControllersTest {
     }
 
     @Test
-    void dependentsFollowTheirOwnerInEachOfTheThreeWays() throws Exception {
+    void appliesEachDeletionPropagationPolicy() throws Exception {
         for (Propagation propagation : Propagation.values()) {
             ObjectNode owner = create(BuiltInKinds.CONFIG_MAP, "default", "metadata: {name: owner}");
             create(
@@ -252,7 +252,7 @@ class ControllersTest {
     }
 
     @Test
-    void anObjectWhoseOwnerNeverWasIsCollected() throws Exception {
+    void collectsObjectWithNonexistentOwner() throws Exception {
         create(
                 BuiltInKinds.CONFIG_MAP,
                 "default",
@@ -261,7 +261,7 @@ class ControllersTest {
     }
 
     @Test
-    void aDeletedNamespaceTakesItsContentsAndTakesNothingNew() throws Exception {
+    void terminatingNamespaceDeletesContentsAndRejectsNewObjects() throws Exception {
         create(BuiltInKinds.NAMESPACE, "", "metadata: {name: n}");
         create(BuiltInKinds.CONFIG_MAP, "n", "metadata: {name: held, finalizers: [example.com/hold]}");
         Resources resources = api.resources();
@@ -285,10 +285,10 @@ class ControllersTest {
     void aBudgetCountsItsPods() throws Exception {
         ResourceKind budgets = BuiltInKinds.POD_DISRUPTION_BUDGET;
         create(budgets, "default", "{metadata: {name: b}, spec: {minAvailable: 1, selector: {matchLabels: {app: s}}}}");
-        set("OnDelete", "Parallel");
+        createStatefulSet("OnDelete", "Parallel");
         await().until(() -> exists(BuiltInKinds.POD, "s-1"));
-        ready("s-0");
-        ready("s-1");
+        markReady("s-0");
+        markReady("s-1");
         await().until(() ->
                 Json.at(get(budgets, "b"), "status", "disruptionsAllowed").asInt() == 1);
     }
@@ -296,10 +296,10 @@ class ControllersTest {
     @Test
     void aPodIsEvictedOnlyWhileItsBudgetAllowsIt() throws Exception {
         ResourceKind budgets = BuiltInKinds.POD_DISRUPTION_BUDGET;
-        set("OnDelete", "Parallel");
+        createStatefulSet("OnDelete", "Parallel");
         await().until(() -> exists(BuiltInKinds.POD, "s-1"));
-        ready("s-0");
-        ready("s-1");
+        markReady("s-0");
+        markReady("s-1");
         create(
                 budgets,
                 "default",
@@ -315,7 +315,7 @@ class ControllersTest {
                         ApiError.class, refused -> assertThat(refused.code()).isEqualTo(429));
 
         await().until(() -> exists(BuiltInKinds.POD, "s-0"));
-        ready("s-0");
+        markReady("s-0");
         await().until(() ->
                 Json.at(get(budgets, "b"), "status", "disruptionsAllowed").asInt() == 1);
         evict("s-1");
@@ -328,7 +328,7 @@ class ControllersTest {
     }
 
     @Test
-    void theSameEventAgainIsCounted() throws Exception {
+    void repeatedEventIncrementsCount() throws Exception {
         ObjectNode about = create(BuiltInKinds.CONFIG_MAP, "default", "metadata: {name: c}");
         EventRecorder recorder = new EventRecorder(api.resources(), Clock.systemUTC(), "test");
         recorder.normal(about, "Reason", "message");
@@ -340,7 +340,7 @@ class ControllersTest {
     }
 
     @Test
-    void aSetWhosePodsAreRefusedSaysWhyAndHoldsUpNoOther() throws Exception {
+    void rejectedPodEmitsEventAndDoesNotBlockOtherStatefulSets() throws Exception {
         String name = "a".repeat(54);
         for (String each : List.of(name, "b")) {
             create(BuiltInKinds.STATEFUL_SET, "default", """
@@ -361,9 +361,9 @@ class ControllersTest {
     }
 
     @Test
-    void aSetThatIsDeletedWithoutItsPodsLeavesThemToTheNextOfItsName() throws IOException {
+    void recreatedStatefulSetAdoptsOrphanedPods() throws IOException {
         node("n", "a");
-        set("OnDelete", "Parallel");
+        createStatefulSet("OnDelete", "Parallel");
         await().until(() -> exists(BuiltInKinds.POD, "s-1"));
         List<String> pods = List.of(uid("s-0"), uid("s-1"));
         api.resources()
@@ -376,7 +376,7 @@ class ControllersTest {
         assertThat(List.of(uid("s-0"), uid("s-1"))).isEqualTo(pods);
         assertThat(Json.at(get(BuiltInKinds.POD, "s-0"), "metadata", "ownerReferences"))
                 .isEmpty();
-        set("OnDelete", "Parallel");
+        createStatefulSet("OnDelete", "Parallel");
         await().until(() -> Json.at(get(BuiltInKinds.STATEFUL_SET, "s"), "status", "replicas")
                         .asInt()
                 == 2);
@@ -390,7 +390,7 @@ class ControllersTest {
     }
 
     @Test
-    void aClaimGrowsOnlyWhereItsClassSaysThatVolumesMay() throws IOException {
+    void pvcExpandsOnlyIfStorageClassAllowsIt() throws IOException {
         ResourceKind classes = BuiltInKinds.STORAGE_CLASS;
         create(classes, "", "{metadata: {name: may}, provisioner: p, allowVolumeExpansion: true}");
         create(classes, "", "{metadata: {name: fixed}, provisioner: p}");

@@ -22,7 +22,7 @@ class CreationBackOffTest {
     }
 
     @Test
-    void aRefusedPodIsNotTriedAgainBeforeThePauseEndsOrItsSetChanges() {
+    void backsOffUntilDelayElapsesOrStatefulSetChanges() {
         backOff.recordFailure(set(1), "a-0");
         assertThat(backOff.isBackingOff(set(1), "a-0")).isTrue();
         assertThat(backOff.isBackingOff(set(1), "a-1")).isFalse();

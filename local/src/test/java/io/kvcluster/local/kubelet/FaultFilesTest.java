@@ -34,7 +34,7 @@ class FaultFilesTest {
     }
 
     @Test
-    void onlyInAClusterForExperimentsDoesAProcessGetAFaultFile() throws Exception {
+    void processGetsFaultFileOnlyIfFaultInjectionIsEnabled() throws Exception {
         assertThat(launched(FaultFiles.create(folder, false)).environment()).doesNotContainKey("KV_EXPERIMENT_FILE");
         assertThat(launched(FaultFiles.create(folder, true)).environment())
                 .containsEntry(
@@ -42,14 +42,14 @@ class FaultFilesTest {
     }
 
     @Test
-    void faultsOfAnEarlierRunAreForgotten() throws IOException {
+    void deletesFaultFilesOfEarlierRun() throws IOException {
         Files.writeString(folder.resolve("default_kv-0"), "peers.cut=both");
         FaultFiles.create(folder, true);
         assertThat(folder).isEmptyDirectory();
     }
 
     @Test
-    void itReturnsWhenTheProcessSaysThatTheFaultsAreInForceAndNotBefore() throws Exception {
+    void injectWaitsUntilProcessAppliesFaults() throws Exception {
         FaultFiles faults = FaultFiles.create(folder, true);
         RunningPod pod = pod(new ProcessBuilder("sleep", "60").start(), true);
         try {
@@ -67,7 +67,7 @@ class FaultFilesTest {
     }
 
     @Test
-    void aProcessThatEndedTakesOverNothing() throws Exception {
+    void injectFailsIfProcessHasExited() throws Exception {
         FaultFiles faults = FaultFiles.create(folder, true);
         Process ended = new ProcessBuilder(JAVA.toString(), "-version").start();
         assertThat(ended.waitFor()).isZero();
@@ -77,7 +77,7 @@ class FaultFilesTest {
     }
 
     @Test
-    void withoutExperimentsNothingCanBeMadeToSuffer() throws Exception {
+    void injectFailsIfFaultInjectionIsDisabled() throws Exception {
         Process process = new ProcessBuilder(JAVA.toString(), "-version").start();
         assertThatThrownBy(() -> FaultFiles.create(folder, false).inject(pod(process, true), Map.of()))
                 .hasMessageContaining("fault injection is not enabled");

@@ -25,14 +25,14 @@ class LauncherTest {
     }
 
     @Test
-    void theContainerMayAddFlagsOfTheJvmAndTheyWinOverTheImagesOwn() throws Exception {
+    void containerJvmFlagsOverrideImageFlags() throws Exception {
         String container = "{image: 'test/node:1', args: [--x], env: [{name: JAVA_OPTS, value: ' -Xmx99m  -Dmore '}]}";
         assertThat(command(container)).endsWith("-Dimage", "-Xmx99m", "-Dmore", "-cp", "x.jar", "Main", "--x");
         assertThat(command("{image: 'test/node:1'}")).endsWith("-Dimage", "-cp", "x.jar", "Main");
     }
 
     @Test
-    void memoryFollowsFromTheLimit() {
+    void derivesMemoryFlagsFromLimit() {
         assertThat(Launcher.memoryFlags("1Gi")).contains("-Xmx409m", "-XX:MaxDirectMemorySize=153m");
         assertThat(Launcher.memoryFlags("64Mi")).contains("-Xmx96m", "-XX:MaxDirectMemorySize=64m");
         assertThat(Launcher.memoryFlags(""))

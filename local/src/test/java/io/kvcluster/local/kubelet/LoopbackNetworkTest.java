@@ -12,7 +12,7 @@ class LoopbackNetworkTest {
     Path folder;
 
     @Test
-    void aPodKeepsItsAddressForEver() throws Exception {
+    void podKeepsAddressAcrossRestarts() throws Exception {
         Path file = folder.resolve("network.json");
         String address;
         try (LoopbackNetwork loopback = LoopbackNetwork.open(file, new Random(1))) {

@@ -19,17 +19,17 @@ class ProcessTableTest {
     private Process process;
 
     @BeforeEach
-    void startSomething() throws Exception {
+    void startProcess() throws Exception {
         process = new ProcessBuilder("cat").start();
     }
 
     @AfterEach
-    void endIt() {
+    void killProcess() {
         process.destroyForcibly();
     }
 
     @Test
-    void aProcessOfAnEarlierRunIsEnded() throws Exception {
+    void killsProcessOfEarlierRun() throws Exception {
         new ProcessTable(folder).record("default/p-0", process.toHandle());
         assertThat(new ProcessTable(folder).find("default/p-0")).contains(process.toHandle());
 
@@ -39,7 +39,7 @@ class ProcessTableTest {
     }
 
     @Test
-    void aProcessThatOnlyGotTheNumberOfOursIsLeftAlone() throws Exception {
+    void doesNotKillProcessThatReusedPid() throws Exception {
         new ProcessTable(folder).record("default/p-0", process.toHandle());
         Path file = folder.resolve("default_p-0.json");
         ObjectNode entry = (ObjectNode) Json.parse(Files.readAllBytes(file));

@@ -12,7 +12,7 @@ import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterStatus;
-import io.kvcluster.operator.definition.CrdManager;
+import io.kvcluster.operator.definition.InstalledCrd;
 import io.kvcluster.operator.nodeadmin.NodeAdmin;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.EffectiveSpec;
@@ -66,7 +66,7 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
      */
     public ClusterReconciler(
             KubernetesClient client,
-            CrdManager definition,
+            InstalledCrd definition,
             NodeAdmin nodes,
             KubernetesLookup site,
             PodSettings podDefaults,

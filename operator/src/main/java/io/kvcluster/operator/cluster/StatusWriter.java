@@ -9,7 +9,7 @@ import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.PrimaryUpdateAndCacheUtils;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterStatus;
-import io.kvcluster.operator.definition.CrdManager;
+import io.kvcluster.operator.definition.InstalledCrd;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Wait;
 import java.util.List;
@@ -22,9 +22,9 @@ import java.util.Optional;
 final class StatusWriter {
     private static final int FIELD_NOT_DECLARED = 500;
 
-    private final CrdManager definition;
+    private final InstalledCrd definition;
 
-    StatusWriter(CrdManager definition) {
+    StatusWriter(InstalledCrd definition) {
         this.definition = definition;
     }
 
@@ -35,10 +35,10 @@ final class StatusWriter {
                 ? Optional.empty()
                 : Optional.of(new Wait(
                         Check.OLDER_DEFINITION,
-                        "CustomResourceDefinition/" + CrdManager.NAME,
+                        "CustomResourceDefinition/" + InstalledCrd.NAME,
                         "the installed CRD is older than the operator and lacks " + String.join(", ", lacking)
                                 + "; these fields are ignored and not shown",
-                        CrdManager.REMEDY));
+                        InstalledCrd.REMEDY));
     }
 
     /** Returns whether the cluster already has this status. */

@@ -86,7 +86,7 @@ class CorrectableSpecTest {
     }
 
     @Test
-    void whateverWasWrittenIntoASpecSettingItBackBringsTheClusterBack() {
+    void revertingAnySpecEditRestoresTheCluster() {
         for (int seed = 1; seed <= SEEDS; seed++) {
             check(seed);
         }
@@ -98,7 +98,7 @@ class CorrectableSpecTest {
         if (chance.nextBoolean()) {
             base.put("topology", Map.of("zones", ZONES));
         }
-        Stage stage = Stage.settled(Serialization.asJson(base));
+        ClusterSimulator stage = ClusterSimulator.settled(Serialization.asJson(base));
         List<String> members = stage.members();
         List<String> story = new ArrayList<>();
         try {
@@ -112,20 +112,20 @@ class CorrectableSpecTest {
                 }
                 int passes = chance.nextInt(20);
                 story.add(Serialization.asJson(spec) + ", " + passes + " passes");
-                stage.want(Serialization.asJson(spec)).passes(passes);
+                stage.applySpec(Serialization.asJson(spec)).reconcileTimes(passes);
                 if (chance.nextInt(4) == 0) {
                     story.add("the operator restarts");
-                    stage.operatorRestarts();
+                    stage.restartOperator();
                 }
             }
-            assertIsAsItWas(stage.want(Serialization.asJson(base)).run(), members);
+            assertRestored(stage.applySpec(Serialization.asJson(base)).run(), members);
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(
-                    "seed " + seed + ": " + base + " then " + story + " then back; done " + stage.done, e);
+                    "seed " + seed + ": " + base + " then " + story + " then back; done " + stage.executedSteps, e);
         }
     }
 
-    private static void assertIsAsItWas(Stage stage, List<String> members) {
+    private static void assertRestored(ClusterSimulator stage, List<String> members) {
         Ring ring = stage.ring();
         assertThat(stage.waits()).isEmpty();
         assertThat(stage.status().phase()).isEqualTo("Ready");
@@ -145,9 +145,9 @@ class CorrectableSpecTest {
                 assertThat(pod.podHash()).isEqualTo(made);
             });
         }
-        int before = stage.done.size();
-        stage.passes(3);
-        assertThat(stage.done).as("nothing is left to do").hasSize(before);
+        int before = stage.executedSteps.size();
+        stage.reconcileTimes(3);
+        assertThat(stage.executedSteps).as("nothing is left to do").hasSize(before);
     }
 
     /**
@@ -155,13 +155,13 @@ class CorrectableSpecTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
-    void whatCannotWorkIsTriedAndHeldAtTheFirstPod(int kind) {
+    void unstartablePodBlocksTheChangeAndKeepsQuorum(int kind) {
         Map<String, Object> base = new LinkedHashMap<>(Map.of("replicas", 3, "partitions", 16));
         base.put("topology", Map.of("zones", ZONES));
-        Stage stage = Stage.settled(Serialization.asJson(base));
+        ClusterSimulator stage = ClusterSimulator.settled(Serialization.asJson(base));
         Map<String, Object> bad = new LinkedHashMap<>(base);
         IMPOSSIBLE.get(kind).apply(bad, new Random(1));
-        stage.want(Serialization.asJson(bad)).run();
+        stage.applySpec(Serialization.asJson(bad)).run();
         assertThat(stage.waits()).isNotEmpty();
         long ready = stage.world.observe().pods().values().stream()
                 .filter(pod -> pod.isReady())

@@ -16,7 +16,7 @@ import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.nodeadmin.FakeNodeAdmin;
-import io.kvcluster.operator.observation.World;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.status.StatusCalculator;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -29,18 +29,20 @@ import org.junit.jupiter.api.Test;
 class DeletionTest {
     private KubernetesMockServer server;
     private KubernetesClient client;
-    private Instant now = World.NOW;
+    private Instant now = FakeKubernetes.NOW;
 
     private Deletion deletion() {
         DecisionRecorder decisions =
                 new DecisionRecorder(client, () -> now, new OperatorMetrics(new PrometheusRegistry()));
         return new Deletion(
-                client, new StepRunner(client, new FakeNodeAdmin(), decisions, () -> World.CLUSTER_ID), () -> now);
+                client,
+                new StepRunner(client, new FakeNodeAdmin(), decisions, () -> FakeKubernetes.CLUSTER_ID),
+                () -> now);
     }
 
     /** A settled cluster on the API server; the mock has no garbage collector, so pods stay until the test removes them. */
-    private World cluster(String spec) {
-        World world = World.settled(spec);
+    private FakeKubernetes cluster(String spec) {
+        FakeKubernetes world = FakeKubernetes.settled(spec);
         world.withStatus(StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete()));
         world.all(StatefulSet.class).forEach(set -> client.resource(set).create());
         world.all(PersistentVolumeClaim.class).forEach(claim -> {
@@ -64,8 +66,8 @@ class DeletionTest {
     }
 
     @Test
-    void statefulSetsGoFirstAndClaimsAreKeptWithTheClustersId() {
-        World world = cluster("{replicas: 3}");
+    void deletesStatefulSetsFirstAndLabelsRetainedPvcs() {
+        FakeKubernetes world = cluster("{replicas: 3}");
         assertThat(deletion().proceed(world.cluster())).isFalse();
         assertThat(client.apps().statefulSets().inNamespace("ns").list().getItems())
                 .isEmpty();
@@ -76,13 +78,13 @@ class DeletionTest {
         assertThat(deletion().proceed(world.cluster())).isTrue();
         assertThat(client.persistentVolumeClaims().inNamespace("ns").list().getItems())
                 .hasSize(3)
-                .allSatisfy(claim ->
-                        assertThat(claim.getMetadata().getLabels()).containsEntry(Labels.CLUSTER_ID, World.CLUSTER_ID));
+                .allSatisfy(claim -> assertThat(claim.getMetadata().getLabels())
+                        .containsEntry(Labels.CLUSTER_ID, FakeKubernetes.CLUSTER_ID));
     }
 
     @Test
-    void claimsAreDeletedOnlyWhenTheSpecSaysSo() {
-        World world = cluster("{replicas: 3, storage: {reclaim: Delete}}");
+    void deletesPvcsAfterStatefulSetsWithReclaimDelete() {
+        FakeKubernetes world = cluster("{replicas: 3, storage: {reclaim: Delete}}");
         deletion().proceed(world.cluster());
         assertThat(client.persistentVolumeClaims().inNamespace("ns").list().getItems())
                 .as("PVCs are kept until the StatefulSets are gone, which would otherwise recreate them")
@@ -93,8 +95,8 @@ class DeletionTest {
     }
 
     @Test
-    void quarantinedClaimsAreMarked() {
-        World world = cluster("{replicas: 3, storage: {reclaim: Quarantine}}");
+    void labelsPvcsWithReclaimQuarantine() {
+        FakeKubernetes world = cluster("{replicas: 3, storage: {reclaim: Quarantine}}");
         deletion().proceed(world.cluster());
         deletion().proceed(world.cluster());
         assertThat(client.persistentVolumeClaims().inNamespace("ns").list().getItems())
@@ -104,8 +106,8 @@ class DeletionTest {
     }
 
     @Test
-    void aDeadMachineDoesNotHoldItUpForEver() {
-        World world = cluster("{replicas: 1, replicationFactor: 1}");
+    void stuckTerminatingPodDoesNotBlockDeletionForever() {
+        FakeKubernetes world = cluster("{replicas: 1, replicationFactor: 1}");
         client.pods()
                 .inNamespace("ns")
                 .withName("demo-0")
@@ -130,7 +132,7 @@ class DeletionTest {
     /** The operator crashed, or the cluster was deleted, while the StatefulSet was being recreated. */
     @Test
     void podsThatNoStatefulSetOwnsAreDeletedToo() {
-        World world = cluster("{replicas: 2, replicationFactor: 2}");
+        FakeKubernetes world = cluster("{replicas: 2, replicationFactor: 2}");
         client.apps().statefulSets().inNamespace("ns").delete();
         client.pods()
                 .inNamespace("ns")
@@ -148,8 +150,8 @@ class DeletionTest {
     }
 
     @Test
-    void aStatefulSetThatIsNotTheClustersKeepsItsPodsAndTheirData() {
-        World world = cluster("{replicas: 2, replicationFactor: 2, storage: {reclaim: Delete}}");
+    void unownedStatefulSetKeepsItsPodsAndPvcs() {
+        FakeKubernetes world = cluster("{replicas: 2, replicationFactor: 2, storage: {reclaim: Delete}}");
         client.apps()
                 .statefulSets()
                 .inNamespace("ns")
@@ -168,8 +170,8 @@ class DeletionTest {
     }
 
     @Test
-    void whatKubectlOrphansStays() {
-        World world = cluster("{replicas: 2, replicationFactor: 2, storage: {reclaim: Delete}}");
+    void orphaningDeletionKeepsAllObjects() {
+        FakeKubernetes world = cluster("{replicas: 2, replicationFactor: 2, storage: {reclaim: Delete}}");
         world.cluster().getMetadata().setFinalizers(List.of("orphan", "kvclusters.kvcluster.io/finalizer"));
         assertThat(deletion().proceed(world.cluster())).isTrue();
         assertThat(client.apps().statefulSets().inNamespace("ns").list().getItems())
@@ -181,8 +183,8 @@ class DeletionTest {
 
     /** When a namespace is deleted, the operator's Role can disappear before the clusters in the namespace do. */
     @Test
-    void withoutRightsItIsDoneWhenTheNamespaceIsEndingAndElseTriedAgain() {
-        World world = World.settled("{replicas: 1, replicationFactor: 1}");
+    void forbiddenErrorIsIgnoredOnlyInATerminatingNamespace() {
+        FakeKubernetes world = FakeKubernetes.settled("{replicas: 1, replicationFactor: 1}");
         server.expect()
                 .get()
                 .withPath("/apis/apps/v1/namespaces/ns/statefulsets?labelSelector=kvcluster.io%2Fcluster%3Ddemo")
@@ -202,7 +204,7 @@ class DeletionTest {
 
     @Test
     void aClusterThatNeverHadAValidSpecIsDeletedToo() {
-        World world = World.justApplied("{replicas: 1}");
+        FakeKubernetes world = FakeKubernetes.justApplied("{replicas: 1}");
         assertThat(deletion().proceed(world.cluster())).isTrue();
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.PodSettings;
 import java.util.List;
@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 class KeptVolumesTest {
     private static final String ZONES = "{replicas: 3, topology: {zones: [a, b, c]}}";
 
-    private static Plan plan(World world) {
-        return new Planner(PodSettings.of(World.IMAGE)).plan(world.observe());
+    private static Plan plan(FakeKubernetes world) {
+        return new Planner(PodSettings.of(FakeKubernetes.IMAGE)).plan(world.observe());
     }
 
-    private static List<String> started(World world) {
+    private static List<String> createdStatefulSets(FakeKubernetes world) {
         return plan(world).steps().stream()
                 .flatMap(step -> step instanceof Step.Create create && create.desired() instanceof StatefulSet set
                         ? Stream.of(set.getMetadata().getName() + " "
@@ -29,8 +29,8 @@ class KeptVolumesTest {
                 .toList();
     }
 
-    private static World kept(String spec) {
-        World world = World.justApplied(spec);
+    private static FakeKubernetes withRetainedZonePvcs(String spec) {
+        FakeKubernetes world = FakeKubernetes.justApplied(spec);
         for (String zone : List.of("a", "b", "c")) {
             world.retainedClaim(Names.statefulSet("demo", zone) + "-0", zone);
         }
@@ -38,8 +38,8 @@ class KeptVolumesTest {
     }
 
     @Test
-    void withoutItsZonesTheEarlierPodsAreStartedAndNoOthers() {
-        assertThat(started(kept("{replicas: 3}")))
+    void startsOnlyRetainedPodsWhenSpecOmitsZones() {
+        assertThat(createdStatefulSets(withRetainedZonePvcs("{replicas: 3}")))
                 .containsExactly(
                         Names.statefulSet("demo", "a") + " 1",
                         Names.statefulSet("demo", "b") + " 1",
@@ -47,14 +47,17 @@ class KeptVolumesTest {
     }
 
     @Test
-    void withZonesThatItNeverHadTheEarlierPodsAreStartedAndNoOthers() {
-        assertThat(started(World.justApplied(ZONES).retainedClaim("demo-0", "").retainedClaim("demo-1", "")))
+    void startsOnlyRetainedPodsWhenSpecAddsZones() {
+        assertThat(createdStatefulSets(FakeKubernetes.justApplied(ZONES)
+                        .retainedClaim("demo-0", "")
+                        .retainedClaim("demo-1", "")))
                 .containsExactly("demo 2");
     }
 
     @Test
-    void itServesAndSaysWhichSpecFits() {
-        World world = World.settled(ZONES).withSpec("{replicas: 3}").rememberSpec();
+    void remedyNamesTheMatchingTopology() {
+        FakeKubernetes world =
+                FakeKubernetes.settled(ZONES).withSpec("{replicas: 3}").rememberSpec();
         assertThat(plan(world).waits()).singleElement().satisfies(wait -> {
             assertThat(wait.object()).isEqualTo("spec.topology");
             assertThat(wait.remedy()).contains("Retain", "spec.topology: {zones: [a, b, c]}");
@@ -62,8 +65,8 @@ class KeptVolumesTest {
     }
 
     @Test
-    void podsAreMadeForThePartitionsOfTheRing() {
-        World world = World.settled("{replicas: 3}")
+    void podsUseThePartitionCountOfTheRing() {
+        FakeKubernetes world = FakeKubernetes.settled("{replicas: 3}")
                 .withSpec("{replicas: 4, partitions: 128}")
                 .rememberSpec();
         Plan plan = plan(world);
@@ -87,8 +90,8 @@ class KeptVolumesTest {
     }
 
     @Test
-    void noRemedyDestroysDataWithoutSayingSo() {
-        assertThat(plan(kept("{replicas: 3}").emptyRingMap()).waits())
+    void remedyForEarlierRingDoesNotSuggestDeletion() {
+        assertThat(plan(withRetainedZonePvcs("{replicas: 3}").emptyRingMap()).waits())
                 .filteredOn(wait -> wait.name().equals("RingOfEarlierCluster"))
                 .singleElement()
                 .extracting(Wait::remedy)

@@ -5,8 +5,8 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.ResourceReader;
-import io.kvcluster.operator.observation.World;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,14 +21,14 @@ final class LaggingCaches implements ResourceReader {
     private static final List<Class<? extends HasMetadata>> KINDS =
             List.of(ConfigMap.class, StatefulSet.class, Pod.class, PersistentVolumeClaim.class);
 
-    private final World world;
-    private final Random chance;
+    private final FakeKubernetes world;
+    private final Random random;
     private final Map<Class<? extends HasMetadata>, List<List<? extends HasMetadata>>> history = new LinkedHashMap<>();
     private final Map<Class<? extends HasMetadata>, Integer> shown = new LinkedHashMap<>();
 
-    LaggingCaches(World world, Random chance) {
+    LaggingCaches(FakeKubernetes world, Random random) {
         this.world = world;
-        this.chance = chance;
+        this.random = random;
         KINDS.forEach(kind -> history.put(kind, new ArrayList<>()));
         KINDS.forEach(kind -> shown.put(kind, 0));
     }
@@ -40,7 +40,7 @@ final class LaggingCaches implements ResourceReader {
             versions.add(world.all(kind));
             int newest = versions.size() - 1;
             int now = shown.get(kind);
-            shown.put(kind, now + chance.nextInt(newest - now + 1));
+            shown.put(kind, now + random.nextInt(newest - now + 1));
         }
         return this;
     }

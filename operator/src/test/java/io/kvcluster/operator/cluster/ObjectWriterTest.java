@@ -19,8 +19,8 @@ import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.fabric8.mockwebserver.http.RecordedRequest;
 import io.kvcluster.crd.KvCluster;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.resources.ClientService;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.NodeStatefulSet;
@@ -41,7 +41,8 @@ class ObjectWriterTest {
             "/api/v1/namespaces/ns/services/demo?fieldManager=kvcluster-operator&force=true";
     private static final String SERVICES = "/api/v1/namespaces/ns/services?fieldSelector=metadata.name%3Ddemo";
 
-    private final KvCluster cluster = World.justApplied("{replicas: 3}").cluster();
+    private final KvCluster cluster =
+            FakeKubernetes.justApplied("{replicas: 3}").cluster();
     private final Service wanted = ObjectDiff.withHash(ClientService.desired(cluster));
     private KubernetesClient client;
     private KubernetesMockServer server;
@@ -55,11 +56,12 @@ class ObjectWriterTest {
                 .andReturn(201, Map.of())
                 .always();
         writer = new ObjectWriter(
-                client, new DecisionRecorder(client, () -> World.NOW, new OperatorMetrics(new PrometheusRegistry())));
+                client,
+                new DecisionRecorder(client, () -> FakeKubernetes.NOW, new OperatorMetrics(new PrometheusRegistry())));
     }
 
     @Test
-    void whatIsNotThereIsMadeByAWriteThatChangesNothingThatIs() throws InterruptedException {
+    void createCannotOverwriteAnExistingObject() throws InterruptedException {
         server.expect().patch().withPath(SERVICE).andReturn(201, wanted).once();
         assertThat(writer.create(cluster, wanted, 0)).isEmpty();
         Service sent = Serialization.unmarshal(bodies("PATCH").getFirst(), Service.class);
@@ -69,7 +71,7 @@ class ObjectWriterTest {
     }
 
     @Test
-    void anApplicationsObjectOfThatNameIsNamedAndLeftAlone() throws InterruptedException {
+    void reportsForeignObjectAsNameTaken() throws InterruptedException {
         Service shop = new ServiceBuilder()
                 .withNewMetadata()
                 .withName("demo")
@@ -85,7 +87,7 @@ class ObjectWriterTest {
     }
 
     @Test
-    void anObjectThatTheCachesDoNotShowYetIsNoNews() {
+    void ownObjectMissingFromCacheIsAPlainConflict() {
         conflict(wanted);
         assertThatThrownBy(() -> writer.create(cluster, wanted, 0))
                 .isInstanceOfSatisfying(
@@ -94,7 +96,7 @@ class ObjectWriterTest {
     }
 
     @Test
-    void anObjectOfTheClustersThatLostItsLabelsGetsThemBackAndNothingElse() throws InterruptedException {
+    void restoresOnlyTheLabelsOfAnOwnedObject() throws InterruptedException {
         conflict(new ServiceBuilder(wanted)
                 .editMetadata()
                 .withUid("its-uid")
@@ -114,7 +116,7 @@ class ObjectWriterTest {
     }
 
     @Test
-    void aRingMapThatIsThereWithoutTheLabelIsNamed() {
+    void reportsUnlabelledRingConfigMap() {
         ConfigMap skeleton = RingConfigMap.skeleton(cluster);
         server.expect()
                 .post()
@@ -142,9 +144,9 @@ class ObjectWriterTest {
     }
 
     @Test
-    void noPodIsStartedOnAClaimThatSomebodyElseMade() throws InterruptedException {
+    void doesNotStartPodOnForeignPvc() throws InterruptedException {
         StatefulSet set = ObjectDiff.withHash(
-                NodeStatefulSet.desired(cluster, cluster.getSpec(), "", 3, PodSettings.of(World.IMAGE)));
+                NodeStatefulSet.desired(cluster, cluster.getSpec(), "", 3, PodSettings.of(FakeKubernetes.IMAGE)));
         server.expect()
                 .get()
                 .withPath("/api/v1/namespaces/ns/persistentvolumeclaims?labelSelector=%21kvcluster.io%2Fcluster")
@@ -171,14 +173,14 @@ class ObjectWriterTest {
     }
 
     @Test
-    void whatAdmissionInsistsOnIsMarkedOnceAndThenCountsAsWanted() throws InterruptedException {
-        Service changed = policy(wanted);
+    void admissionChangesAreRecordedAndNoLongerCountAsDrift() throws InterruptedException {
+        Service changed = mutatedByAdmission(wanted);
         server.expect().patch().withPath(SERVICE).andReturn(200, changed).times(2);
         assertThat(ObjectDiff.of(wanted, changed)).isPresent();
         writer.apply(cluster, wanted);
         List<String> sent = bodies("PATCH");
         assertThat(sent).hasSize(2);
-        Service found = policy(Serialization.unmarshal(sent.getLast(), Service.class));
+        Service found = mutatedByAdmission(Serialization.unmarshal(sent.getLast(), Service.class));
         assertThat(ObjectDiff.of(wanted, found)).isEmpty();
         found.getSpec().setType("LoadBalancer");
         assertThat(ObjectDiff.of(wanted, found))
@@ -187,7 +189,7 @@ class ObjectWriterTest {
     }
 
     /** Simulates an admission webhook that removes all ports but the first and adds a label. */
-    private static Service policy(Service sent) {
+    private static Service mutatedByAdmission(Service sent) {
         return new ServiceBuilder(sent)
                 .editMetadata()
                 .addToLabels("cost-centre", "7")

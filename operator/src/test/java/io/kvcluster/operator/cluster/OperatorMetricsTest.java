@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.operator.moves.MoveProgress;
-import io.kvcluster.operator.observation.World;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.status.StatusCalculator;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Test;
 class OperatorMetricsTest {
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final OperatorMetrics metrics = new OperatorMetrics(registry);
-    private final World world = World.settled("{replicas: 3}");
+    private final FakeKubernetes world = FakeKubernetes.settled("{replicas: 3}");
     private final KvClusterStatus status =
             StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete());
 
     @Test
-    void theDocumentListsExactlyTheMetricsThatThereAre() throws IOException {
+    void documentedMetricsMatchExportedMetrics() throws IOException {
         metrics.reconciled("done", Duration.ofMillis(1));
         metrics.step("MakeRing", "done");
         metrics.apiError(500);
@@ -41,28 +41,28 @@ class OperatorMetricsTest {
     }
 
     @Test
-    void nothingIsToldOfAClusterThatIsGone() {
+    void removesGaugesOfDeletedCluster() {
         ClusterKey key = ClusterKey.of(world.cluster());
         metrics.cluster(key, status, true);
-        assertThat(ofClusters())
+        assertThat(gauges())
                 .containsEntry("kvcluster_operator_members", 3.0)
                 .containsEntry("kvcluster_operator_stopped", 1.0);
         metrics.forget(key);
-        assertThat(ofClusters()).isEmpty();
+        assertThat(gauges()).isEmpty();
     }
 
     @Test
     void theAvailableConditionIsExported() {
         ClusterKey key = ClusterKey.of(world.cluster());
         metrics.cluster(key, status, false);
-        assertThat(ofClusters()).containsEntry("kvcluster_operator_available", 1.0);
+        assertThat(gauges()).containsEntry("kvcluster_operator_available", 1.0);
         world.dead("demo-1").dead("demo-2");
         metrics.cluster(
                 key, StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete()), false);
-        assertThat(ofClusters()).containsEntry("kvcluster_operator_available", 0.0);
+        assertThat(gauges()).containsEntry("kvcluster_operator_available", 0.0);
     }
 
-    private Map<String, Double> ofClusters() {
+    private Map<String, Double> gauges() {
         Map<String, Double> values = new TreeMap<>();
         for (MetricSnapshot snapshot : registry.scrape()) {
             if (snapshot instanceof GaugeSnapshot gauge) {

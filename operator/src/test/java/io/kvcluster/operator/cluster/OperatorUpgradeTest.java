@@ -21,10 +21,11 @@ class OperatorUpgradeTest {
     private static final String SYNC_OPTIONS = "argocd.argoproj.io/sync-options";
 
     @Test
-    void theTemplateIsOfTheNewVersionAndNoPodRestarts() {
-        Stage stage = Stage.settled(THREE).operatorBecomes(NEWER).run();
+    void upgradeUpdatesTemplateWithoutRestartingPods() {
+        ClusterSimulator stage =
+                ClusterSimulator.settled(THREE).upgradeOperator(NEWER).run();
         assertThat(image(stage)).isEqualTo(NEWER);
-        assertThat(stage.started).isEmpty();
+        assertThat(stage.startedPods).isEmpty();
         assertThat(stage.waits()).isEmpty();
         assertThat(stage.status().phase()).isEqualTo("Ready");
         assertThat(stage.ring().epoch()).isEqualTo(1);
@@ -32,37 +33,39 @@ class OperatorUpgradeTest {
 
     @Test
     void theSameVersionWithTheSameSpecWritesNothing() {
-        Stage stage = Stage.settled(THREE).run();
-        stage.done.clear();
-        stage.operatorRestarts().run();
-        assertThat(stage.done).allMatch(step -> step.startsWith("push ring epoch"), "only the ring is given once more");
+        ClusterSimulator stage = ClusterSimulator.settled(THREE).run();
+        stage.executedSteps.clear();
+        stage.restartOperator().run();
+        assertThat(stage.executedSteps)
+                .allMatch(step -> step.startsWith("push ring epoch"), "only the ring is given once more");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 6, 10, 15, 20})
-    void inTheMiddleOfMovesTheyGoOnAndNoPodRestarts(int passes) {
-        Stage up = Stage.settled(THREE)
-                .want(SIX)
-                .passes(passes)
-                .operatorBecomes(NEWER)
+    void upgradeDuringMovesRestartsNoPod(int passes) {
+        ClusterSimulator up = ClusterSimulator.settled(THREE)
+                .applySpec(SIX)
+                .reconcileTimes(passes)
+                .upgradeOperator(NEWER)
                 .run();
-        assertThat(up.started).containsExactlyInAnyOrder("demo-3", "demo-4", "demo-5");
+        assertThat(up.startedPods).containsExactlyInAnyOrder("demo-3", "demo-4", "demo-5");
         assertThat(up.ring().members()).hasSize(6);
-        Stage down = Stage.settled(SIX)
-                .want(THREE)
-                .passes(passes)
-                .operatorBecomes(NEWER)
+        ClusterSimulator down = ClusterSimulator.settled(SIX)
+                .applySpec(THREE)
+                .reconcileTimes(passes)
+                .upgradeOperator(NEWER)
                 .run();
-        assertThat(down.started).isEmpty();
+        assertThat(down.startedPods).isEmpty();
         assertThat(down.pods()).hasSize(3);
     }
 
     @Test
-    void theNextChangeOfTheUsersBringsItToAllPods() {
-        Stage stage = Stage.settled(THREE).operatorBecomes(NEWER).run();
-        stage.want("{replicas: 3, partitions: 16, podTemplate: {metadata: {annotations: {round: two}}}}")
+    void nextPodSpecChangeRestartsAllPods() {
+        ClusterSimulator stage =
+                ClusterSimulator.settled(THREE).upgradeOperator(NEWER).run();
+        stage.applySpec("{replicas: 3, partitions: 16, podTemplate: {metadata: {annotations: {round: two}}}}")
                 .run();
-        assertThat(stage.started).containsExactlyInAnyOrder("demo-0", "demo-1", "demo-2");
+        assertThat(stage.startedPods).containsExactlyInAnyOrder("demo-0", "demo-1", "demo-2");
         assertThat(stage.waits()).isEmpty();
     }
 
@@ -74,7 +77,8 @@ class OperatorUpgradeTest {
             """)
     void existingVolumesAreProtectedFromArgoCdAndNoPodRestarts(String before, String after) {
         for (String spec : List.of(THREE, "{replicas: 3, partitions: 16, stopped: true}")) {
-            Stage stage = Stage.settled(THREE).want(spec).run();
+            ClusterSimulator stage =
+                    ClusterSimulator.settled(THREE).applySpec(spec).run();
             stage.world.claim(
                     "demo-1",
                     claim -> claim.edit()
@@ -82,17 +86,17 @@ class OperatorUpgradeTest {
                             .withAnnotations(before.isEmpty() ? Map.<String, String>of() : Map.of(SYNC_OPTIONS, before))
                             .endMetadata()
                             .build());
-            stage.done.clear();
+            stage.executedSteps.clear();
             stage.run();
             assertThat(stage.world.claims().get("data-demo-1").getMetadata().getAnnotations())
                     .containsEntry(SYNC_OPTIONS, after)
                     .containsEntry("argocd.argoproj.io/compare-options", "IgnoreExtraneous");
-            assertThat(stage.done).singleElement().asString().contains("data-demo-1");
-            assertThat(stage.started).isEmpty();
+            assertThat(stage.executedSteps).singleElement().asString().contains("data-demo-1");
+            assertThat(stage.startedPods).isEmpty();
         }
     }
 
-    private static String image(Stage stage) {
+    private static String image(ClusterSimulator stage) {
         return stage.world
                 .all(StatefulSet.class)
                 .getFirst()

@@ -1,7 +1,7 @@
 package io.kvcluster.operator.cluster;
 
-import static io.kvcluster.operator.observation.World.CLUSTER_ID;
-import static io.kvcluster.operator.observation.World.IMAGE;
+import static io.kvcluster.operator.observation.FakeKubernetes.CLUSTER_ID;
+import static io.kvcluster.operator.observation.FakeKubernetes.IMAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -16,8 +16,8 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.kvcluster.operator.nodeadmin.Liveness;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.PodSettings;
 import io.kvcluster.ring.Ring;
@@ -37,26 +37,27 @@ class PlannerTest {
             "{replicas: 3, defaultConsistency: Quorum, conflictResolution: Siblings}";
     private static final String OTHER_ID = "99999999-2222-4333-8444-555555555555";
 
-    private record Row(String title, World world, List<String> steps, List<String> waits) implements Arguments {
+    private record Row(String title, FakeKubernetes world, List<String> steps, List<String> waits)
+            implements Arguments {
         @Override
         public Object[] get() {
             return new Object[] {title, this};
         }
     }
 
-    private static Row row(String title, World world, List<String> steps, String... waits) {
+    private static Row row(String title, FakeKubernetes world, List<String> steps, String... waits) {
         return new Row(title, world, steps, List.of(waits));
     }
 
     static Stream<Row> table() {
-        Ring second = World.next(World.settled(SPEC).ring());
-        Ring third = World.next(second);
+        Ring second = FakeKubernetes.next(FakeKubernetes.settled(SPEC).ring());
+        Ring third = FakeKubernetes.next(second);
         return Stream.of(
-                row("a settled cluster needs nothing", World.settled(SPEC), List.of()),
-                row("a settled cluster with zones needs nothing", World.settled(ZONES), List.of()),
+                row("a settled cluster needs nothing", FakeKubernetes.settled(SPEC), List.of()),
+                row("a settled cluster with zones needs nothing", FakeKubernetes.settled(ZONES), List.of()),
                 row(
                         "a new cluster gets its objects, StatefulSet last",
-                        World.justApplied(SPEC),
+                        FakeKubernetes.justApplied(SPEC),
                         List.of(
                                 "RecordSpec",
                                 "Created ServiceAccount/demo-node",
@@ -67,30 +68,34 @@ class PlannerTest {
                                 "CreateRingMap",
                                 "Created StatefulSet/demo"),
                         "WaitingForMembers"),
-                row("all members told their store: the first ring", World.started(SPEC), List.of("WriteFirstRing")),
+                row(
+                        "all members told their store: the first ring",
+                        FakeKubernetes.started(SPEC),
+                        List.of("WriteFirstRing")),
                 row(
                         "one member did not tell yet",
-                        World.started(SPEC).podGone("demo-1"),
+                        FakeKubernetes.started(SPEC).podGone("demo-1"),
                         List.of(),
                         "WaitingForMembers"),
                 row(
                         "one member is not heard any more",
-                        World.started(SPEC).dead("demo-1"),
+                        FakeKubernetes.started(SPEC).dead("demo-1"),
                         List.of(),
                         "WaitingForMembers"),
                 row(
                         "one member still recovers",
-                        World.started(SPEC).phase("demo-1", Phase.RECOVERING),
+                        FakeKubernetes.started(SPEC).phase("demo-1", Phase.RECOVERING),
                         List.of(),
                         "WaitingForMembers"),
                 row(
                         "two members have one store",
-                        World.started(SPEC).store("demo-1", World.storeId("demo-0")),
+                        FakeKubernetes.started(SPEC).store("demo-1", FakeKubernetes.storeId("demo-0")),
                         List.of(),
                         "DuplicateStore"),
                 row(
                         "a ring that nobody acknowledged is pushed, and the claims are labelled",
-                        World.started(SPEC).writeRing(World.settled(SPEC).ring()),
+                        FakeKubernetes.started(SPEC)
+                                .writeRing(FakeKubernetes.settled(SPEC).ring()),
                         List.of(
                                 "PushRing demo-0,demo-1,demo-2",
                                 "LabelClaim data-demo-0",
@@ -98,43 +103,56 @@ class PlannerTest {
                                 "LabelClaim data-demo-2")),
                 row(
                         "a member that came back is given the ring again",
-                        World.settled(SPEC).forgetAcknowledgement("demo-2"),
+                        FakeKubernetes.settled(SPEC).forgetAcknowledgement("demo-2"),
                         List.of("PushRing demo-2")),
                 row(
                         "a new address is told to all",
-                        World.settled(SPEC).address("demo-2", "10.9.9.9"),
+                        FakeKubernetes.settled(SPEC).address("demo-2", "10.9.9.9"),
                         List.of("PushRing demo-0,demo-1,demo-2")),
                 row(
                         "an address that is gone is nothing to tell",
-                        World.settled(SPEC).podGone("demo-2"),
+                        FakeKubernetes.settled(SPEC).podGone("demo-2"),
                         List.of()),
                 row(
                         "a member that is down is not pushed to",
-                        World.settled(SPEC).forgetAcknowledgement("demo-2").dead("demo-2"),
+                        FakeKubernetes.settled(SPEC)
+                                .forgetAcknowledgement("demo-2")
+                                .dead("demo-2"),
                         List.of()),
                 row(
                         "a member that recovers is not pushed to",
-                        World.settled(SPEC).forgetAcknowledgement("demo-2").phase("demo-2", Phase.RECOVERING),
+                        FakeKubernetes.settled(SPEC)
+                                .forgetAcknowledgement("demo-2")
+                                .phase("demo-2", Phase.RECOVERING),
                         List.of()),
                 row(
                         "the ConfigMap is gone: it is made again, and filled from the members",
-                        members(World.settled(SPEC), World.settled(SPEC).ring()).withoutRingMap(),
+                        allUseRing(
+                                        FakeKubernetes.settled(SPEC),
+                                        FakeKubernetes.settled(SPEC).ring())
+                                .withoutRingMap(),
                         List.of("CreateRingMap", "RestoreRing 1")),
                 row(
                         "the ConfigMap was emptied",
-                        members(World.settled(SPEC), World.settled(SPEC).ring()).emptyRingMap(),
+                        allUseRing(
+                                        FakeKubernetes.settled(SPEC),
+                                        FakeKubernetes.settled(SPEC).ring())
+                                .emptyRingMap(),
                         List.of("RestoreRing 1")),
                 row(
                         "the ConfigMap was edited by hand",
-                        members(World.settled(SPEC), World.settled(SPEC).ring()).ringText("{\"epoch\": 7}"),
+                        allUseRing(
+                                        FakeKubernetes.settled(SPEC),
+                                        FakeKubernetes.settled(SPEC).ring())
+                                .ringText("{\"epoch\": 7}"),
                         List.of("RestoreRing 1")),
                 row(
                         "the ConfigMap was restored from an older time",
-                        members(World.settled(SPEC), second),
+                        allUseRing(FakeKubernetes.settled(SPEC), second),
                         List.of("RestoreRing 2")),
                 row(
                         "a minority has a newer ring",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .usesRing("demo-0", third)
                                 .dead("demo-1")
                                 .dead("demo-2"),
@@ -142,25 +160,27 @@ class PlannerTest {
                         "WaitingForMajority"),
                 row(
                         "a newer ring cannot be read from the member that has it",
-                        World.settled(SPEC).phase("demo-0", Phase.SERVING).usesUnreadableRing("demo-0", third),
+                        FakeKubernetes.settled(SPEC)
+                                .phase("demo-0", Phase.SERVING)
+                                .usesUnreadableRing("demo-0", third),
                         List.of(),
                         "RingNotFetched"),
                 row(
                         "a member whose ring is older than it said: a newer one exists, it is not written back",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .usesRing("demo-0", third)
-                                .gives("demo-0", second)
+                                .returnsRingOnFetch("demo-0", second)
                                 .dead("demo-1")
                                 .dead("demo-2"),
                         List.of(),
                         "RingNotFetched"),
                 row(
                         "one of those that have the newest gives it",
-                        members(World.settled(SPEC), third).gives("demo-0", second),
+                        allUseRing(FakeKubernetes.settled(SPEC), third).returnsRingOnFetch("demo-0", second),
                         List.of("RestoreRing 3")),
                 row(
                         "retained claims of an earlier cluster, nobody told yet",
-                        World.started(SPEC)
+                        FakeKubernetes.started(SPEC)
                                 .claimLabel("demo-0", Labels.CLUSTER_ID, CLUSTER_ID)
                                 .dead("demo-0")
                                 .dead("demo-1")
@@ -169,46 +189,46 @@ class PlannerTest {
                         "RingOfEarlierCluster"),
                 row(
                         "retained claims, but the members' disks are empty: never a second history",
-                        World.started(SPEC).claimLabel("demo-1", Labels.CLUSTER_ID, CLUSTER_ID),
+                        FakeKubernetes.started(SPEC).claimLabel("demo-1", Labels.CLUSTER_ID, CLUSTER_ID),
                         List.of(),
                         "RingOfEarlierCluster"),
                 row(
                         "retained claims, one of three members told",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .emptyRingMap()
-                                .usesRing("demo-0", World.settled(SPEC).ring())
+                                .usesRing("demo-0", FakeKubernetes.settled(SPEC).ring())
                                 .waitsForRing("demo-1")
                                 .waitsForRing("demo-2"),
                         List.of(),
                         "WaitingForMajority"),
                 row(
                         "retained claims, two of three members told: the ring is adopted",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .emptyRingMap()
-                                .usesRing("demo-0", World.settled(SPEC).ring())
-                                .usesRing("demo-1", World.settled(SPEC).ring())
+                                .usesRing("demo-0", FakeKubernetes.settled(SPEC).ring())
+                                .usesRing("demo-1", FakeKubernetes.settled(SPEC).ring())
                                 .waitsForRing("demo-2"),
                         List.of("RestoreRing 1")),
                 row(
                         "claims of two clusters",
-                        World.started(SPEC)
+                        FakeKubernetes.started(SPEC)
                                 .claimLabel("demo-0", Labels.CLUSTER_ID, CLUSTER_ID)
                                 .claimLabel("demo-1", Labels.CLUSTER_ID, OTHER_ID),
                         List.of(),
                         "ConflictingHistories"),
                 row(
                         "garbage in the ConfigMap and nobody who knows better",
-                        World.started(SPEC).ringText("garbage"),
+                        FakeKubernetes.started(SPEC).ringText("garbage"),
                         List.of(),
                         "RingUnreadable"),
                 row(
                         "a member has another ring of the same epoch",
-                        World.settled(SPEC).usesFork("demo-1"),
+                        FakeKubernetes.settled(SPEC).usesFork("demo-1"),
                         List.of(),
                         "RingFork"),
                 row(
                         "quarantined claims: no pods are started on them",
-                        World.justApplied(SPEC)
+                        FakeKubernetes.justApplied(SPEC)
                                 .retainedClaim("demo-0", "")
                                 .claimLabel("demo-0", Labels.QUARANTINED, "2026"),
                         List.of(
@@ -222,11 +242,11 @@ class PlannerTest {
                         "QuarantinedVolume"),
                 row(
                         "a Service that somebody edited is applied again",
-                        World.settled(SPEC).edit(Service.class, PlannerTest::withoutPorts),
+                        FakeKubernetes.settled(SPEC).edit(Service.class, PlannerTest::withoutPorts),
                         List.of("Updated Service/demo-nodes", "Updated Service/demo")),
                 row(
                         "a StatefulSet that is larger than is wanted is shrunk: there are no pods yet that hold anything",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 5}")
                                 .objectsAsDesired()
                                 .withSpec(SPEC)
@@ -234,11 +254,11 @@ class PlannerTest {
                         List.of("ShrinkStatefulSet 5->3")),
                 row(
                         "a StatefulSet that somebody scaled down is applied again: the ring says how many",
-                        World.settled(SPEC).edit(StatefulSet.class, set -> scaled(set, 2)),
+                        FakeKubernetes.settled(SPEC).edit(StatefulSet.class, set -> scaled(set, 2)),
                         List.of("Updated StatefulSet/demo")),
                 row(
                         "what others add to an object is left alone",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .edit(
                                         StatefulSet.class,
                                         set -> new StatefulSetBuilder(set)
@@ -249,46 +269,49 @@ class PlannerTest {
                         List.of()),
                 row(
                         "more replicas: pods first",
-                        World.settled(SPEC).withSpec("{replicas: 5}").rememberSpec(),
+                        FakeKubernetes.settled(SPEC).withSpec("{replicas: 5}").rememberSpec(),
                         List.of("Updated PodDisruptionBudget/demo", "Updated StatefulSet/demo"),
                         "WaitingForMembers"),
                 row(
                         "fewer replicas: the ring first, by members that follow moves",
-                        follow(World.settled("{replicas: 4}")
+                        allSupportMoves(FakeKubernetes.settled("{replicas: 4}")
                                 .withSpec("{replicas: 3}")
                                 .rememberSpec()),
                         List.of("AdvanceRing 2")),
                 row(
                         "fewer replicas, and members that know no moves: no ring, no pod is removed",
-                        World.settled("{replicas: 4}").withSpec("{replicas: 3}").rememberSpec(),
+                        FakeKubernetes.settled("{replicas: 4}")
+                                .withSpec("{replicas: 3}")
+                                .rememberSpec(),
                         List.of(),
                         "MovesNotFollowed Pod/demo-0"),
                 row(
                         "another factor: the ring; the budget follows it, not the spec",
-                        follow(World.settled("{replicas: 5, replicationFactor: 3, quorums: {read: 2, write: 2}}")
+                        allSupportMoves(FakeKubernetes.settled(
+                                        "{replicas: 5, replicationFactor: 3, quorums: {read: 2, write: 2}}")
                                 .withSpec("{replicas: 5, replicationFactor: 5, quorums: {read: 2, write: 2}}")
                                 .rememberSpec()),
                         List.of("AdvanceRing 2")),
                 row(
                         "other quorums: the ring",
-                        follow(World.settled(SPEC)
+                        allSupportMoves(FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, quorums: {read: 1, write: 3}}")
                                 .rememberSpec()),
                         List.of("AdvanceRing 2")),
                 row(
                         "another default level and another conflict policy make the next ring, and no pod restarts",
-                        World.settled(SPEC).withSpec(OTHER_DEFAULTS).rememberSpec(),
+                        FakeKubernetes.settled(SPEC).withSpec(OTHER_DEFAULTS).rememberSpec(),
                         List.of("AdvanceRing 2 defaultConsistency eventual -> quorum,"
                                 + " conflictResolution LastWriterWins -> Siblings")),
                 row(
                         "a resolver is named in the next ring",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, conflictResolution: Custom, resolver: carts}")
                                 .rememberSpec(),
                         List.of("AdvanceRing 2 conflictResolution LastWriterWins -> Custom carts")),
                 row(
                         "a member that is down does not hold the next ring up",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .withSpec(OTHER_DEFAULTS)
                                 .rememberSpec()
                                 .dead("demo-2"),
@@ -296,14 +319,14 @@ class PlannerTest {
                                 + " conflictResolution LastWriterWins -> Siblings")),
                 row(
                         "no next ring before each member that can be told has the present one",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .withSpec(OTHER_DEFAULTS)
                                 .rememberSpec()
                                 .forgetAcknowledgement("demo-2"),
                         List.of("PushRing demo-2")),
                 row(
                         "no next ring on the word of a minority",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .withSpec(OTHER_DEFAULTS)
                                 .rememberSpec()
                                 .dead("demo-1")
@@ -312,48 +335,51 @@ class PlannerTest {
                         "WaitingForMajority"),
                 row(
                         "other defaults and another factor: the first first",
-                        follow(World.settled("{replicas: 3, replicationFactor: 3, quorums: {read: 2, write: 2}}")
+                        allSupportMoves(FakeKubernetes.settled(
+                                        "{replicas: 3, replicationFactor: 3, quorums: {read: 2, write: 2}}")
                                 .withSpec(
                                         "{replicas: 3, replicationFactor: 2, quorums: {read: 2, write: 2}, defaultConsistency: All}")
                                 .rememberSpec()),
                         List.of("AdvanceRing 2 defaultConsistency eventual -> all")),
                 row(
                         "a zone that gets no member is held",
-                        World.settled("{replicas: 4, topology: {zones: [a, b, c]}}")
+                        FakeKubernetes.settled("{replicas: 4, topology: {zones: [a, b, c]}}")
                                 .withSpec("{replicas: 4, topology: {zones: [a, b, c, d]}}")
                                 .rememberSpec(),
                         List.of(),
                         "ChangeHeld spec.topology.zones"),
                 row(
                         "a pod that lost its disk is held and not given the ring",
-                        World.settled(SPEC).forgetAcknowledgement("demo-1").store("demo-1", "00000000deadbeef"),
+                        FakeKubernetes.settled(SPEC)
+                                .forgetAcknowledgement("demo-1")
+                                .store("demo-1", "00000000deadbeef"),
                         List.of(),
                         "StoreLost Pod/demo-1"),
                 row(
                         "a pod whose clock is out of step is told",
-                        World.settled(SPEC).clockOutOfStep("demo-1"),
+                        FakeKubernetes.settled(SPEC).clockSkewed("demo-1"),
                         List.of(),
                         "ClockSkew Pod/demo-1"),
                 row(
                         "paused: nothing is done, whatever there is to do",
-                        World.started("{replicas: 3, paused: true}"),
+                        FakeKubernetes.started("{replicas: 3, paused: true}"),
                         List.of(),
                         "Paused"),
                 row(
                         "a cluster that is stopped sends its pods away, and touches neither ring nor claims",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, stopped: true}")
                                 .rememberSpec(),
                         List.of("StopPods 3"),
                         "Stopped"),
                 row(
                         "a claim that was deleted under its pod is told, and no eviction is allowed",
-                        World.settled(SPEC).claim("demo-1", PlannerTest::deleted),
+                        FakeKubernetes.settled(SPEC).claim("demo-1", PlannerTest::deleted),
                         List.of("Updated PodDisruptionBudget/demo"),
                         "ClaimDeleted PersistentVolumeClaim/data-demo-1"),
                 row(
                         "what somebody else owns is left as it is, and named",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .edit(Service.class, PlannerTest::withoutPorts)
                                 .edit(Service.class, service -> ownedBy(service, "Shop", "shop-uid")),
                         List.of(),
@@ -361,16 +387,16 @@ class PlannerTest {
                         "NameTaken Service/demo"),
                 row(
                         "what a KvCluster of that name left behind is not taken without a word",
-                        World.settled(SPEC).edit(StatefulSet.class, PlannerTest::orphaned),
+                        FakeKubernetes.settled(SPEC).edit(StatefulSet.class, PlannerTest::orphaned),
                         List.of(),
                         "NameTaken StatefulSet/demo"),
                 row(
                         "with a human's word it is",
-                        World.settled(SPEC).edit(StatefulSet.class, set -> adopted(orphaned(set))),
+                        FakeKubernetes.settled(SPEC).edit(StatefulSet.class, set -> adopted(orphaned(set))),
                         List.of("Updated StatefulSet/demo")),
                 row(
                         "a larger size: each claim is to grow",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, storage: {size: 20Gi}}")
                                 .rememberSpec(),
                         List.of(
@@ -379,7 +405,7 @@ class PlannerTest {
                                 "GrowVolume data-demo-2 10Gi->20Gi")),
                 row(
                         "the same size in other words is no growth",
-                        World.settled("{replicas: 3, storage: {size: 1Gi}}")
+                        FakeKubernetes.settled("{replicas: 3, storage: {size: 1Gi}}")
                                 .claim(
                                         "demo-0",
                                         claim -> new PersistentVolumeClaimBuilder(claim)
@@ -392,30 +418,30 @@ class PlannerTest {
                         List.of()),
                 row(
                         "another image: the template first, no pod before the controller knows it",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, image: 'node:2'}")
                                 .rememberSpec(),
                         List.of("Updated StatefulSet/demo"),
                         "TemplateNotApplied"),
                 row(
                         "another image, the template is known: one pod",
-                        World.settled(SPEC)
+                        FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, image: 'node:2'}")
                                 .objectsAsDesired(),
                         List.of("RestartPod demo-0")),
                 row(
                         "another image while the ring is missing: first the ring",
-                        members(
-                                World.settled(SPEC)
+                        allUseRing(
+                                FakeKubernetes.settled(SPEC)
                                         .withSpec("{replicas: 3, image: 'node:2'}")
                                         .objectsAsDesired()
                                         .emptyRingMap(),
-                                World.settled(SPEC).ring()),
+                                FakeKubernetes.settled(SPEC).ring()),
                         List.of("RestoreRing 1"),
                         "RingUnknown"),
                 row(
                         "a pod whose node is not heard of yet is no reason to push or to act",
-                        World.settled(SPEC).liveness("demo-0", Liveness.UNKNOWN),
+                        FakeKubernetes.settled(SPEC).liveness("demo-0", Liveness.UNKNOWN),
                         List.of()));
     }
 
@@ -429,7 +455,7 @@ class PlannerTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("table")
-    void interruptsAtMostOneThingAndLast(String title, Row row) {
+    void onlyTheLastStepMayRestartAPod(String title, Row row) {
         List<Step> steps =
                 new Planner(PodSettings.of(IMAGE)).plan(row.world().observe()).steps();
         assertThat(steps.subList(0, Math.max(0, steps.size() - 1))).noneMatch(step -> step instanceof Step.RestartPod);
@@ -437,12 +463,13 @@ class PlannerTest {
 
     @Test
     void theFirstRingNamesEveryPodWithItsStoreZoneAndStableAddress() {
-        Plan plan = new Planner(PodSettings.of(IMAGE)).plan(World.started(ZONES).observe());
+        Plan plan = new Planner(PodSettings.of(IMAGE))
+                .plan(FakeKubernetes.started(ZONES).observe());
         Step.WriteFirstRing first = (Step.WriteFirstRing) plan.steps().getFirst();
         assertThat(first.members()).hasSize(3);
         NewMember member = first.members().getFirst();
         assertThat(member.zone()).isEqualTo("a");
-        assertThat(member.storeId()).isEqualTo(World.storeId(member.name()));
+        assertThat(member.storeId()).isEqualTo(FakeKubernetes.storeId(member.name()));
         assertThat(member.address()).isEqualTo(member.name() + ".demo-nodes.ns.svc");
         assertThat(first.replicationFactor()).isEqualTo(3);
         assertThat(first.partitions()).isEqualTo(64);
@@ -450,8 +477,8 @@ class PlannerTest {
     }
 
     @Test
-    void podsOfRetainedClaimsAreStartedEvenWhenTheSpecWantsFewer() {
-        World world = World.justApplied("{replicas: 1, replicationFactor: 1}")
+    void startsPodsForAllRetainedPvcsDespiteSmallerSpec() {
+        FakeKubernetes world = FakeKubernetes.justApplied("{replicas: 1, replicationFactor: 1}")
                 .retainedClaim("demo-0", "")
                 .retainedClaim("demo-1", "")
                 .retainedClaim("demo-2", "");
@@ -467,22 +494,22 @@ class PlannerTest {
     }
 
     @Test
-    void anInvalidSpecIsNotFollowedTheLastValidOneIs() {
-        World world =
-                World.settled(SPEC).withSpec("{replicas: 3, image: 'node:2', podTemplate: {spec: {nonsense: 1}}}");
+    void followsLastValidSpecWhileSpecIsInvalid() {
+        FakeKubernetes world = FakeKubernetes.settled(SPEC)
+                .withSpec("{replicas: 3, image: 'node:2', podTemplate: {spec: {nonsense: 1}}}");
         assertThat(world.observe().effectiveSpec().problems())
                 .containsExactly("spec.podTemplate.spec.nonsense is not a pod template field");
         assertThat(new Planner(PodSettings.of(IMAGE)).plan(world.observe()).isSettled())
                 .isTrue();
     }
 
-    private static World members(World world, Ring ring) {
+    private static FakeKubernetes allUseRing(FakeKubernetes world, Ring ring) {
         world.expectedPods().forEach(pod -> world.usesRing(pod, ring));
         return world;
     }
 
-    private static World follow(World world) {
-        world.observe().pods().keySet().forEach(pod -> world.edit(pod, told -> told.follows = true));
+    private static FakeKubernetes allSupportMoves(FakeKubernetes world) {
+        world.observe().pods().keySet().forEach(pod -> world.edit(pod, told -> told.supportsMoves = true));
         return world;
     }
 

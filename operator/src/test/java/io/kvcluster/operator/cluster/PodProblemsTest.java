@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.SpecRules;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.observation.World;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 class PodProblemsTest {
     private static final String SPEC = "{replicas: 3}";
 
-    private static List<Wait> troubles(World world) {
+    private static List<Wait> problems(FakeKubernetes world) {
         List<Wait> waits = new ArrayList<>();
         PodProblems.plan(world.observe(), waits);
         return waits;
     }
 
-    private static World container(World world, String pod, ContainerStatusBuilder status) {
+    private static FakeKubernetes container(FakeKubernetes world, String pod, ContainerStatusBuilder status) {
         return world.notReady(pod)
                 .pod(
                         pod,
@@ -42,17 +42,17 @@ class PodProblemsTest {
     }
 
     @Test
-    void aSoundClusterHasNone() {
-        assertThat(troubles(World.settled(SPEC))).isEmpty();
+    void healthyClusterHasNoProblems() {
+        assertThat(problems(FakeKubernetes.settled(SPEC))).isEmpty();
     }
 
     @Test
-    void anImageThatNobodyHasIsNamedOnceForAllPods() {
-        World world = World.started(SPEC);
+    void reportsImagePullFailureOnceForAllPods() {
+        FakeKubernetes world = FakeKubernetes.started(SPEC);
         for (String pod : List.of("demo-0", "demo-1", "demo-2")) {
             container(world, pod, waiting("ImagePullBackOff", "Back-off pulling image of " + pod));
         }
-        assertThat(troubles(world)).singleElement().satisfies(wait -> {
+        assertThat(problems(world)).singleElement().satisfies(wait -> {
             assertThat(wait.object()).isEqualTo("Pod/demo-0");
             assertThat(wait.message())
                     .isEqualTo("demo-0 and 2 more: failed to pull image node:9.9-typo (ImagePullBackOff):"
@@ -63,9 +63,11 @@ class PodProblemsTest {
 
     @Test
     void anImagePullFailureKeepsTheKubeletsReasonAndMessage() {
-        World world = container(
-                World.started(SPEC), "demo-1", waiting("ErrImagePull", "pull access denied for node:9.9-typo"));
-        assertThat(troubles(world))
+        FakeKubernetes world = container(
+                FakeKubernetes.started(SPEC),
+                "demo-1",
+                waiting("ErrImagePull", "pull access denied for node:9.9-typo"));
+        assertThat(problems(world))
                 .singleElement()
                 .extracting(Wait::message)
                 .isEqualTo("demo-1: failed to pull image node:9.9-typo (ErrImagePull):"
@@ -73,9 +75,9 @@ class PodProblemsTest {
     }
 
     @Test
-    void aLimitThatIsTooSmallIsNamed() {
-        World world = container(
-                World.started(SPEC),
+    void oomKillNamesTheMemoryLimit() {
+        FakeKubernetes world = container(
+                FakeKubernetes.started(SPEC),
                 "demo-1",
                 waiting("CrashLoopBackOff", "back-off 10s")
                         .withNewLastState()
@@ -84,16 +86,16 @@ class PodProblemsTest {
                         .withExitCode(137)
                         .endTerminated()
                         .endLastState());
-        assertThat(troubles(world)).singleElement().satisfies(wait -> {
+        assertThat(problems(world)).singleElement().satisfies(wait -> {
             assertThat(wait.name()).isEqualTo("PodOutOfMemory");
             assertThat(wait.remedy()).contains("spec.resources.limits.memory");
         });
     }
 
     @Test
-    void theLastWordsOfAProcessThatEndsAreTold() {
-        World world = container(
-                World.started(SPEC),
+    void reportsExitCodeAndLastOutput() {
+        FakeKubernetes world = container(
+                FakeKubernetes.started(SPEC),
                 "demo-1",
                 waiting("CrashLoopBackOff", "back-off 10s")
                         .withNewLastState()
@@ -102,15 +104,15 @@ class PodProblemsTest {
                         .withMessage("starting\nthis store belongs to another cluster\n")
                         .endTerminated()
                         .endLastState());
-        assertThat(troubles(world))
+        assertThat(problems(world))
                 .singleElement()
                 .satisfies(wait -> assertThat(wait.message())
                         .endsWith("exited with code 4, last output: this store belongs to another cluster"));
     }
 
     @Test
-    void aPodForWhichThereIsNoMachineSaysWhy() {
-        World world = World.started(SPEC)
+    void reportsWhyAPodIsUnschedulable() {
+        FakeKubernetes world = FakeKubernetes.started(SPEC)
                 .pod(
                         "demo-2",
                         old -> new PodBuilder(old)
@@ -124,39 +126,41 @@ class PodProblemsTest {
                                 .endCondition()
                                 .endStatus()
                                 .build());
-        assertThat(troubles(world)).singleElement().satisfies(wait -> {
+        assertThat(problems(world)).singleElement().satisfies(wait -> {
             assertThat(wait.message()).contains("Insufficient cpu");
             assertThat(wait.remedy()).contains("spec.resources.requests");
         });
     }
 
     @Test
-    void podsThatAreNotMadeAreToldFromWhereKubernetesSaysIt() {
-        World world = World.started(SPEC).podGone("demo-2");
-        world.site().refuses("demo", "pods \"demo-2\" is forbidden: exceeded quota: small");
-        assertThat(troubles(world)).singleElement().satisfies(wait -> {
+    void reportsPodCreationErrorOfTheStatefulSet() {
+        FakeKubernetes world = FakeKubernetes.started(SPEC).podGone("demo-2");
+        world.lookup().failPodCreation("demo", "pods \"demo-2\" is forbidden: exceeded quota: small");
+        assertThat(problems(world)).singleElement().satisfies(wait -> {
             assertThat(wait.object()).isEqualTo("StatefulSet/demo");
             assertThat(wait.message()).contains("exceeded quota: small");
         });
-        assertThat(troubles(World.started(SPEC))).isEmpty();
+        assertThat(problems(FakeKubernetes.started(SPEC))).isEmpty();
     }
 
     @Test
-    void whatCouldNeverBecomeAPodIsRefusedBefore() {
-        assertThat(SpecRules.problems("demo", World.spec("""
+    void validationRejectsSpecsThatYieldInvalidPods() {
+        assertThat(SpecRules.problems("demo", FakeKubernetes.spec("""
                         {podTemplate: {metadata: {labels: {team: this-value-is-much-longer-than-the-sixty-three-characters-of-a-label}}}}
                         """), null))
                 .singleElement()
                 .asString()
                 .startsWith("spec.podTemplate.metadata.labels.team is this-value");
         assertThat(SpecRules.problems(
-                        "demo", World.spec("{podTemplate: {spec: {containers: [{name: kvcluster}]}}}"), null))
+                        "demo", FakeKubernetes.spec("{podTemplate: {spec: {containers: [{name: kvcluster}]}}}"), null))
                 .singleElement()
                 .asString()
                 .startsWith("spec.podTemplate.spec.containers[kvcluster] has no image")
                 .contains("storage-node");
         assertThat(SpecRules.problems(
-                        "demo", World.spec("{resources: {requests: {memory: 2Gi}, limits: {memory: 1Gi}}}"), null))
+                        "demo",
+                        FakeKubernetes.spec("{resources: {requests: {memory: 2Gi}, limits: {memory: 1Gi}}}"),
+                        null))
                 .containsExactly("spec.resources.requests.memory is 2Gi but must be at most the limit, 1Gi");
     }
 }

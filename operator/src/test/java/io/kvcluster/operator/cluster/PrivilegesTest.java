@@ -3,8 +3,8 @@ package io.kvcluster.operator.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.crd.KvClusterSpec;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.SpecRules;
-import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.resources.Labels;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that permission to write a KvCluster does not allow running privileged pods. */
 class PrivilegesTest {
-    private static final Privileges CLOSED = new Privileges(false);
+    private static final Privileges RESTRICTED = new Privileges(false);
 
     private static String overlay(String pod) {
         return "{replicas: 3, podTemplate: {spec: " + pod + "}}";
@@ -35,10 +35,10 @@ class PrivilegesTest {
                 "{containers: [{name: s, securityContext: {allowPrivilegeEscalation: true}}]}|allowPrivilegeEscalation",
                 "{containers: [{name: s, ports: [{containerPort: 1, hostPort: 1}]}]}|hostPort 1"
             })
-    void eachIsRefusedWithFieldAndSetting(String pod, String named) {
-        World world = World.justApplied("{replicas: 3}");
-        KvClusterSpec spec = World.spec(overlay(pod));
-        assertThat(CLOSED.violations(spec, world))
+    void rejectsEachPrivilegeWithFieldAndHelmSetting(String pod, String named) {
+        FakeKubernetes world = FakeKubernetes.justApplied("{replicas: 3}");
+        KvClusterSpec spec = FakeKubernetes.spec(overlay(pod));
+        assertThat(RESTRICTED.violations(spec, world))
                 .singleElement()
                 .asString()
                 .contains("spec.podTemplate.spec.", named, "podTemplates.privileged=true");
@@ -47,22 +47,26 @@ class PrivilegesTest {
 
     @Test
     void ordinaryOverlaysPass() {
-        KvClusterSpec spec = World.spec(
+        KvClusterSpec spec = FakeKubernetes.spec(
                 overlay(
                         "{shareProcessNamespace: true, nodeSelector: {a: b}, containers: [{name: x,"
                                 + " image: y, securityContext: {runAsUser: 1000, capabilities: {drop: [ALL], add: [NET_BIND_SERVICE]}}}]}"));
-        assertThat(CLOSED.violations(spec, World.justApplied("{replicas: 3}"))).isEmpty();
-        assertThat(CLOSED.retainedWarning(spec)).isEmpty();
+        assertThat(RESTRICTED.violations(spec, FakeKubernetes.justApplied("{replicas: 3}")))
+                .isEmpty();
+        assertThat(RESTRICTED.retainedWarning(spec)).isEmpty();
     }
 
     @Test
-    void whatPodsHaveTheyKeepWithAWarningAndNoMore() {
+    void keepsExistingPrivilegesWithWarningAndRejectsNewOnes() {
         String had = overlay("{hostNetwork: true}");
-        World world = World.settled(had);
-        assertThat(CLOSED.violations(World.spec(had), world)).isEmpty();
-        assertThat(CLOSED.retainedWarning(World.spec(had)).orElseThrow().remedy())
+        FakeKubernetes world = FakeKubernetes.settled(had);
+        assertThat(RESTRICTED.violations(FakeKubernetes.spec(had), world)).isEmpty();
+        assertThat(RESTRICTED
+                        .retainedWarning(FakeKubernetes.spec(had))
+                        .orElseThrow()
+                        .remedy())
                 .contains("podTemplates.privileged=true");
-        assertThat(CLOSED.violations(World.spec(overlay("{hostNetwork: true, hostPID: true}")), world))
+        assertThat(RESTRICTED.violations(FakeKubernetes.spec(overlay("{hostNetwork: true, hostPID: true}")), world))
                 .singleElement()
                 .asString()
                 .contains("hostPID");
@@ -70,16 +74,16 @@ class PrivilegesTest {
 
     /** A user who can write the KvCluster can also write its annotations. */
     @Test
-    void theLastValidSpecIsNoWayAround() {
-        World world = World.justApplied("{replicas: 1, replicationFactor: 3}");
+    void lastValidSpecAnnotationCannotBypassTheCheck() {
+        FakeKubernetes world = FakeKubernetes.justApplied("{replicas: 1, replicationFactor: 3}");
         world.cluster()
                 .getMetadata()
                 .setAnnotations(Map.of(
                         Labels.LAST_VALID_SPEC,
                         io.fabric8.kubernetes.client.utils.Serialization.asJson(
-                                World.spec(overlay("{hostNetwork: true}")))));
+                                FakeKubernetes.spec(overlay("{hostNetwork: true}")))));
         assertThat(SpecRules.effectiveSpec(world.cluster()).spec()).isPresent();
-        assertThat(SpecRules.effectiveSpec(world.cluster(), spec -> CLOSED.violations(spec, world))
+        assertThat(SpecRules.effectiveSpec(world.cluster(), spec -> RESTRICTED.violations(spec, world))
                         .spec())
                 .isEmpty();
     }

@@ -7,8 +7,8 @@ import io.kvcluster.crd.Blocker;
 import io.kvcluster.operator.nodeadmin.NodeReport.LeaderState;
 import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.ReportBuilder;
-import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.proto.ring.Member;
@@ -30,8 +30,9 @@ class RecoveryTest {
     @Test
     void twoLostVolumesAreRebuiltOnlyAfterAConfirmation() {
         for (String confirmation : List.of("1", "1:demo-2,demo-1")) {
-            Stage stage = current(THREE).losesClaim("demo-1").losesClaim("demo-2");
-            stage.run().world.later(World.NOW.plusSeconds(86_400));
+            ClusterSimulator stage =
+                    settledOnCurrentRelease(THREE).losePvc("demo-1").losePvc("demo-2");
+            stage.run().world.setTime(FakeKubernetes.NOW.plusSeconds(86_400));
             assertThat(stage.run().ring().epoch()).isEqualTo(1);
             assertThat(blocker(stage, "MemberHeld").remedy()).contains("kubectl kv recover demo -n ns");
             assertThat(stage.waits()).noneMatch(wait -> wait.startsWith("ReplacementsLimited"));
@@ -43,7 +44,8 @@ class RecoveryTest {
             confirm(stage, confirmation);
 
             assertRebuilt(stage, 2);
-            assertThat(stage.done).anyMatch(step -> step.startsWith("apply a forced recovery at ring epoch 2"));
+            assertThat(stage.executedSteps)
+                    .anyMatch(step -> step.startsWith("apply a forced recovery at ring epoch 2"));
             assertThat(stage.world
                             .observe()
                             .ringMap()
@@ -56,32 +58,35 @@ class RecoveryTest {
     }
 
     @Test
-    void anOperatorThatDiesAtAnyPointFinishesTheRebuild() {
+    void rebuildSurvivesOperatorCrashAtAnyWrite() {
         for (int writes = 0; ; writes++) {
-            Stage stage =
-                    current(THREE).losesClaim("demo-1").losesData("demo-2").run();
+            ClusterSimulator stage = settledOnCurrentRelease(THREE)
+                    .losePvc("demo-1")
+                    .wipeVolume("demo-2")
+                    .run();
             try {
-                confirm(stage.diesAfter(writes), "1");
+                confirm(stage.crashOperatorAfter(writes), "1");
                 assertThat(writes).isGreaterThan(8);
                 return;
-            } catch (Stage.Died _) {
-                assertRebuilt(stage.operatorRestarts().run(), 2);
+            } catch (ClusterSimulator.OperatorCrash _) {
+                assertRebuilt(stage.restartOperator().run(), 2);
             }
         }
     }
 
     @Test
     void theRingIsRestoredFromTheOnlySurvivorIfTheConfigMapIsLostToo() {
-        Stage stage = current(THREE).losesClaim("demo-1").losesClaim("demo-2");
-        stage.ringLost(lost -> lost.world.withoutRingMap()).run();
+        ClusterSimulator stage =
+                settledOnCurrentRelease(THREE).losePvc("demo-1").losePvc("demo-2");
+        stage.loseRing(lost -> lost.world.withoutRingMap()).run();
 
         assertRebuilt(confirm(stage, "1"), 2);
     }
 
     @Test
     void withoutAnySurvivorTheClusterRestartsEmpty() {
-        Stage stage = current(THREE);
-        stage.pods().forEach(stage::losesClaim);
+        ClusterSimulator stage = settledOnCurrentRelease(THREE);
+        stage.pods().forEach(stage::losePvc);
         assertThat(blocker(stage.run(), "RecoveryAvailable").message())
                 .contains("Surviving members: none.", "restart empty: 16 (0-15)");
 
@@ -89,8 +94,8 @@ class RecoveryTest {
     }
 
     @Test
-    void silenceEverywhereIsNoReasonToDiscardAllData() {
-        Stage stage = current(THREE);
+    void refusesRecoveryWhenNoMemberIsReachable() {
+        ClusterSimulator stage = settledOnCurrentRelease(THREE);
         unreachable(stage, 3_600, "demo-0", "demo-1", "demo-2");
 
         assertThat(stage.waits()).noneMatch(wait -> wait.startsWith("RecoveryAvailable"));
@@ -99,45 +104,49 @@ class RecoveryTest {
 
     @Test
     void unreachableMembersMustBeNamedAndCannotRejoin() {
-        Stage stage = current(THREE);
+        ClusterSimulator stage = settledOnCurrentRelease(THREE);
         unreachable(stage, 30, "demo-1", "demo-2");
         assertThat(blocker(stage, "RecoveryAvailable").message()).contains("is unreachable; its volume may be intact");
         assertRefused(confirm(stage, "1"), "does not name the unreachable members");
         assertRefused(confirm(stage, "1:demo-1"), "the lost members are: demo-1, demo-2");
 
-        confirm(stage, "1:demo-1,demo-2").heard("demo-1", "demo-2").run();
+        confirm(stage, "1:demo-1,demo-2").makeReachable("demo-1", "demo-2").run();
 
         assertThat(stage.ring().epoch()).isEqualTo(2);
         assertThat(stage.world.observe().pod("demo-1").orElseThrow().ringEpoch())
                 .isEqualTo(2);
         assertThat(blocker(stage, "ExcludedStore").remedy()).contains("kubectl delete pvc data-demo-1 -n ns");
-        assertRebuilt(stage.losesClaim("demo-1").losesClaim("demo-2").run(), 2);
+        assertRebuilt(stage.losePvc("demo-1").losePvc("demo-2").run(), 2);
     }
 
     @Test
     void aMemberThatIsRestartingOrOnlyCutOffFromTheOperatorIsNeverExcluded() {
-        Stage restarting = current(THREE).losesClaim("demo-1");
+        ClusterSimulator restarting = settledOnCurrentRelease(THREE).losePvc("demo-1");
         unreachable(restarting, 29, "demo-2");
-        Stage ready = current(THREE).losesClaim("demo-1").silent("demo-2").run();
-        ready.world.later(World.NOW.plusSeconds(60));
-        Stage heardByPeers = current(THREE).losesClaim("demo-1").cutOff("demo-2");
+        ClusterSimulator ready = settledOnCurrentRelease(THREE)
+                .losePvc("demo-1")
+                .makeUnreachable("demo-2")
+                .run();
+        ready.world.setTime(FakeKubernetes.NOW.plusSeconds(60));
+        ClusterSimulator heardByPeers =
+                settledOnCurrentRelease(THREE).losePvc("demo-1").cutOffFromOperator("demo-2");
         unreachable(heardByPeers, 60, "demo-2");
 
-        for (Stage stage : List.of(restarting, ready, heardByPeers)) {
+        for (ClusterSimulator stage : List.of(restarting, ready, heardByPeers)) {
             assertThat(stage.run().waits()).noneMatch(wait -> wait.startsWith("RecoveryAvailable"));
             assertRefused(confirm(stage, "1:demo-1,demo-2"), "neither serving nor unreachable for 30s: demo-2");
         }
     }
 
     @Test
-    void anOperatorThatHasJustStartedListensFirst() {
-        Stage stage = current(THREE);
+    void restartedOperatorDelaysRecovery() {
+        ClusterSimulator stage = settledOnCurrentRelease(THREE);
         unreachable(stage, 60, "demo-1", "demo-2");
-        stage.world.nodes().watchedSince(World.NOW.plusSeconds(59));
+        stage.world.nodes().watchedSince(FakeKubernetes.NOW.plusSeconds(59));
 
         assertThat(blocker(confirm(stage, "1:demo-1,demo-2"), "RecoveryHeld").message())
                 .contains("has just started");
-        stage.heard("demo-2").world.later(World.NOW.plusSeconds(70));
+        stage.makeReachable("demo-2").world.setTime(FakeKubernetes.NOW.plusSeconds(70));
         assertRefused(stage.run(), "needs no forced recovery");
     }
 
@@ -150,24 +159,25 @@ class RecoveryTest {
                 "", "it must be the ring epoch",
                 "1:demo-1,", "it must be the ring epoch");
         reasons.forEach((value, reason) -> {
-            Stage stage = confirm(current(THREE), value);
+            ClusterSimulator stage = confirm(settledOnCurrentRelease(THREE), value);
             assertRefused(stage, reason);
-            assertRefused(stage.losesClaim("demo-1").losesClaim("demo-2").run(), reason);
+            assertRefused(stage.losePvc("demo-1").losePvc("demo-2").run(), reason);
         });
     }
 
     @Test
-    void survivorsOfAnEarlierReleaseHoldTheRecovery() {
-        Stage stage = Stage.settled(THREE).losesClaim("demo-1").losesClaim("demo-2");
+    void survivorsOnAnOlderReleaseBlockRecovery() {
+        ClusterSimulator stage =
+                ClusterSimulator.settled(THREE).losePvc("demo-1").losePvc("demo-2");
 
         assertThat(blocker(confirm(stage, "1"), "RecoveryHeld").remedy()).contains("spec.image");
         assertThat(stage.ring().epoch()).isEqualTo(1);
-        assertRebuilt(stage.lying(reporting((_, _) -> {})).run(), 2);
+        assertRebuilt(stage.modifyReports(reporting((_, _) -> {})).run(), 2);
     }
 
     @Test
     void aGroupThatLostEntriesIsRecoveredWithoutExcludingAMember() {
-        Stage stage = Stage.settled(THREE).lying(reporting((pod, told) -> {
+        ClusterSimulator stage = ClusterSimulator.settled(THREE).modifyReports(reporting((pod, told) -> {
             Set<Integer> stuck = told.epoch == 1 ? Set.of(3, 4, 9) : Set.of();
             told.health = Optional.of(
                     new PartitionHealth(stuck, pod.equals("demo-0") ? Set.of() : stuck, Set.of(), Set.of(), true));
@@ -180,13 +190,13 @@ class RecoveryTest {
 
     @Test
     void withWriteOneALostFollowerIsReplacedAutomatically() {
-        Stage stage = Stage.settled(WRITE_ONE).lying(reporting((pod, told) -> {
+        ClusterSimulator stage = ClusterSimulator.settled(WRITE_ONE).modifyReports(reporting((pod, told) -> {
             if (pod.equals("demo-0")) {
                 told.load = new Load(0, 1L << 40, 1L << 40, 0, 0, 0, leadsAll());
             }
         }));
 
-        stage.losesClaim("demo-1").run();
+        stage.losePvc("demo-1").run();
 
         assertThat(stage.waits()).isEmpty();
         assertThat(stage.ring().member(stage.storeOf("demo-1"))).isPresent();
@@ -194,9 +204,9 @@ class RecoveryTest {
 
     @Test
     void theStoreLostRemedyIsACompleteCommand() {
-        Stage stage = Stage.settled(THREE);
+        ClusterSimulator stage = ClusterSimulator.settled(THREE);
         String store = stage.storeOf("demo-1");
-        stage.losesData("demo-1").run();
+        stage.wipeVolume("demo-1").run();
 
         assertThat(blocker(stage, "StoreLost").remedy())
                 .contains("kubectl annotate --overwrite kvc demo -n ns kvcluster.io/replace-store=" + store);
@@ -205,9 +215,9 @@ class RecoveryTest {
     @Test
     void withWriteOneALostLeaderIsReplacedOnlyByAPerson() {
         for (boolean recover : new boolean[] {true, false}) {
-            Stage stage = current(WRITE_ONE);
+            ClusterSimulator stage = settledOnCurrentRelease(WRITE_ONE);
             String store = stage.storeOf("demo-0");
-            assertThat(stage.losesClaim("demo-0").run().ring().epoch()).isEqualTo(1);
+            assertThat(stage.losePvc("demo-0").run().ring().epoch()).isEqualTo(1);
             assertThat(blocker(stage, "OnlyCopyLost").remedy())
                     .contains(
                             "kubectl kv recover demo -n ns,",
@@ -223,25 +233,25 @@ class RecoveryTest {
     @Test
     void theWriteQuorumIsLoweredWhileAFollowersPodIsDeleted() {
         String spec = "{replicas: 3, partitions: 16, mode: SingleLeader, quorums: {read: 1, write: %d}}";
-        Stage stage = down(current(spec.formatted(3)), "demo-2");
+        ClusterSimulator stage = down(settledOnCurrentRelease(spec.formatted(3)), "demo-2");
 
-        assertThat(stage.want(spec.formatted(2)).run().ring().write(0)).isEqualTo(2);
+        assertThat(stage.applySpec(spec.formatted(2)).run().ring().write(0)).isEqualTo(2);
     }
 
     @Test
-    void aLeaderlessClusterTrustsASilentPodOnlyIfItsImageIsKnownToFollowMoves() {
+    void unreachablePodSupportsMovesOnlyIfItsImageIsKnownTo() {
         String spec = "{replicas: 3, partitions: 16, quorums: {read: %d, write: %d}}";
-        Stage stage = down(current(spec.formatted(2, 3)), "demo-2");
+        ClusterSimulator stage = down(settledOnCurrentRelease(spec.formatted(2, 3)), "demo-2");
         image(stage, "demo-0", "node:2");
         image(stage, "demo-2", "node:1");
-        assertThat(stage.want(spec.formatted(2, 2)).run().waits()).contains("MovesNotFollowed Pod/demo-2");
+        assertThat(stage.applySpec(spec.formatted(2, 2)).run().waits()).contains("MovesNotFollowed Pod/demo-2");
 
         image(stage, "demo-2", "node:2");
 
         assertThat(stage.run().ring().write(0)).isEqualTo(2);
     }
 
-    private static void image(Stage stage, String pod, String image) {
+    private static void image(ClusterSimulator stage, String pod, String image) {
         stage.world.pod(
                 pod,
                 old -> new PodBuilder(old)
@@ -255,8 +265,9 @@ class RecoveryTest {
     }
 
     /** The pod was recreated and cannot start, so the operator has no report from its store. */
-    private static Stage down(Stage stage, String down) {
-        return stage.silent(down).lying(reporting((pod, told) -> told.storeId = pod.equals(down) ? "" : told.storeId));
+    private static ClusterSimulator down(ClusterSimulator stage, String down) {
+        return stage.makeUnreachable(down)
+                .modifyReports(reporting((pod, told) -> told.storeId = pod.equals(down) ? "" : told.storeId));
     }
 
     private static Map<Integer, LeaderState> leadsAll() {
@@ -264,8 +275,8 @@ class RecoveryTest {
     }
 
     /** A cluster whose nodes run a release with forced recovery. */
-    private static Stage current(String spec) {
-        return Stage.settled(spec).lying(reporting((_, _) -> {}));
+    private static ClusterSimulator settledOnCurrentRelease(String spec) {
+        return ClusterSimulator.settled(spec).modifyReports(reporting((_, _) -> {}));
     }
 
     private static BiConsumer<String, ReportBuilder> reporting(BiConsumer<String, ReportBuilder> more) {
@@ -277,19 +288,19 @@ class RecoveryTest {
         };
     }
 
-    private static void unreachable(Stage stage, int seconds, String... pods) {
-        stage.silent(pods);
+    private static void unreachable(ClusterSimulator stage, int seconds, String... pods) {
+        stage.makeUnreachable(pods);
         List.of(pods).forEach(stage.world::notReady);
-        stage.run().world.later(World.NOW.plusSeconds(seconds));
+        stage.run().world.setTime(FakeKubernetes.NOW.plusSeconds(seconds));
         stage.run();
     }
 
-    private static Stage confirm(Stage stage, String value) {
+    private static ClusterSimulator confirm(ClusterSimulator stage, String value) {
         stage.world.annotate(Labels.FORCE_RECOVERY, value);
         return stage.run();
     }
 
-    private static Blocker blocker(Stage stage, String check) {
+    private static Blocker blocker(ClusterSimulator stage, String check) {
         assertThat(stage.status().blockedBy()).extracting(Blocker::check).contains(check);
         return stage.status().blockedBy().stream()
                 .filter(blocker -> blocker.check().equals(check))
@@ -297,12 +308,12 @@ class RecoveryTest {
                 .orElseThrow();
     }
 
-    private static void assertRefused(Stage stage, String reason) {
+    private static void assertRefused(ClusterSimulator stage, String reason) {
         assertThat(blocker(stage, "RecoveryRefused").message()).contains(reason);
         assertThat(stage.ring().recoveryEpoch()).isZero();
     }
 
-    private static void assertRebuilt(Stage stage, int excluded) {
+    private static void assertRebuilt(ClusterSimulator stage, int excluded) {
         assertThat(stage.waits()).isEmpty();
         assertThat(stage.ring().recoveryEpoch()).isEqualTo(2);
         assertThat(stage.ring().table().getRecovery().getExcludedStoresList()).hasSize(excluded);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs random operations with operator restarts while the cache of each kind lags independently. No write may violate a
- * safety rule of {@link Stage}, and the cluster must converge once the caches are current.
+ * safety rule of {@link ClusterSimulator}, and the cluster must converge once the caches are current.
  */
 class StaleReadsTest {
     private static final int SEEDS = 60;
@@ -24,26 +24,27 @@ class StaleReadsTest {
                     + " podTemplate: {metadata: {annotations: {round: two}}}}");
 
     @Test
-    void everyOperationEndsWhereItShouldWhateverTheCachesShowMeanwhile() {
+    void everyOperationConvergesDespiteStaleCaches() {
         for (int seed = 1; seed <= SEEDS; seed++) {
             Random chance = new Random(seed);
             String story = "seed " + seed;
-            Stage stage = Stage.settled("{replicas: 4, partitions: 16}").lagging(chance);
+            ClusterSimulator stage =
+                    ClusterSimulator.settled("{replicas: 4, partitions: 16}").useLaggingCaches(chance);
             try {
                 for (int change = 0; change < 3; change++) {
                     String spec = SPECS.get(chance.nextInt(SPECS.size()));
                     int passes = chance.nextInt(40);
                     story += "; " + spec + " for " + passes + " passes";
-                    stage.want(spec).passes(passes);
+                    stage.applySpec(spec).reconcileTimes(passes);
                     if (chance.nextInt(3) == 0) {
                         story += "; the operator restarts";
-                        stage.operatorRestarts().lagging(chance);
+                        stage.restartOperator().useLaggingCaches(chance);
                     }
                 }
                 String last = SPECS.get(chance.nextInt(4));
                 story += "; at last " + last;
-                stage.want(last).passes(30);
-                stage.fresh().run();
+                stage.applySpec(last).reconcileTimes(30);
+                stage.useCurrentCaches().run();
                 release(stage);
                 stage.run();
                 assertThat(stage.waits()).isEmpty();
@@ -52,14 +53,14 @@ class StaleReadsTest {
                 assertThat(stage.ring().members())
                         .hasSize(stage.world.cluster().getSpec().replicas());
             } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError(story + "; done " + stage.done, e);
+                throw new AssertionError(story + "; done " + stage.executedSteps, e);
             }
         }
     }
 
     /** Releases all quarantined PVCs, as an administrator would. */
-    private static void release(Stage stage) {
+    private static void release(ClusterSimulator stage) {
         List.copyOf(stage.world.claims().keySet())
-                .forEach(claim -> stage.world.claim(claim.substring("data-".length()), Stage::released));
+                .forEach(claim -> stage.world.claim(claim.substring("data-".length()), ClusterSimulator::released));
     }
 }

@@ -18,8 +18,8 @@ import io.kvcluster.crd.KvCluster;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.nodeadmin.Publication;
 import io.kvcluster.operator.nodeadmin.PushOutcome;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.resources.ClientService;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.PodSettings;
@@ -39,12 +39,12 @@ import org.junit.jupiter.api.Test;
 @EnableKubernetesMockClient
 class StepRunnerTest {
     private static final String NEW = "{replicas: 3, image: 'node:2'}";
-    private static final Planner PLANNER = new Planner(PodSettings.of(World.IMAGE));
+    private static final Planner PLANNER = new Planner(PodSettings.of(FakeKubernetes.IMAGE));
 
     private KubernetesClient client;
     private KubernetesMockServer server;
     private StepRunner runner;
-    private World world = World.settled("{replicas: 3}");
+    private FakeKubernetes world = FakeKubernetes.settled("{replicas: 3}");
 
     @BeforeEach
     void start() {
@@ -54,11 +54,11 @@ class StepRunnerTest {
                 .andReturn(201, Map.of())
                 .always();
         DecisionRecorder decisions =
-                new DecisionRecorder(client, () -> World.NOW, new OperatorMetrics(new PrometheusRegistry()));
-        runner = new StepRunner(client, world.nodes(), decisions, () -> World.CLUSTER_ID);
+                new DecisionRecorder(client, () -> FakeKubernetes.NOW, new OperatorMetrics(new PrometheusRegistry()));
+        runner = new StepRunner(client, world.nodes(), decisions, () -> FakeKubernetes.CLUSTER_ID);
     }
 
-    private void evictionAnswers(int code, Object answer) {
+    private void expectEviction(int code, Object answer) {
         world.withSpec(NEW).objectsAsDesired();
         server.expect()
                 .post()
@@ -68,8 +68,8 @@ class StepRunnerTest {
     }
 
     @Test
-    void aPodThatServesIsEvictedAndOnlyAsItWasSeen() throws InterruptedException {
-        evictionAnswers(201, Map.of());
+    void evictsServingPodWithPreconditions() throws InterruptedException {
+        expectEviction(201, Map.of());
         assertThat(run(plan())).isEmpty();
         String body = bodies("POST").stream()
                 .filter(each -> each.contains("Eviction"))
@@ -80,7 +80,7 @@ class StepRunnerTest {
     }
 
     @Test
-    void aPodThatServesNothingIsDeletedWhateverABudgetSays() throws InterruptedException {
+    void deletesNonServingPodWithoutEviction() throws InterruptedException {
         world.withSpec(NEW).objectsAsDesired().dead("demo-0");
         server.expect()
                 .delete()
@@ -92,8 +92,8 @@ class StepRunnerTest {
     }
 
     @Test
-    void aDisruptionBudgetThatRefusesIsAWait() {
-        evictionAnswers(
+    void reportsEvictionRefusedByDisruptionBudget() {
+        expectEviction(
                 429,
                 new StatusBuilder()
                         .withCode(429)
@@ -107,7 +107,7 @@ class StepRunnerTest {
 
     @Test
     void aSecondDisruptionBudgetIsReportedWithItsRemedy() {
-        evictionAnswers(
+        expectEviction(
                 500,
                 new StatusBuilder()
                         .withCode(500)
@@ -122,7 +122,7 @@ class StepRunnerTest {
     }
 
     @Test
-    void aPodIsNotEvictedWhenTheApiServerShowsAnotherWorldThanTheCaches() throws InterruptedException {
+    void skipsEvictionWhenRecheckDisagrees() throws InterruptedException {
         world.withSpec(NEW).objectsAsDesired();
         List<Step> steps = plan();
         world.podGone("demo-2");
@@ -164,7 +164,7 @@ class StepRunnerTest {
                 .endMetadata()
                 .build();
         DecisionRecorder decisions =
-                new DecisionRecorder(client, () -> World.NOW, new OperatorMetrics(new PrometheusRegistry()));
+                new DecisionRecorder(client, () -> FakeKubernetes.NOW, new OperatorMetrics(new PrometheusRegistry()));
         List<Step> routine = List.of(
                 new Step.PushRing(new Publication(ring, Map.of()), List.of()),
                 new Step.AdvanceRing(ring, "partition 1 starts moving", true),
@@ -172,7 +172,7 @@ class StepRunnerTest {
                 new Step.CreateRingMap(RingConfigMap.skeleton(cluster)),
                 new Step.Create(ClientService.desired(cluster), 0),
                 new Step.Apply(ClientService.desired(cluster), ".spec.ports"),
-                new Step.LabelClaim("data-demo-0", World.CLUSTER_ID),
+                new Step.LabelClaim("data-demo-0", FakeKubernetes.CLUSTER_ID),
                 new Step.ProtectClaim("data-demo-0", Map.of()),
                 new Step.MarkDrained("data-demo-0", "uid", "store"),
                 new Step.UnmarkDrained("data-demo-0", "uid"));
@@ -194,13 +194,13 @@ class StepRunnerTest {
 
     @Test
     void aConflictIsNoFailure() {
-        evictionAnswers(409, new StatusBuilder().withCode(409).build());
+        expectEviction(409, new StatusBuilder().withCode(409).build());
         assertThat(run(plan())).isEmpty();
     }
 
     @Test
-    void whatTheApiServerRefusesIsTold() {
-        evictionAnswers(
+    void reportsApiServerRejection() {
+        expectEviction(
                 403,
                 new StatusBuilder()
                         .withCode(403)
@@ -229,26 +229,27 @@ class StepRunnerTest {
 
     @Test
     void theFirstRingIsPutWithTheResourceVersionThatWasRead() throws InterruptedException {
-        world = World.started("{replicas: 3}");
+        world = FakeKubernetes.started("{replicas: 3}");
         expectPutOfRing();
         assertThat(run(plan())).isEmpty();
         ConfigMap put = Serialization.unmarshal(request("PUT").getUtf8Body(), ConfigMap.class);
         assertThat(put.getMetadata().getResourceVersion()).isEqualTo("42");
         assertThat(put.getData().get("ring.json"))
-                .isEqualTo(RingJson.write(World.settled("{replicas: 3}").ring().table()));
+                .isEqualTo(RingJson.write(
+                        FakeKubernetes.settled("{replicas: 3}").ring().table()));
     }
 
     @Test
-    void aRingThatSomebodyElseWroteFirstIsNotOverwritten() throws InterruptedException {
-        world = World.started("{replicas: 3}");
+    void doesNotOverwriteConcurrentlyWrittenRing() throws InterruptedException {
+        world = FakeKubernetes.started("{replicas: 3}");
         List<Step> steps = plan();
-        world.writeRing(World.settled("{replicas: 3}").ring());
+        world.writeRing(FakeKubernetes.settled("{replicas: 3}").ring());
         assertThat(run(steps)).isEmpty();
         assertThat(requests()).noneMatch(request -> request.getMethod().equals("PUT"));
     }
 
     @Test
-    void objectsAreAppliedByTheServerUnderTheOperatorsName() throws InterruptedException {
+    void usesServerSideApplyWithOperatorFieldManager() throws InterruptedException {
         world.edit(
                 io.fabric8.kubernetes.api.model.Service.class,
                 service -> new io.fabric8.kubernetes.api.model.ServiceBuilder(service)
@@ -279,7 +280,7 @@ class StepRunnerTest {
     }
 
     @Test
-    void aClaimIsLabelledByAMergePatch() throws InterruptedException {
+    void labelsPvcWithMergePatch() throws InterruptedException {
         expectClaim();
         server.expect()
                 .patch()
@@ -291,7 +292,7 @@ class StepRunnerTest {
     }
 
     @Test
-    void aClaimGrowsOnlyIfItIsStillTheSame() throws InterruptedException {
+    void expandsPvcWithUidPrecondition() throws InterruptedException {
         world.withSpec("{replicas: 3, storage: {size: 20Gi}}").rememberSpec();
         expectClaim();
         server.expect()
@@ -312,7 +313,7 @@ class StepRunnerTest {
     }
 
     @Test
-    void aClaimIsMarkedDrainedOnlyIfItIsStillTheSameAndUnmarkedByNull() throws InterruptedException {
+    void setsAndRemovesDrainedLabelWithUidPrecondition() throws InterruptedException {
         expectClaim();
         expectClaim();
         server.expect()
@@ -331,7 +332,7 @@ class StepRunnerTest {
     }
 
     @Test
-    void aClaimIsDeletedOnlyIfItIsStillTheSame() throws InterruptedException {
+    void deletesPvcWithUidPrecondition() throws InterruptedException {
         server.expect()
                 .delete()
                 .withPath("/api/v1/namespaces/ns/persistentvolumeclaims/data-demo-3")
@@ -343,7 +344,7 @@ class StepRunnerTest {
     }
 
     @Test
-    void aStatefulSetIsShrunkFromTheVersionOfTheSecondLook() throws InterruptedException {
+    void shrinksStatefulSetWithRecheckedResourceVersion() throws InterruptedException {
         world.withSpec("{replicas: 5}")
                 .objectsAsDesired()
                 .withSpec("{replicas: 3}")
@@ -363,7 +364,7 @@ class StepRunnerTest {
     }
 
     @Test
-    void aStatefulSetIsNotShrunkWhenASecondLookWantsOtherwise() throws InterruptedException {
+    void skipsShrinkWhenRecheckDisagrees() throws InterruptedException {
         world.withSpec("{replicas: 5}")
                 .objectsAsDesired()
                 .withSpec("{replicas: 3}")
@@ -376,9 +377,9 @@ class StepRunnerTest {
     }
 
     @Test
-    void ofTheNextRingWhatTheSecondLookMadeIsWrittenWhenReportsCameMeanwhile() throws InterruptedException {
+    void writesTheRingComputedByTheRecheck() throws InterruptedException {
         Ring before = world.ring();
-        Ring first = World.next(before);
+        Ring first = FakeKubernetes.next(before);
         Ring second = ((RingCheck.Valid) RingChange.next(before, table -> table.setNextMemberIndex(9))).ring();
         expectPutOfRing();
         assertThat(run(
@@ -390,9 +391,9 @@ class StepRunnerTest {
     }
 
     @Test
-    void aRingThatFollowsAnotherThanThatOfTheSecondLookIsNotWritten() throws InterruptedException {
-        Ring first = World.next(world.ring());
-        Ring later = World.next(first);
+    void skipsRingWhenRecheckHasAnotherPredecessor() throws InterruptedException {
+        Ring first = FakeKubernetes.next(world.ring());
+        Ring later = FakeKubernetes.next(first);
         assertThat(run(List.of(new Step.AdvanceRing(first, "", true)), List.of(new Step.AdvanceRing(later, "", true))))
                 .isEmpty();
         assertThat(requests()).noneMatch(request -> request.getMethod().equals("PUT"));
@@ -407,10 +408,10 @@ class StepRunnerTest {
     }
 
     @Test
-    void nodesThatDoNotTakeTheRingAreNamed() {
+    void reportsNodesThatDoNotAcceptTheRing() {
         world.forgetAcknowledgement("demo-0").forgetAcknowledgement("demo-1");
-        world.nodes().answer("demo-0", new PushOutcome.Failed("no answer"));
-        world.nodes().answer("demo-1", new PushOutcome.Refused("OTHER_CLUSTER", "not mine"));
+        world.nodes().setPushOutcome("demo-0", new PushOutcome.Failed("no answer"));
+        world.nodes().setPushOutcome("demo-1", new PushOutcome.Refused("OTHER_CLUSTER", "not mine"));
         List<Wait> waits = run(plan());
         assertThat(waits).extracting(Wait::name).containsExactlyInAnyOrder("RingNotAcknowledged", "RingRefused");
         assertThat(waits).extracting(Wait::object).containsExactlyInAnyOrder("Pod/demo-0", "Pod/demo-1");

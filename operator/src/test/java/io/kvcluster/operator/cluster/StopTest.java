@@ -3,7 +3,7 @@ package io.kvcluster.operator.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.kvcluster.operator.observation.World;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.ring.Ring;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -14,15 +14,15 @@ class StopTest {
     private static final String OFF = "{replicas: 4, partitions: 32, stopped: true}";
 
     @Test
-    void itComesBackWithItsRingAndItsDataHoweverLongItWasAway() {
-        Stage stage = Stage.settled(ON);
+    void keepsRingAndVolumesAcrossALongStop() {
+        ClusterSimulator stage = ClusterSimulator.settled(ON);
         Ring ring = stage.ring();
-        stage.want(OFF).run();
+        stage.applySpec(OFF).run();
         assertThat(stage.pods()).isEmpty();
         assertThat(stage.world.all(PersistentVolumeClaim.class)).hasSize(4);
         assertThat(stage.status().phase()).isEqualTo("Stopped");
-        stage.world.later(World.NOW.plus(Duration.ofHours(10)));
-        stage.passes(2).want(ON).run();
+        stage.world.setTime(FakeKubernetes.NOW.plus(Duration.ofHours(10)));
+        stage.reconcileTimes(2).applySpec(ON).run();
         assertThat(stage.status().phase()).isEqualTo("Ready");
         assertThat(stage.pods()).hasSize(4);
         assertThat(stage.ring().hash())
@@ -31,12 +31,14 @@ class StopTest {
     }
 
     @Test
-    void aMoveThatWasUnderWayGoesOnAfterwards() {
-        Stage stage = Stage.settled(ON).want("{replicas: 6, partitions: 32}").passes(6);
+    void resumesMovesAfterAStop() {
+        ClusterSimulator stage = ClusterSimulator.settled(ON)
+                .applySpec("{replicas: 6, partitions: 32}")
+                .reconcileTimes(6);
         assertThat(stage.ring().moving()).isNotEmpty();
-        stage.want("{replicas: 6, partitions: 32, stopped: true}").run();
+        stage.applySpec("{replicas: 6, partitions: 32, stopped: true}").run();
         assertThat(stage.pods()).isEmpty();
-        stage.want("{replicas: 6, partitions: 32}").run();
+        stage.applySpec("{replicas: 6, partitions: 32}").run();
         assertThat(stage.ring().members()).hasSize(6);
         assertThat(stage.status().phase()).isEqualTo("Ready");
     }

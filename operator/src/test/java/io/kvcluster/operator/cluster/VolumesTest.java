@@ -16,62 +16,65 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Covers volume expansion and the volumes of removed members. {@link Stage} checks each write against its safety rules.
+ * Covers volume expansion and the volumes of removed members. {@link ClusterSimulator} checks each write against its safety rules.
  */
 class VolumesTest {
     private static final String THREE = "{replicas: 3, partitions: 32}";
     private static final String SIX = "{replicas: 6, partitions: 32}";
     private static final String LARGER = "{replicas: 3, partitions: 32, storage: {size: 20Gi}}";
     private static final String SIX_LARGER = "{replicas: 6, partitions: 32, storage: {size: 20Gi}}";
-    private static final String THREE_ASIDE = "{replicas: 3, partitions: 32, storage: {reclaim: Quarantine}}";
-    private static final String SIX_ASIDE = "{replicas: 6, partitions: 32, storage: {reclaim: Quarantine}}";
-    private static final int MOST_WRITES = 400;
+    private static final String THREE_QUARANTINE = "{replicas: 3, partitions: 32, storage: {reclaim: Quarantine}}";
+    private static final String SIX_QUARANTINE = "{replicas: 6, partitions: 32, storage: {reclaim: Quarantine}}";
+    private static final int MAX_WRITES = 400;
 
     // --- expansion
 
     @Test
-    void claimsGrowThenTheStatefulSetIsMadeAnewAndNoPodIsTouched() {
-        Stage stage = Stage.settled(THREE).want(LARGER).run();
+    void expandsPvcsThenRecreatesStatefulSetWithoutRestarts() {
+        ClusterSimulator stage =
+                ClusterSimulator.settled(THREE).applySpec(LARGER).run();
         assertGrown(stage, 3);
-        assertThat(stage.started).isEmpty();
-        assertThat(stage.done.indexOf("resize PersistentVolumeClaim/data-demo-2 from 10Gi to 20Gi"))
+        assertThat(stage.startedPods).isEmpty();
+        assertThat(stage.executedSteps.indexOf("resize PersistentVolumeClaim/data-demo-2 from 10Gi to 20Gi"))
                 .isBetween(0, indexOf(stage, "recreate StatefulSet/demo"));
         assertThat(indexOf(stage, "recreate StatefulSet/demo"))
-                .isLessThan(stage.done.indexOf("create StatefulSet/demo"));
+                .isLessThan(stage.executedSteps.indexOf("create StatefulSet/demo"));
         assertThat(stage.ring().epoch()).isEqualTo(1);
     }
 
     @Test
-    void podsThatComeLaterGetTheLargerVolumeAtOnce() {
-        Stage stage = Stage.settled(THREE).want(LARGER).run();
-        stage.done.clear();
-        stage.want(SIX_LARGER).run();
+    void newPodsGetTheLargerVolumeWithoutResize() {
+        ClusterSimulator stage =
+                ClusterSimulator.settled(THREE).applySpec(LARGER).run();
+        stage.executedSteps.clear();
+        stage.applySpec(SIX_LARGER).run();
         assertGrown(stage, 6);
-        assertThat(stage.done).noneMatch(step -> step.startsWith("resize"));
+        assertThat(stage.executedSteps).noneMatch(step -> step.startsWith("resize"));
     }
 
     @Test
-    void anOperatorThatDiesBetweenAnyTwoWritesOfAGrowthIsFollowedByOneThatEndsTheSame() {
-        diesAfterEachWrite(THREE, LARGER, 5, stage -> {
+    void expansionSurvivesOperatorCrashAtAnyWrite() {
+        crashAfterEachWrite(THREE, LARGER, 5, stage -> {
             assertGrown(stage, 3);
-            assertThat(stage.started).isEmpty();
+            assertThat(stage.startedPods).isEmpty();
         });
     }
 
     @Test
-    void theSameWhileMembersComeAndWhileTheyGo() {
-        diesAfterEachWrite(THREE, SIX_LARGER, 17, stage -> assertGrown(stage, 6));
-        diesAfterEachWrite(SIX, LARGER, 17, stage -> assertThat(stage.pods()).hasSize(3));
+    void expansionWithScalingSurvivesOperatorCrashAtAnyWrite() {
+        crashAfterEachWrite(THREE, SIX_LARGER, 17, stage -> assertGrown(stage, 6));
+        crashAfterEachWrite(SIX, LARGER, 17, stage -> assertThat(stage.pods()).hasSize(3));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 5, 8, 12, 16, 20})
-    void aStatefulSetThatIsGoneInTheMiddleOfMovesIsMadeForEveryPodThatIsThere(int passes) {
+    void statefulSetDeletedDuringMovesIsRecreatedForAllPods(int passes) {
         for (String[] way : List.of(new String[] {SIX, THREE}, new String[] {THREE, SIX})) {
-            Stage stage = Stage.settled(way[0]).want(way[1]).passes(passes);
+            ClusterSimulator stage =
+                    ClusterSimulator.settled(way[0]).applySpec(way[1]).reconcileTimes(passes);
             List<String> pods = stage.pods();
             stage.world.remove(StatefulSet.class, "demo");
-            stage.passes(1);
+            stage.reconcileTimes(1);
             assertThat(stage.pods()).containsAll(pods);
             stage.run();
             assertThat(stage.pods()).hasSize(way[1].equals(SIX) ? 6 : 3);
@@ -81,16 +84,18 @@ class VolumesTest {
 
     @Test
     void aSmallerSizeIsRefusedByNameAndNothingIsDone() {
-        Stage stage = Stage.settled(LARGER).want(THREE).run();
-        assertThat(stage.done).isEmpty();
+        ClusterSimulator stage =
+                ClusterSimulator.settled(LARGER).applySpec(THREE).run();
+        assertThat(stage.executedSteps).isEmpty();
         assertThat(stage.status().conditions())
                 .anySatisfy(condition -> assertThat(condition.getMessage())
                         .contains("spec.storage.size may only grow: it was 20Gi and cannot become 10Gi"));
     }
 
     @Test
-    void whatTheDriverHasNotResizedYetIsToldAndHoldsNothingUp() {
-        Stage stage = Stage.settled(THREE).want(LARGER).run();
+    void pendingResizeIsReportedAndDoesNotBlockScaling() {
+        ClusterSimulator stage =
+                ClusterSimulator.settled(THREE).applySpec(LARGER).run();
         stage.world.claim(
                 "demo-1",
                 claim -> new PersistentVolumeClaimBuilder(claim)
@@ -102,18 +107,19 @@ class VolumesTest {
                         .endCondition()
                         .endStatus()
                         .build());
-        stage.passes(1);
+        stage.reconcileTimes(1);
         assertThat(stage.waits()).containsExactly("VolumeNotResized PersistentVolumeClaim/data-demo-1");
-        assertThat(stage.why())
+        assertThat(stage.waitMessages())
                 .isEqualTo(
                         "data-demo-1 requests 20Gi but its capacity is 10Gi; FileSystemResizePending: waiting for the pod");
-        stage.want(SIX_LARGER).run();
+        stage.applySpec(SIX_LARGER).run();
         assertThat(stage.ring().members()).hasSize(6);
     }
 
     @Test
-    void aDriverThatResizesDetachedVolumesOnlyIsToldWithAWayWithoutAStop() {
-        Stage stage = Stage.settled(THREE).want(LARGER).run();
+    void offlineOnlyResizeRemedyOffersStopOrPvcReplacement() {
+        ClusterSimulator stage =
+                ClusterSimulator.settled(THREE).applySpec(LARGER).run();
         stage.world.claim(
                 "demo-1",
                 claim -> new PersistentVolumeClaimBuilder(claim)
@@ -125,7 +131,7 @@ class VolumesTest {
                         .endCondition()
                         .endStatus()
                         .build());
-        stage.passes(1);
+        stage.reconcileTimes(1);
         assertThat(stage.status().blockedBy())
                 .singleElement()
                 .satisfies(
@@ -136,30 +142,38 @@ class VolumesTest {
     }
 
     @Test
-    void thatWayGivesThePodALargerVolumeAndItsCopiesBack() {
-        Stage stage =
-                Stage.settled(THREE).want(LARGER).run().losesClaim("demo-1").run();
+    void replacedPvcIsLargerAndItsReplicasAreRestored() {
+        ClusterSimulator stage = ClusterSimulator.settled(THREE)
+                .applySpec(LARGER)
+                .run()
+                .losePvc("demo-1")
+                .run();
         assertGrown(stage, 3);
-        assertThat(stage.started).containsExactly("demo-1");
+        assertThat(stage.startedPods).containsExactly("demo-1");
         assertThat(stage.status().phase()).isEqualTo("Ready");
     }
 
     // --- quarantine
 
     @Test
-    void claimsOfThoseWhoLeftAreSetAsideAndHoldNobodyUp() {
-        Stage stage = Stage.settled(SIX_ASIDE).want(THREE_ASIDE).run();
+    void quarantinesPvcsOfRemovedMembersWithoutBlocking() {
+        ClusterSimulator stage = ClusterSimulator.settled(SIX_QUARANTINE)
+                .applySpec(THREE_QUARANTINE)
+                .run();
         assertThat(stage.waits()).isEmpty();
         assertThat(quarantined(stage)).containsExactly("data-demo-3", "data-demo-4", "data-demo-5");
         assertThat(stage.status().phase()).isEqualTo("Ready");
-        int before = stage.done.size();
-        stage.passes(3);
-        assertThat(stage.done).hasSize(before);
+        int before = stage.executedSteps.size();
+        stage.reconcileTimes(3);
+        assertThat(stage.executedSteps).hasSize(before);
     }
 
     @Test
-    void noPodStartsOnAVolumeInQuarantineUntilAHumanTakesTheLabelAway() {
-        Stage stage = Stage.settled(SIX_ASIDE).want(THREE_ASIDE).run().want(SIX_ASIDE);
+    void noPodStartsOnQuarantinedPvcUntilLabelIsRemoved() {
+        ClusterSimulator stage = ClusterSimulator.settled(SIX_QUARANTINE)
+                .applySpec(THREE_QUARANTINE)
+                .run()
+                .applySpec(SIX_QUARANTINE);
         stage.run();
         assertThat(stage.pods()).hasSize(3);
         assertThat(stage.waits()).contains("QuarantinedVolume PersistentVolumeClaim/data-demo-3");
@@ -172,30 +186,36 @@ class VolumesTest {
         stage.run();
         assertThat(stage.waits()).isEmpty();
         assertThat(stage.ring().members()).hasSize(6);
-        assertThat(stage.marks()).isEmpty();
+        assertThat(stage.drainedLabels()).isEmpty();
         assertThat(quarantined(stage)).isEmpty();
     }
 
     @Test
     void settingTheSpecBackEndsTheWaitForAVolumeInQuarantine() {
-        Stage stage = Stage.settled(SIX_ASIDE).want(THREE_ASIDE).run().want(SIX_ASIDE);
-        stage.run().want(THREE_ASIDE).run();
+        ClusterSimulator stage = ClusterSimulator.settled(SIX_QUARANTINE)
+                .applySpec(THREE_QUARANTINE)
+                .run()
+                .applySpec(SIX_QUARANTINE);
+        stage.run().applySpec(THREE_QUARANTINE).run();
         assertThat(stage.waits()).isEmpty();
         assertThat(stage.status().phase()).isEqualTo("Ready");
     }
 
     @Test
-    void anOperatorThatDiesBetweenAnyTwoWritesOfAScaleDownQuarantinesAllTheSame() {
-        diesAfterEachWrite(SIX_ASIDE, THREE_ASIDE, 17, stage -> {
+    void quarantineSurvivesOperatorCrashAtAnyWrite() {
+        crashAfterEachWrite(SIX_QUARANTINE, THREE_QUARANTINE, 17, stage -> {
             assertThat(stage.pods()).hasSize(3);
             assertThat(quarantined(stage)).containsExactly("data-demo-3", "data-demo-4", "data-demo-5");
         });
     }
 
     @Test
-    void whatIsInQuarantineIsNotDeletedWhenTheSpecSaysDeleteLater() {
-        Stage stage = Stage.settled(SIX_ASIDE).want(THREE_ASIDE).run();
-        stage.want("{replicas: 3, partitions: 32, storage: {reclaim: Delete}}").run();
+    void quarantinedPvcSurvivesSwitchToReclaimDelete() {
+        ClusterSimulator stage = ClusterSimulator.settled(SIX_QUARANTINE)
+                .applySpec(THREE_QUARANTINE)
+                .run();
+        stage.applySpec("{replicas: 3, partitions: 32, storage: {reclaim: Delete}}")
+                .run();
         assertThat(stage.world.claims()).hasSize(6);
         release(stage, "demo-4");
         stage.run();
@@ -203,10 +223,10 @@ class VolumesTest {
     }
 
     @Test
-    void aMembersClaimInQuarantineStillStopsAll() {
-        Stage stage = Stage.settled(THREE);
+    void quarantinedPvcOfAMemberBlocksScaling() {
+        ClusterSimulator stage = ClusterSimulator.settled(THREE);
         stage.world.claimLabel("demo-1", Labels.QUARANTINED, "2026");
-        stage.want(SIX).run();
+        stage.applySpec(SIX).run();
         assertThat(stage.waits()).containsExactly("QuarantinedVolume PersistentVolumeClaim/data-demo-1");
         assertThat(stage.pods()).hasSize(3);
     }
@@ -214,11 +234,11 @@ class VolumesTest {
     // --- reuse of retained volumes
 
     @Test
-    void membersThatComeAndGoOnTheirRetainedVolumesNeverCountWithWhatTheyHeldBefore() {
-        Stage stage = Stage.settled(THREE);
+    void podOnRetainedPvcGetsNewMemberIndexEachTime() {
+        ClusterSimulator stage = ClusterSimulator.settled(THREE);
         Map<String, Integer> index = new TreeMap<>();
         for (int round = 0; round < 3; round++) {
-            stage.want(SIX).run();
+            stage.applySpec(SIX).run();
             assertThat(stage.waits()).isEmpty();
             for (String pod : List.of("demo-3", "demo-4", "demo-5")) {
                 int now = stage.ring().member(stage.storeOf(pod)).orElseThrow().getIndex();
@@ -227,18 +247,18 @@ class VolumesTest {
                         .as("%s joins as another member each time", pod)
                         .isTrue();
             }
-            stage.want(THREE).run();
+            stage.applySpec(THREE).run();
             assertThat(stage.waits()).isEmpty();
             assertThat(stage.pods()).hasSize(3);
             assertThat(stage.world.claims()).hasSize(6);
         }
     }
 
-    private static void release(Stage stage, String pod) {
-        stage.world.claim(pod, Stage::released);
+    private static void release(ClusterSimulator stage, String pod) {
+        stage.world.claim(pod, ClusterSimulator::released);
     }
 
-    private static List<String> quarantined(Stage stage) {
+    private static List<String> quarantined(ClusterSimulator stage) {
         return stage.world.claims().values().stream()
                 .filter(claim -> claim.getMetadata().getLabels().containsKey(Labels.QUARANTINED))
                 .map(claim -> claim.getMetadata().getName())
@@ -246,21 +266,22 @@ class VolumesTest {
                 .toList();
     }
 
-    private static void diesAfterEachWrite(String from, String to, int atLeast, Consumer<Stage> ends) {
-        for (int writes = 0; writes < MOST_WRITES; writes++) {
-            Stage stage = Stage.settled(from).want(to).diesAfter(writes);
+    private static void crashAfterEachWrite(String from, String to, int atLeast, Consumer<ClusterSimulator> ends) {
+        for (int writes = 0; writes < MAX_WRITES; writes++) {
+            ClusterSimulator stage =
+                    ClusterSimulator.settled(from).applySpec(to).crashOperatorAfter(writes);
             try {
                 stage.run();
                 assertThat(writes).as("deaths").isGreaterThanOrEqualTo(atLeast);
                 return;
-            } catch (Stage.Died _) {
-                ends.accept(stage.operatorRestarts().run());
+            } catch (ClusterSimulator.OperatorCrash _) {
+                ends.accept(stage.restartOperator().run());
             }
         }
-        throw new AssertionError("not done after " + MOST_WRITES + " writes");
+        throw new AssertionError("not done after " + MAX_WRITES + " writes");
     }
 
-    private static void assertGrown(Stage stage, int members) {
+    private static void assertGrown(ClusterSimulator stage, int members) {
         assertThat(stage.waits()).isEmpty();
         assertThat(stage.pods()).hasSize(members);
         assertThat(stage.ring().members()).hasSize(members);
@@ -278,12 +299,12 @@ class VolumesTest {
         return claim.getSpec().getResources().getRequests().get("storage").toString();
     }
 
-    private static int indexOf(Stage stage, String part) {
-        for (int i = 0; i < stage.done.size(); i++) {
-            if (stage.done.get(i).contains(part)) {
+    private static int indexOf(ClusterSimulator stage, String part) {
+        for (int i = 0; i < stage.executedSteps.size(); i++) {
+            if (stage.executedSteps.get(i).contains(part)) {
                 return i;
             }
         }
-        throw new AssertionError(part + " was not done: " + stage.done);
+        throw new AssertionError(part + " was not done: " + stage.executedSteps);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
-import io.kvcluster.operator.observation.World;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.NodeStatefulSet;
@@ -29,8 +29,8 @@ class ZonesTest {
     private static final String POD_B = Names.statefulSet("demo", "b") + "-0";
 
     /** Returns a cluster whose StatefulSets are not pinned to their zones, as the older version created them. */
-    private static World older() {
-        World world = World.settled(SPEC);
+    private static FakeKubernetes unpinnedCluster() {
+        FakeKubernetes world = FakeKubernetes.settled(SPEC);
         return world.edit(StatefulSet.class, set -> {
             String zone = set.getMetadata().getLabels().get(Labels.ZONE);
             StatefulSet old = NodeStatefulSet.desired(
@@ -38,7 +38,7 @@ class ZonesTest {
                     world.cluster().getSpec(),
                     zone,
                     1,
-                    PodSettings.of(World.IMAGE).withZonePinning(false));
+                    PodSettings.of(FakeKubernetes.IMAGE).withZonePinning(false));
             return ObjectDiff.withHash(new StatefulSetBuilder(set)
                     .editSpec()
                     .withTemplate(old.getSpec().getTemplate())
@@ -48,8 +48,8 @@ class ZonesTest {
     }
 
     /** Returns the zones whose StatefulSets the plan pins to their zone. */
-    private static List<String> held(World world) {
-        return new Planner(PodSettings.of(World.IMAGE))
+    private static List<String> pinnedZones(FakeKubernetes world) {
+        return new Planner(PodSettings.of(FakeKubernetes.IMAGE))
                 .plan(world.observe()).steps().stream()
                         .flatMap(step -> step instanceof Step.Apply apply
                                         && apply.desired() instanceof StatefulSet set
@@ -62,32 +62,32 @@ class ZonesTest {
                         .toList();
     }
 
-    private static List<String> told(World world) {
-        return new Planner(PodSettings.of(World.IMAGE))
+    private static List<String> waits(FakeKubernetes world) {
+        return new Planner(PodSettings.of(FakeKubernetes.IMAGE))
                 .plan(world.observe()).waits().stream()
                         .map(wait -> wait.name() + " " + wait.object())
                         .toList();
     }
 
-    private static World where(String zoneOfB) {
-        World world = older();
-        world.site().zone("m1", "a").zone("m2", zoneOfB).zone("m3", "c");
-        return world.machine(Names.statefulSet("demo", "a") + "-0", "m1")
-                .machine(POD_B, "m2")
-                .machine(Names.statefulSet("demo", "c") + "-0", "m3");
+    private static FakeKubernetes withPodBInZone(String zoneOfB) {
+        FakeKubernetes world = unpinnedCluster();
+        world.lookup().zone("m1", "a").zone("m2", zoneOfB).zone("m3", "c");
+        return world.scheduleOn(Names.statefulSet("demo", "a") + "-0", "m1")
+                .scheduleOn(POD_B, "m2")
+                .scheduleOn(Names.statefulSet("demo", "c") + "-0", "m3");
     }
 
     @Test
-    void podsInTheirZoneAreHeldThere() {
-        assertThat(held(where("b"))).containsExactly("a", "b", "c");
-        assertThat(told(where("b"))).isEmpty();
+    void pinsPodsThatRunInTheirZone() {
+        assertThat(pinnedZones(withPodBInZone("b"))).containsExactly("a", "b", "c");
+        assertThat(waits(withPodBInZone("b"))).isEmpty();
     }
 
     @Test
-    void aPodInAnotherZoneIsToldAndCanComeBackToItsVolume() {
-        World world = where("a");
-        assertThat(told(world)).containsExactly("WrongZone Pod/" + POD_B);
-        assertThat(held(world)).containsExactly("a", "c");
+    void podInWrongZoneIsReportedAndPinnedOnlyAfterPvcDeletion() {
+        FakeKubernetes world = withPodBInZone("a");
+        assertThat(waits(world)).containsExactly("WrongZone Pod/" + POD_B);
+        assertThat(pinnedZones(world)).containsExactly("a", "c");
         world.claim(
                 POD_B,
                 claim -> new PersistentVolumeClaimBuilder(claim)
@@ -95,14 +95,14 @@ class ZonesTest {
                         .withDeletionTimestamp("2026-03-01T12:00:00Z")
                         .endMetadata()
                         .build());
-        assertThat(held(world))
+        assertThat(pinnedZones(world))
                 .as("the PVC is being deleted, so the next volume can be created in the right zone")
                 .containsExactly("a", "b", "c");
     }
 
     @Test
-    void whereNobodyKnowsTheMachinesThatIsTold() {
-        assertThat(held(older())).isEmpty();
-        assertThat(told(older())).hasSize(3).allMatch(wait -> wait.startsWith("ZoneUnknown StatefulSet/"));
+    void reportsUnknownZonesAndPinsNothing() {
+        assertThat(pinnedZones(unpinnedCluster())).isEmpty();
+        assertThat(waits(unpinnedCluster())).hasSize(3).allMatch(wait -> wait.startsWith("ZoneUnknown StatefulSet/"));
     }
 }

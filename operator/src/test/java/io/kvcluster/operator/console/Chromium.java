@@ -27,14 +27,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** A headless browser with one page, controlled through the DevTools protocol. */
 final class Chromium implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
     private static final String LISTENING = "DevTools listening on ";
 
     private final Process process;
     private final HttpClient http = HttpClient.newHttpClient();
     private final WebSocket page;
     private final AtomicInteger calls = new AtomicInteger();
-    private final Map<Integer, CompletableFuture<JsonNode>> open = new ConcurrentHashMap<>();
+    private final Map<Integer, CompletableFuture<JsonNode>> pendingCalls = new ConcurrentHashMap<>();
     private final List<JsonNode> events = new CopyOnWriteArrayList<>();
 
     private Chromium(Process process, URI devTools) throws Exception {
@@ -99,7 +99,7 @@ final class Chromium implements AutoCloseable {
     }
 
     /** Evaluates a JavaScript expression and returns its value. */
-    JsonNode value(String expression) {
+    JsonNode evaluate(String expression) {
         JsonNode answer = call("Runtime.evaluate", Map.of("expression", expression, "returnByValue", true));
         if (answer.has("exceptionDetails")) {
             throw new AssertionError(expression + ": " + answer.get("exceptionDetails"));
@@ -109,12 +109,12 @@ final class Chromium implements AutoCloseable {
 
     /** Returns the text of the first element that matches the selector, or an empty string. */
     String text(String selector) {
-        return value("document.querySelector(" + JSON.valueToTree(selector) + ")?.textContent ?? ''")
+        return evaluate("document.querySelector(" + JSON.valueToTree(selector) + ")?.textContent ?? ''")
                 .asText();
     }
 
     int count(String selector) {
-        return value("document.querySelectorAll(" + JSON.valueToTree(selector) + ").length")
+        return evaluate("document.querySelectorAll(" + JSON.valueToTree(selector) + ").length")
                 .asInt();
     }
 
@@ -125,7 +125,7 @@ final class Chromium implements AutoCloseable {
     }
 
     /** Returns uncaught exceptions and browser log entries, such as Content Security Policy violations. */
-    List<String> complaints() {
+    List<String> errors() {
         return events.stream()
                 .filter(event -> event.get("method").asText().equals("Runtime.exceptionThrown")
                         || event.get("method").asText().equals("Log.entryAdded"))
@@ -134,7 +134,7 @@ final class Chromium implements AutoCloseable {
     }
 
     /** Returns every URI that the page requested, except {@code data:} URIs. */
-    List<URI> asked() {
+    List<URI> requestedUris() {
         return events.stream()
                 .filter(event -> event.get("method").asText().equals("Network.requestWillBeSent"))
                 .map(event -> URI.create(event.at("/params/request/url").asText()))
@@ -145,11 +145,12 @@ final class Chromium implements AutoCloseable {
     private JsonNode call(String method, Map<String, Object> parameters) {
         int id = calls.incrementAndGet();
         CompletableFuture<JsonNode> answer = new CompletableFuture<>();
-        open.put(id, answer);
+        pendingCalls.put(id, answer);
         ObjectNode message = JSON.createObjectNode().put("id", id).put("method", method);
         message.set("params", JSON.valueToTree(parameters));
         page.sendText(message.toString(), true).join();
-        JsonNode said = answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+        JsonNode said =
+                answer.orTimeout(CALL_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
         if (said.has("error")) {
             throw new AssertionError(method + ": " + said.get("error"));
         }
@@ -173,20 +174,21 @@ final class Chromium implements AutoCloseable {
         public CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
             message.append(data);
             if (last) {
-                heard(message.toString());
+                onMessage(message.toString());
                 message.setLength(0);
             }
             return WebSocket.Listener.super.onText(socket, data, last);
         }
 
-        private void heard(String text) {
+        private void onMessage(String text) {
             try {
                 JsonNode said = JSON.readTree(text);
                 if (!said.has("id")) {
                     events.add(said);
                     return;
                 }
-                CompletableFuture<JsonNode> answer = open.remove(said.get("id").asInt());
+                CompletableFuture<JsonNode> answer =
+                        pendingCalls.remove(said.get("id").asInt());
                 if (answer != null) {
                     answer.complete(said);
                 }

@@ -16,7 +16,7 @@ class ConsoleAccessTest {
     private static final Console.Access CLOSED = new Console.Access("0.0.0.0", 8080, true, false);
     private static final Console.Access OPEN = new Console.Access("0.0.0.0", 8080, true, true);
 
-    private static Map<String, Object> answer(Console.Access access, String address, String... headers)
+    private static Map<String, Object> rejection(Console.Access access, String address, String... headers)
             throws Exception {
         Headers sent = new Headers();
         sent.put("Host", List.of("localhost:8080"));
@@ -30,21 +30,23 @@ class ConsoleAccessTest {
     }
 
     @Test
-    void onlyWhatArrivesOnLoopbackIsAnswered() throws Exception {
-        assertThat(answer(CLOSED, "127.0.0.1")).isEmpty();
-        assertThat(answer(CLOSED, "::1")).isEmpty();
-        assertThat(answer(CLOSED, "10.244.1.7"))
+    void allowsOnlyLoopbackUnlessOpened() throws Exception {
+        assertThat(rejection(CLOSED, "127.0.0.1")).isEmpty();
+        assertThat(rejection(CLOSED, "::1")).isEmpty();
+        assertThat(rejection(CLOSED, "10.244.1.7"))
                 .containsEntry("code", 403)
                 .extractingByKey("detail")
                 .asString()
                 .contains("kubectl port-forward", "console.anywhere=true");
-        assertThat(answer(OPEN, "10.244.1.7")).isEmpty();
+        assertThat(rejection(OPEN, "10.244.1.7")).isEmpty();
     }
 
     @Test
-    void pagesOfOtherServersAreNotAnswered() throws Exception {
-        assertThat(answer(OPEN, "127.0.0.1", "Origin", "http://localhost:8080")).isEmpty();
-        assertThat(answer(OPEN, "127.0.0.1", "Origin", "https://evil.example")).containsEntry("code", 403);
-        assertThat(answer(OPEN, "127.0.0.1", "Origin", "null")).containsEntry("code", 403);
+    void rejectsCrossOriginRequests() throws Exception {
+        assertThat(rejection(OPEN, "127.0.0.1", "Origin", "http://localhost:8080"))
+                .isEmpty();
+        assertThat(rejection(OPEN, "127.0.0.1", "Origin", "https://evil.example"))
+                .containsEntry("code", 403);
+        assertThat(rejection(OPEN, "127.0.0.1", "Origin", "null")).containsEntry("code", 403);
     }
 }

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.nodeadmin.Liveness;
 import io.kvcluster.operator.observation.Check;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.status.StatusCalculator;
 import io.kvcluster.proto.ring.MovePhase;
 import java.net.URI;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * are written to {@code target/console}.
  */
 class ConsoleCheck {
-    private static final Path PICTURES = Path.of("target", "console");
+    private static final Path SCREENSHOTS = Path.of("target", "console");
     private static final String ZONES = "{replicas: 6, topology: {zones: [zone-a, zone-b, zone-c]}}";
     private static final int NARROW = 390;
 
@@ -59,11 +59,11 @@ class ConsoleCheck {
     }
 
     @Test
-    void membersRingAndStateAreShownAndNobodyElseIsAsked() throws Exception {
-        console.sees();
-        tellStatus();
+    void showsClusterWithoutThirdPartyRequests() throws Exception {
+        console.publishObservation();
+        publishStatus();
         visit();
-        assertThat(browser.value("document.title").asText()).isEqualTo("demo: Ready – kvcluster");
+        assertThat(browser.evaluate("document.title").asText()).isEqualTo("demo: Ready – kvcluster");
         assertThat(browser.count("#members tbody tr")).isEqualTo(6);
         assertThat(browser.text("#members tbody")).contains("zone-a · 10.0.0.1", "UP", "NORMAL");
         assertThat(browser.count("#ring g")).isEqualTo(64);
@@ -73,15 +73,15 @@ class ConsoleCheck {
         assertThat(browser.text("#facts")).contains("6 of 6", "Ready");
         assertThat(browser.text("#movesText")).isEqualTo("No partitions are moving.");
         assertThat(browser.text("#conditions")).contains("Available True");
-        assertThat(browser.value("document.getElementById('blocked').hidden").asBoolean())
+        assertThat(browser.evaluate("document.getElementById('blocked').hidden").asBoolean())
                 .isTrue();
-        assertThat(browser.value("getComputedStyle(document.querySelector('.swatch')).backgroundColor")
+        assertThat(browser.evaluate("getComputedStyle(document.querySelector('.swatch')).backgroundColor")
                         .asText())
                 .as("the Content Security Policy allows the page's styles")
                 .startsWith("rgb(");
-        browser.screenshot(PICTURES.resolve("healthy.png"));
-        assertThat(browser.complaints()).isEmpty();
-        assertThat(browser.asked())
+        browser.screenshot(SCREENSHOTS.resolve("healthy.png"));
+        assertThat(browser.errors()).isEmpty();
+        assertThat(browser.requestedUris())
                 .extracting(URI::getAuthority)
                 .containsOnly(console.uri("/").getAuthority());
     }
@@ -94,24 +94,24 @@ class ConsoleCheck {
                         .toList());
     }
 
-    private void tellStatus(Wait... waits) {
-        tellStatus(new MoveProgress.Unknown(), waits);
+    private void publishStatus(Wait... waits) {
+        publishStatus(new MoveProgress.Unknown(), waits);
     }
 
-    private void tellStatus(MoveProgress progress, Wait... waits) {
+    private void publishStatus(MoveProgress progress, Wait... waits) {
         var look = console.world.observe();
-        console.lastPasses.reported(
-                look.key(), StatusCalculator.of(look, List.of(waits), waits.length > 0, progress), World.NOW);
+        console.reconciliations.reported(
+                look.key(), StatusCalculator.of(look, List.of(waits), waits.length > 0, progress), FakeKubernetes.NOW);
     }
 
     @Test
-    void whatChangesIsSeenWithoutAReload() {
-        console.sees();
-        tellStatus();
+    void updatesWithoutAReload() {
+        console.publishObservation();
+        publishStatus();
         visit();
         String pod = console.world.ring().members().get(1).getName();
         String row = "#members tr[data-member='" + pod + "']";
-        assertThat(browser.value("document.querySelector(\"" + row + "\").dataset.status")
+        assertThat(browser.evaluate("document.querySelector(\"" + row + "\").dataset.status")
                         .asText())
                 .isEqualTo("UP");
         console.world.liveness(pod, Liveness.DOWN);
@@ -124,15 +124,15 @@ class ConsoleCheck {
     }
 
     @Test
-    void movesAndWhatIsWaitedForAreShown() throws Exception {
+    void showsMovesAndBlockers() throws Exception {
         int[] moving = {3, 4, 5, 6, 7, 8, 20, 21};
         console.world
                 .writeRing(MovingRing.of(console.world.ring(), MovePhase.COPY, moving))
                 .serveAll();
-        console.sees();
-        tellStatus(
+        console.publishObservation();
+        publishStatus(
                 new MoveProgress.InProgress(
-                        "ScaleUp", "6 members", moving.length, 40, 3 << 20, "a proof", ConsoleFixture.AHEAD),
+                        "ScaleUp", "6 members", moving.length, 40, 3 << 20, "a proof", ConsoleFixture.PENDING_CHANGES),
                 new Wait(
                         Check.WAITING_FOR_MEMBERS,
                         "Pod/demo-x",
@@ -154,50 +154,50 @@ class ConsoleCheck {
         assertThat(browser.count("#blockers img")).isZero();
         for (boolean dark : new boolean[] {false, true}) {
             browser.screen(1280, 1000, dark);
-            browser.screenshot(PICTURES.resolve(dark ? "moves-dark.png" : "moves.png"));
+            browser.screenshot(SCREENSHOTS.resolve(dark ? "moves-dark.png" : "moves.png"));
             browser.screen(NARROW, 844, dark);
-            browser.screenshot(PICTURES.resolve(dark ? "phone-dark.png" : "phone.png"));
+            browser.screenshot(SCREENSHOTS.resolve(dark ? "phone-dark.png" : "phone.png"));
         }
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     @Test
     void aKeyIsFoundInTheRing() {
-        console.sees();
+        console.publishObservation();
         visit();
         int partition = console.world.ring().partitionOf("a key".getBytes(StandardCharsets.UTF_8));
-        browser.value("document.getElementById('key').value = 'a key'");
-        browser.value("document.querySelector('#find button').click()");
+        browser.evaluate("document.getElementById('key').value = 'a key'");
+        browser.evaluate("document.querySelector('#find button').click()");
         soon().until(() -> browser.text("#found").startsWith("Partition " + partition + ": " + replicas(partition)));
         soon().until(() -> browser.count("#ring path.found") == 1);
-        browser.value("document.getElementById('key').value = ''");
-        browser.value("document.querySelector('#find button').click()");
+        browser.evaluate("document.getElementById('key').value = ''");
+        browser.evaluate("document.querySelector('#find button').click()");
         soon().until(() -> browser.text("#found").contains("must be 1..4096 bytes"));
     }
 
     @Test
-    void anOperatorThatIsAwayIsSaidAndSeenWhenItIsBack() throws Exception {
-        console.sees();
-        tellStatus();
+    void showsOperatorOutageAndReconnects() throws Exception {
+        console.publishObservation();
+        publishStatus();
         visit();
         int port = console.port();
         console.close();
         soon().until(() -> browser.text("#lifeText").equals("operator unreachable"));
         assertThat(browser.text("#notice"))
                 .contains("is not responding; showing data from", "Storage nodes keep serving without it");
-        assertThat(browser.value("getComputedStyle(document.querySelector('main')).opacity")
+        assertThat(browser.evaluate("getComputedStyle(document.querySelector('main')).opacity")
                         .asDouble())
                 .isLessThan(1);
-        browser.screenshot(PICTURES.resolve("away.png"));
-        console = new ConsoleFixture(World.settled(ZONES), true, port).sees();
+        browser.screenshot(SCREENSHOTS.resolve("away.png"));
+        console = new ConsoleFixture(FakeKubernetes.settled(ZONES), true, port).publishObservation();
         soon().until(() -> browser.text("#lifeText").startsWith("live"));
-        assertThat(browser.value("document.getElementById('notice').hidden").asBoolean())
+        assertThat(browser.evaluate("document.getElementById('notice').hidden").asBoolean())
                 .isTrue();
     }
 
     @Test
-    void whatIsOldIsNotShownAsLive() {
-        console.sees();
+    void doesNotShowStaleDataAsLive() {
+        console.publishObservation();
         visit();
         console.role = new OperatorRole.Leading(false);
         soon().until(() -> browser.text("#lifeText").equals("stale"));
@@ -205,7 +205,7 @@ class ConsoleCheck {
         console.role = new OperatorRole.Standby(Optional.of("kv-operator-7"));
         soon().until(() -> browser.text("#lifeText").equals("standby"));
         assertThat(browser.text("#notice")).contains("kubectl port-forward pod/kv-operator-7 8080");
-        assertThat(browser.value("document.getElementById('main').hidden").asBoolean())
+        assertThat(browser.evaluate("document.getElementById('main').hidden").asBoolean())
                 .isTrue();
         console.role = new OperatorRole.Leading(true);
         soon().until(() -> browser.text("#lifeText").startsWith("live"));
@@ -213,14 +213,14 @@ class ConsoleCheck {
 
     @Test
     void oneOfSeveralClustersIsChosen() {
-        console.sees();
-        tellStatus();
-        console.seesToo("other", "second");
+        console.publishObservation();
+        publishStatus();
+        console.publishOtherCluster("other", "second");
         visit();
-        assertThat(browser.value("document.getElementById('which').hidden").asBoolean())
+        assertThat(browser.evaluate("document.getElementById('which').hidden").asBoolean())
                 .isFalse();
         assertThat(browser.text("#facts")).contains("ns/demo");
-        browser.value("const s = document.getElementById('clusters'); s.value = 'other/second';"
+        browser.evaluate("const s = document.getElementById('clusters'); s.value = 'other/second';"
                 + " s.dispatchEvent(new Event('change'))");
         soon().until(() -> browser.text("#facts").contains("other/second"));
         assertThat(browser.text("#ring")).contains("no ring yet");
@@ -230,12 +230,12 @@ class ConsoleCheck {
 
     @Test
     void itIsReadableOnAPhoneInLightAndDark() {
-        console.sees();
-        tellStatus(new Wait(Check.QUORUM_RULE, "X".repeat(40), "Pod/" + "y".repeat(200), "z".repeat(300), "w"));
+        console.publishObservation();
+        publishStatus(new Wait(Check.QUORUM_RULE, "X".repeat(40), "Pod/" + "y".repeat(200), "z".repeat(300), "w"));
         visit();
         for (boolean dark : new boolean[] {false, true}) {
             browser.screen(NARROW, 844, dark);
-            assertThat(browser.value("document.documentElement.scrollWidth").asInt())
+            assertThat(browser.evaluate("document.documentElement.scrollWidth").asInt())
                     .as("no horizontal overflow")
                     .isLessThanOrEqualTo(NARROW);
             assertThat(contrast("body", "main section"))
@@ -252,7 +252,7 @@ class ConsoleCheck {
 
     /** Returns the contrast ratio as defined by WCAG 2. */
     private double contrast(String text, String ground) {
-        return browser.value("""
+        return browser.evaluate("""
                 (() => {
                   const light = colour => {
                     const [r, g, b] = colour.match(/[0-9.]+/g).map(Number).map(v => v / 255)

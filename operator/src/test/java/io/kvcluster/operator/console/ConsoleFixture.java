@@ -3,8 +3,8 @@ package io.kvcluster.operator.console;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kvcluster.operator.moves.MoveProgress;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.LatestReconciliations;
-import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -15,19 +15,19 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Instant;
 
-/** Runs the console on a loopback port, backed by a mutable {@link World}. */
+/** Runs the console on a loopback port, backed by a mutable {@link FakeKubernetes}. */
 final class ConsoleFixture implements AutoCloseable {
-    static final MoveProgress.PendingChanges AHEAD =
+    static final MoveProgress.PendingChanges PENDING_CHANGES =
             new MoveProgress.PendingChanges(java.util.List.of("demo-4", "demo-5"), java.util.List.of("demo-0"), 2);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    final LatestReconciliations lastPasses = new LatestReconciliations();
+    final LatestReconciliations reconciliations = new LatestReconciliations();
     final PrometheusRegistry registry = new PrometheusRegistry();
-    final World world;
+    final FakeKubernetes world;
     volatile boolean live = true;
     volatile boolean ready = true;
     volatile OperatorRole role = new OperatorRole.Leading(true);
-    volatile Instant now = World.NOW;
+    volatile Instant now = FakeKubernetes.NOW;
     private final HttpClient http = HttpClient.newHttpClient();
     private final Console console;
 
@@ -37,16 +37,16 @@ final class ConsoleFixture implements AutoCloseable {
     }
 
     ConsoleFixture(String spec, boolean showsClusters) {
-        this(World.settled(spec), showsClusters, 0);
+        this(FakeKubernetes.settled(spec), showsClusters, 0);
     }
 
-    ConsoleFixture(World world, boolean showsClusters, int port) {
+    ConsoleFixture(FakeKubernetes world, boolean showsClusters, int port) {
         this.world = world;
         try {
             console = Console.start(
                     new Console.Access("127.0.0.1", port, showsClusters, false),
                     new Console.Probes(() -> live, () -> ready),
-                    new ClusterViews(lastPasses, key -> world.nodes().states(key), () -> role, () -> now),
+                    new ClusterViews(reconciliations, key -> world.nodes().states(key), () -> role, () -> now),
                     registry);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -54,15 +54,15 @@ final class ConsoleFixture implements AutoCloseable {
     }
 
     /** Publishes the current observation to the console, as a reconciliation does. */
-    ConsoleFixture sees() {
-        lastPasses.observed(world.observe());
+    ConsoleFixture publishObservation() {
+        reconciliations.observed(world.observe());
         return this;
     }
 
     /** Publishes a second cluster whose status is computed from the same state. */
-    ConsoleFixture seesToo(String namespace, String name) {
+    ConsoleFixture publishOtherCluster(String namespace, String name) {
         var status = world.observe();
-        lastPasses.reported(
+        reconciliations.reported(
                 new ClusterKey(namespace, name),
                 io.kvcluster.operator.status.StatusCalculator.of(
                         status, java.util.List.of(), false, new MoveProgress.Unknown()),
@@ -75,10 +75,10 @@ final class ConsoleFixture implements AutoCloseable {
     }
 
     HttpResponse<String> get(String path) {
-        return ask("GET", path);
+        return request("GET", path);
     }
 
-    HttpResponse<String> ask(String method, String path, String... headers) {
+    HttpResponse<String> request(String method, String path, String... headers) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(uri(path)).method(method, HttpRequest.BodyPublishers.noBody());
         if (headers.length > 0) {

@@ -8,9 +8,9 @@ import io.kvcluster.operator.nodeadmin.Liveness;
 import io.kvcluster.operator.nodeadmin.NodeReport.LeaderState;
 import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.observation.Check;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.ReportBuilder;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.status.StatusCalculator;
 import io.kvcluster.proto.ring.MovePhase;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsoleTest {
-    private static final String ONE = "/clusters/ns/demo";
+    private static final String CLUSTER_PATH = "/clusters/ns/demo";
 
     private ConsoleFixture console = new ConsoleFixture("{replicas: 3}");
 
@@ -66,7 +66,7 @@ class ConsoleTest {
         HttpResponse<String> answer = console.get("/metrics");
         assertThat(answer.headers().firstValue("Content-Type").orElse("")).startsWith("text/plain");
         assertThat(answer.body()).contains("test_total 1.0");
-        assertThat(console.ask("GET", "/metrics", "Accept", "application/openmetrics-text; version=1.0.0")
+        assertThat(console.request("GET", "/metrics", "Accept", "application/openmetrics-text; version=1.0.0")
                         .headers()
                         .firstValue("Content-Type")
                         .orElse(""))
@@ -74,16 +74,16 @@ class ConsoleTest {
     }
 
     @Test
-    void theRootListsWhatThereIsAndSendsBrowsersToThePage() {
+    void rootListsEndpointsAndRedirectsBrowsers() {
         assertThat(console.json("/").get("endpoints").findValuesAsText("path"))
                 .contains("/nodes", "/mapping", "/ring", "/clusters/{namespace}/{cluster}/nodes", "/console");
-        HttpResponse<String> browser = console.ask("GET", "/", "Accept", "text/html,application/xhtml+xml");
+        HttpResponse<String> browser = console.request("GET", "/", "Accept", "text/html,application/xhtml+xml");
         assertThat(browser.statusCode()).isEqualTo(302);
         assertThat(browser.headers().firstValue("Location")).hasValue("console");
     }
 
     @Test
-    void anyOtherPathOrMethodIsAProblemThatSaysWhatThereIs() {
+    void unknownPathOrMethodListsTheValidOnes() {
         for (String path : List.of("/nothing", "/nodesX", "/nodes/", "/clusters/ns", "/clusters/ns/demo/x/y")) {
             HttpResponse<String> answer = console.get(path);
             assertThat(answer.statusCode()).as(path).isEqualTo(404);
@@ -92,22 +92,22 @@ class ConsoleTest {
             assertThat(problem.get("value").textValue()).isEqualTo(path);
             assertThat(problem.get("limit").textValue()).contains("/nodes, ");
         }
-        HttpResponse<String> post = console.ask("POST", "/nodes");
+        HttpResponse<String> post = console.request("POST", "/nodes");
         assertThat(post.statusCode()).isEqualTo(405);
         assertThat(post.headers().firstValue("Allow")).hasValue("GET, HEAD");
     }
 
     @Test
     void headIsServedWhereverGetIs() {
-        HttpResponse<String> head = console.sees().ask("HEAD", "/nodes");
+        HttpResponse<String> head = console.publishObservation().request("HEAD", "/nodes");
         assertThat(head.statusCode()).isEqualTo(200);
         assertThat(head.body()).isEmpty();
     }
 
     @Test
     void withoutTheConsoleHealthAndMetricsAreAllThatIsServed() {
-        restart(new ConsoleFixture("{replicas: 3}", false).sees());
-        for (String path : List.of("/console", "/nodes", "/ring", "/mapping?key=a", "/clusters", ONE)) {
+        restart(new ConsoleFixture("{replicas: 3}", false).publishObservation());
+        for (String path : List.of("/console", "/nodes", "/ring", "/mapping?key=a", "/clusters", CLUSTER_PATH)) {
             assertThat(console.get(path).statusCode()).as(path).isEqualTo(404);
         }
         assertThat(console.json("/").get("endpoints").findValuesAsText("path"))
@@ -116,9 +116,9 @@ class ConsoleTest {
     }
 
     @Test
-    void answersMayNeitherBeKeptNorFramedNorRun() {
+    void responsesForbidCachingFramingAndSniffing() {
         for (String path : List.of("/nodes", "/console", "/nothing")) {
-            var headers = console.sees().get(path).headers();
+            var headers = console.publishObservation().get(path).headers();
             assertThat(headers.firstValue("Cache-Control")).as(path).hasValue("no-store");
             assertThat(headers.firstValue("X-Content-Type-Options")).hasValue("nosniff");
             assertThat(headers.firstValue("Content-Security-Policy").orElse(""))
@@ -130,8 +130,8 @@ class ConsoleTest {
     // --- plan
 
     @Test
-    void thePlanTellsWhatAChangeWouldMoveAndBeginsNothing() {
-        JsonNode plan = console.sees().json("/plan?replicas=4");
+    void planPreviewsMovesWithoutStartingThem() {
+        JsonNode plan = console.publishObservation().json("/plan?replicas=4");
         assertThat(plan.get("goal").textValue()).isEqualTo("4 members, 3 copies, quorums 2/2");
         assertThat(plan.get("partitions").intValue()).isEqualTo(64);
         assertThat(plan.get("copies").intValue()).isEqualTo(48);
@@ -144,12 +144,13 @@ class ConsoleTest {
         assertThat(plan.at("/members/0/becomes").textValue()).isEqualTo("STAYS");
         assertThat(plan.get("obstacles")).isEmpty();
         assertThat(console.world.ring().epoch()).isEqualTo(1);
-        assertThat(console.json(ONE + "/plan?replicas=4").get("copies")).isEqualTo(plan.get("copies"));
+        assertThat(console.json(CLUSTER_PATH + "/plan?replicas=4").get("copies"))
+                .isEqualTo(plan.get("copies"));
     }
 
     @Test
-    void thePlanOfFewerOfAReplacementAndOfNothing() {
-        restart(new ConsoleFixture("{replicas: 5}").sees());
+    void plansScaleDownReplacementAndNoChange() {
+        restart(new ConsoleFixture("{replicas: 5}").publishObservation());
         JsonNode fewer = console.json("/plan?replicas=4");
         assertThat(fewer.at("/members/4/becomes").textValue()).isEqualTo("LEAVES");
         assertThat(fewer.at("/members/4/gets").intValue()).isZero();
@@ -164,13 +165,13 @@ class ConsoleTest {
     }
 
     @Test
-    void thePlanSaysWhatWouldHoldItUp() {
+    void planListsObstacles() {
         restart(new ConsoleFixture("{replicas: 4}"));
         console.world.dead("demo-2");
         console.world.load("demo-1", new Load(0, 10, 100, 1 << 30, 0, 0));
-        JsonNode plan = console.sees().json("/plan?replicas=3");
+        JsonNode plan = console.publishObservation().json("/plan?replicas=3");
         assertThat(plan.get("obstacles").toString()).contains("demo-2 is not serving", "has only 10 bytes free");
-        restart(new ConsoleFixture("{replicas: 3, topology: {zones: [a, b, c]}}").sees());
+        restart(new ConsoleFixture("{replicas: 3, topology: {zones: [a, b, c]}}").publishObservation());
         assertThat(console.json("/plan?zones=a,b").get("obstacles").toString())
                 .contains("spec.topology.zones does not list c, which has members");
     }
@@ -187,9 +188,9 @@ class ConsoleTest {
                 "replace=demo-9|replace 'demo-9' is invalid: it must be member names or store IDs",
                 "copies=3|parameter 'copies' is invalid: it must be one of the supported parameters (replicas, replicationFactor"
             })
-    void aPlanOfNonsenseIsRefusedByFieldValueAndRule(String row) {
+    void rejectsInvalidPlanWithFieldValueAndRule(String row) {
         String[] parts = row.split("\\|", 2);
-        HttpResponse<String> answer = console.sees().get("/plan?" + parts[0]);
+        HttpResponse<String> answer = console.publishObservation().get("/plan?" + parts[0]);
         assertThat(answer.statusCode()).isEqualTo(400);
         assertThat(ConsoleFixture.json(answer).get("detail").textValue()).startsWith(parts[1]);
     }
@@ -198,15 +199,15 @@ class ConsoleTest {
 
     @Test
     void nodesAreShownWithTheirLastHeartbeat() {
-        JsonNode answer = console.sees().json("/nodes");
+        JsonNode answer = console.publishObservation().json("/nodes");
         assertThat(answer.get("namespace").textValue()).isEqualTo("ns");
         assertThat(answer.get("cluster").textValue()).isEqualTo("demo");
         assertThat(answer.get("ringEpoch").longValue()).isEqualTo(1);
-        assertThat(answer.get("observedAt").textValue()).isEqualTo(World.NOW.toString());
+        assertThat(answer.get("observedAt").textValue()).isEqualTo(FakeKubernetes.NOW.toString());
         assertThat(answer.get("nodes")).hasSize(3);
         JsonNode node = answer.at("/nodes/0");
         assertThat(node.get("name").textValue()).isEqualTo("demo-0");
-        assertThat(node.get("storeId").textValue()).isEqualTo(World.storeId("demo-0"));
+        assertThat(node.get("storeId").textValue()).isEqualTo(FakeKubernetes.storeId("demo-0"));
         assertThat(node.get("address").textValue()).isEqualTo("10.0.0.1");
         assertThat(node.get("state").textValue()).isEqualTo("NORMAL");
         assertThat(node.get("status").textValue()).isEqualTo("UP");
@@ -218,12 +219,12 @@ class ConsoleTest {
             primaries += each.get("primaryPartitions").intValue();
         }
         assertThat(primaries).isEqualTo(64);
-        assertThat(console.json(ONE + "/nodes")).isEqualTo(answer);
+        assertThat(console.json(CLUSTER_PATH + "/nodes")).isEqualTo(answer);
     }
 
     @Test
-    void livenessIsOfTheMomentAndNotOfTheLastPass() {
-        console.sees();
+    void livenessUpdatesBetweenReconciliations() {
+        console.publishObservation();
         console.world.liveness("demo-1", Liveness.DOWN);
         assertThat(console.json("/nodes").at("/nodes/1/status").textValue()).isEqualTo("DOWN");
         console.world.liveness("demo-1", Liveness.UNKNOWN);
@@ -232,8 +233,8 @@ class ConsoleTest {
 
     @Test
     void aMemberWithoutItsPodOrItsDiskIsDown() {
-        console.world.podGone("demo-0").store("demo-1", "00000000000000ff").podLeaving("demo-2");
-        JsonNode nodes = console.sees().json("/nodes").get("nodes");
+        console.world.podGone("demo-0").store("demo-1", "00000000000000ff").podTerminating("demo-2");
+        JsonNode nodes = console.publishObservation().json("/nodes").get("nodes");
         assertThat(nodes.findValuesAsText("status")).containsExactly("DOWN", "DOWN", "DOWN");
         assertThat(nodes.findValuesAsText("state")).containsExactly("NORMAL", "LOST_STORE", "NORMAL");
         assertThat(nodes.at("/0/address").textValue()).isEmpty();
@@ -241,14 +242,14 @@ class ConsoleTest {
 
     @Test
     void podsThatAreNoMembersAreShownToo() {
-        restart(new ConsoleFixture(World.started("{replicas: 3}"), true, 0).sees());
+        restart(new ConsoleFixture(FakeKubernetes.started("{replicas: 3}"), true, 0).publishObservation());
         JsonNode before = console.json("/nodes");
         assertThat(before.get("ringEpoch").longValue()).isZero();
         assertThat(before.get("nodes").findValuesAsText("name")).containsExactly("demo-0", "demo-1", "demo-2");
         assertThat(before.get("nodes").findValuesAsText("state")).containsOnly("PENDING");
         restart(new ConsoleFixture("{replicas: 3}"));
         console.world.withSpec("{replicas: 4}").startPod("demo-3", "hash");
-        JsonNode fourth = console.sees().json("/nodes").at("/nodes/3");
+        JsonNode fourth = console.publishObservation().json("/nodes").at("/nodes/3");
         assertThat(fourth.get("name").textValue()).isEqualTo("demo-3");
         assertThat(fourth.get("state").textValue()).isEqualTo("PENDING");
         assertThat(fourth.get("partitions").intValue()).isZero();
@@ -258,7 +259,7 @@ class ConsoleTest {
 
     @Test
     void theMappingOfAKeyNamesItsReplicas() {
-        JsonNode mapping = console.sees().json("/mapping?key=key%201");
+        JsonNode mapping = console.publishObservation().json("/mapping?key=key%201");
         Ring ring = console.world.ring();
         int partition = ring.partitionOf("key 1".getBytes(StandardCharsets.UTF_8));
         assertThat(mapping.get("key").textValue()).isEqualTo("key 1");
@@ -279,7 +280,7 @@ class ConsoleTest {
                         .get("partition")
                         .intValue())
                 .isEqualTo(partition);
-        assertThat(console.json(ONE + "/mapping?key=key+1")).isEqualTo(mapping);
+        assertThat(console.json(CLUSTER_PATH + "/mapping?key=key+1")).isEqualTo(mapping);
     }
 
     @Test
@@ -287,7 +288,7 @@ class ConsoleTest {
         int partition = console.world.ring().partitionOf("k".getBytes(StandardCharsets.UTF_8));
         leads("demo-1", partition, new LeaderState(2, 10, 3));
         leads("demo-2", partition, new LeaderState(2, 9, 0));
-        JsonNode mapping = console.sees().json("/mapping?key=k");
+        JsonNode mapping = console.publishObservation().json("/mapping?key=k");
         assertThat(mapping.path("leader").textValue()).isEqualTo("demo-1");
         assertThat(mapping.path("term").textValue()).isEqualTo("2.10");
         JsonNode node = console.json("/nodes").at("/nodes/1");
@@ -305,21 +306,21 @@ class ConsoleTest {
         int partition = console.world.ring().partitionOf("k".getBytes(StandardCharsets.UTF_8));
         Ring moving = MovingRing.of(console.world.ring(), MovePhase.READ_NEW, partition);
         console.world.writeRing(moving).serveAll();
-        JsonNode mapping = console.sees().json("/mapping?key=k");
+        JsonNode mapping = console.publishObservation().json("/mapping?key=k");
         assertThat(mapping.get("replicas").findValuesAsText("name")).doesNotContain("demo-3");
         assertThat(mapping.at("/move/phase").textValue()).isEqualTo("READ_NEW");
         assertThat(mapping.at("/move/copyEpoch").longValue()).isEqualTo(1);
         assertThat(mapping.at("/move/replicas/0/name").textValue()).isEqualTo("demo-3");
         assertThat(mapping.at("/move/replicas/0/state").textValue()).isEqualTo("JOINING");
-        JsonNode move = console.json(ONE).at("/moves/0");
+        JsonNode move = console.json(CLUSTER_PATH).at("/moves/0");
         assertThat(move.get("partition").intValue()).isEqualTo(partition);
         assertThat(move.get("to").get(0).textValue()).isEqualTo("demo-3");
-        assertThat(console.json(ONE).get("movesInAll").intValue()).isEqualTo(1);
+        assertThat(console.json(CLUSTER_PATH).get("movesInAll").intValue()).isEqualTo(1);
     }
 
     @Test
-    void aKeyThatIsNoneIsRefusedWithFieldValueAndRule() {
-        console.sees();
+    void rejectsInvalidKeyWithFieldValueAndRule() {
+        console.publishObservation();
         refused("/mapping", "KEY_EMPTY", "key", "1..4096 bytes");
         refused("/mapping?key=", "KEY_EMPTY", "key", "1..4096 bytes");
         refused("/mapping?key=" + "k".repeat(4097), "KEY_TOO_LARGE", "key", "1..4096 bytes");
@@ -352,8 +353,8 @@ class ConsoleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"GET /mapping?key=%zz", "GET /mapping?key=%+1", "GET /mapping?key=caf\u00e9"})
-    void whatIsNoUrlAtAllIsRefusedToo(String line) throws Exception {
-        console.sees();
+    void rejectsMalformedUrl(String line) throws Exception {
+        console.publishObservation();
         try (java.net.Socket socket = new java.net.Socket("127.0.0.1", console.port())) {
             socket.getOutputStream()
                     .write((line + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
@@ -366,18 +367,18 @@ class ConsoleTest {
     // --- ring
 
     @Test
-    void theRingIsItsCanonicalTextAndSaysOfWhenItIs() {
-        HttpResponse<String> answer = console.sees().get("/ring");
+    void servesCanonicalRingWithObservationTime() {
+        HttpResponse<String> answer = console.publishObservation().get("/ring");
         assertThat(answer.statusCode()).isEqualTo(200);
         assertThat(RingJson.read(answer.body())).isEqualTo(new RingCheck.Valid(console.world.ring()));
-        assertThat(answer.headers().firstValue("X-KV-Observed-At")).hasValue(World.NOW.toString());
+        assertThat(answer.headers().firstValue("X-KV-Observed-At")).hasValue(FakeKubernetes.NOW.toString());
         assertThat(answer.headers().firstValue("X-KV-Stale")).hasValue("false");
-        assertThat(console.get(ONE + "/ring").body()).isEqualTo(answer.body());
+        assertThat(console.get(CLUSTER_PATH + "/ring").body()).isEqualTo(answer.body());
     }
 
     @Test
-    void withoutARingMappingAndRingSaySo() {
-        restart(new ConsoleFixture(World.started("{replicas: 3}"), true, 0).sees());
+    void mappingAndRingAreUnavailableWithoutARing() {
+        restart(new ConsoleFixture(FakeKubernetes.started("{replicas: 3}"), true, 0).publishObservation());
         for (String path : List.of("/ring", "/mapping?key=a")) {
             HttpResponse<String> answer = console.get(path);
             assertThat(answer.statusCode()).isEqualTo(503);
@@ -392,19 +393,19 @@ class ConsoleTest {
     void aClusterThatIsNotThereIsNotFound() {
         assertThat(console.get("/nodes").body()).contains("CLUSTER_NOT_FOUND", "there is no KvCluster yet");
         assertThat(console.json("/clusters").get("clusters")).isEmpty();
-        HttpResponse<String> other = console.sees().get("/clusters/ns/other/nodes");
+        HttpResponse<String> other = console.publishObservation().get("/clusters/ns/other/nodes");
         assertThat(other.statusCode()).isEqualTo(404);
         assertThat(ConsoleFixture.json(other).get("value").textValue()).isEqualTo("ns/other");
     }
 
     @Test
     void ofSeveralClustersOneMustBeNamed() {
-        console.sees().seesToo("other", "demo");
+        console.publishObservation().publishOtherCluster("other", "demo");
         HttpResponse<String> answer = console.get("/nodes");
         assertThat(answer.statusCode()).isEqualTo(400);
         assertThat(ConsoleFixture.json(answer).get("reason").textValue()).isEqualTo("CLUSTER_NOT_NAMED");
         assertThat(answer.body()).contains("/clusters/{namespace}/{cluster}/nodes", "(now 2)");
-        assertThat(console.json(ONE + "/nodes").get("nodes")).hasSize(3);
+        assertThat(console.json(CLUSTER_PATH + "/nodes").get("nodes")).hasSize(3);
         JsonNode list = console.json("/clusters").get("clusters");
         assertThat(list.findValuesAsText("namespace")).containsExactly("ns", "other");
         assertThat(list.at("/0/membersUp").intValue()).isEqualTo(3);
@@ -412,17 +413,17 @@ class ConsoleTest {
 
     /** A cluster that never had a valid spec has no observation, but the console must show the reason. */
     @Test
-    void aClusterWithAWrongSpecIsShownWithWhatItWaitsFor() {
-        World world = World.justApplied("{replicas: 3}");
-        console.lastPasses.reported(
+    void showsClusterWithInvalidSpecAndItsBlocker() {
+        FakeKubernetes world = FakeKubernetes.justApplied("{replicas: 3}");
+        console.reconciliations.reported(
                 new ClusterKey("ns", "demo"),
                 StatusCalculator.invalid(
                         world.cluster(),
                         new io.kvcluster.operator.observation.EffectiveSpec(
                                 Optional.empty(), List.of("spec.replicas is 0 but must be 1 or more")),
-                        World.NOW),
-                World.NOW);
-        JsonNode cluster = console.json(ONE);
+                        FakeKubernetes.NOW),
+                FakeKubernetes.NOW);
+        JsonNode cluster = console.json(CLUSTER_PATH);
         assertThat(cluster.get("phase").textValue()).isEqualTo("Invalid");
         assertThat(cluster.at("/blockedBy/0/check").textValue()).isEqualTo("InvalidSpec");
         assertThat(cluster.get("nodes")).isEmpty();
@@ -430,23 +431,24 @@ class ConsoleTest {
     }
 
     @Test
-    void theOverviewTellsWhatTheLastPassCameTo() {
+    void overviewShowsStatusOfLastReconciliation() {
         console.world.dead("demo-1");
-        var look = console.sees().world.observe();
-        console.lastPasses.reported(
+        var look = console.publishObservation().world.observe();
+        console.reconciliations.reported(
                 look.key(),
                 StatusCalculator.of(
                         look,
                         List.of(new Wait(Check.QUORUM_RULE, "Pod/demo-0", "too few are live", "demo-1 back")),
                         true,
-                        new MoveProgress.InProgress("ScaleUp", "6 members", 8, 40, 1 << 30, "", ConsoleFixture.AHEAD)),
-                World.NOW);
-        JsonNode cluster = console.json(ONE);
+                        new MoveProgress.InProgress(
+                                "ScaleUp", "6 members", 8, 40, 1 << 30, "", ConsoleFixture.PENDING_CHANGES)),
+                FakeKubernetes.NOW);
+        JsonNode cluster = console.json(CLUSTER_PATH);
         assertThat(cluster.get("phase").textValue()).isEqualTo("Degraded");
         assertThat(cluster.get("partitions").intValue()).isEqualTo(64);
         assertThat(cluster.get("underReplicatedPartitions").intValue()).isEqualTo(64);
         assertThat(cluster.at("/blockedBy/0/check").textValue()).isEqualTo("QuorumRule");
-        assertThat(cluster.at("/blockedBy/0/since").textValue()).isEqualTo(World.NOW.toString());
+        assertThat(cluster.at("/blockedBy/0/since").textValue()).isEqualTo(FakeKubernetes.NOW.toString());
         assertThat(cluster.get("conditions").findValuesAsText("type"))
                 .containsExactly("Ready", "Available", "Progressing", "Degraded", "Warning");
         assertThat(cluster.at("/operation/type").textValue()).isEqualTo("ScaleUp");
@@ -458,10 +460,10 @@ class ConsoleTest {
     // --- standby and staleness
 
     @Test
-    void aStandbyShowsNothingAndSaysWhoLeads() {
-        console.sees();
+    void standbyHidesClustersAndNamesTheLeader() {
+        console.publishObservation();
         console.role = new OperatorRole.Standby(Optional.of("kv-operator-7"));
-        for (String path : List.of("/nodes", "/mapping?key=a", "/ring", "/clusters", ONE)) {
+        for (String path : List.of("/nodes", "/mapping?key=a", "/ring", "/clusters", CLUSTER_PATH)) {
             HttpResponse<String> answer = console.get(path);
             assertThat(answer.statusCode()).as(path).isEqualTo(503);
             JsonNode problem = ConsoleFixture.json(answer);
@@ -478,18 +480,18 @@ class ConsoleTest {
     }
 
     @Test
-    void whatIsNotOfNowIsMarkedStale() {
-        console.sees();
-        console.now = World.NOW.plus(ClusterViews.STALE_AFTER);
+    void marksOutdatedResponsesStale() {
+        console.publishObservation();
+        console.now = FakeKubernetes.NOW.plus(ClusterViews.STALE_AFTER);
         assertThat(console.json("/nodes").get("stale").booleanValue()).isFalse();
         console.now = console.now.plus(Duration.ofSeconds(1));
         JsonNode late = console.json("/nodes");
         assertThat(late.get("stale").booleanValue()).isTrue();
         assertThat(late.get("staleBecause").textValue()).isEqualTo("no reconciliation has succeeded for 31 s");
         assertThat(console.get("/ring").headers().firstValue("X-KV-Stale")).hasValue("true");
-        console.now = World.NOW;
+        console.now = FakeKubernetes.NOW;
         console.role = new OperatorRole.Leading(false);
-        for (String path : List.of("/nodes", "/mapping?key=a", ONE)) {
+        for (String path : List.of("/nodes", "/mapping?key=a", CLUSTER_PATH)) {
             JsonNode answer = console.json(path);
             assertThat(answer.get("stale").booleanValue()).isTrue();
             assertThat(answer.get("staleBecause").textValue()).contains("watch on the API server is broken");

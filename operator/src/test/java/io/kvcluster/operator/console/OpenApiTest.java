@@ -9,8 +9,8 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.observation.Check;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.status.StatusCalculator;
 import io.kvcluster.proto.ring.MovePhase;
 import java.net.http.HttpResponse;
@@ -71,29 +71,30 @@ class OpenApiTest {
     }
 
     @Test
-    void everyAnswerIsOneThatIsDescribedAndEveryDescribedStatusIsGiven() {
-        paths().forEach(path -> covers(path, filled(path) + "?nonsense=1"));
-        paths().forEach(path -> covers(path, asked(path)));
-        paths().forEach(path -> covers(path, console.ask("GET", asked(path), "Origin", "https://other.example")));
-        covers("/clusters/{namespace}/{cluster}/nodes", "/clusters/ns/other/nodes");
-        covers("/", console.ask("GET", "/", "Accept", "text/html"));
-        covers("/metrics", console.ask("GET", "/metrics", "Accept", "application/openmetrics-text"));
-        console.sees();
-        paths().forEach(path -> covers(path, asked(path)));
-        inTrouble();
-        paths().forEach(path -> covers(path, asked(path)));
-        covers("/mapping", "/mapping?key=a2V5&keyEncoding=base64url");
+    void responsesMatchTheDocumentAndCoverEveryStatus() {
+        paths().forEach(path -> assertDocumented(path, filled(path) + "?nonsense=1"));
+        paths().forEach(path -> assertDocumented(path, requestPath(path)));
+        paths().forEach(path ->
+                assertDocumented(path, console.request("GET", requestPath(path), "Origin", "https://other.example")));
+        assertDocumented("/clusters/{namespace}/{cluster}/nodes", "/clusters/ns/other/nodes");
+        assertDocumented("/", console.request("GET", "/", "Accept", "text/html"));
+        assertDocumented("/metrics", console.request("GET", "/metrics", "Accept", "application/openmetrics-text"));
+        console.publishObservation();
+        paths().forEach(path -> assertDocumented(path, requestPath(path)));
+        populateOptionalFields();
+        paths().forEach(path -> assertDocumented(path, requestPath(path)));
+        assertDocumented("/mapping", "/mapping?key=a2V5&keyEncoding=base64url");
         console.role = new OperatorRole.Standby(Optional.of("kv-operator-7"));
         console.live = false;
         console.ready = false;
-        paths().forEach(path -> covers(path, asked(path)));
+        paths().forEach(path -> assertDocumented(path, requestPath(path)));
         restartWithoutRing();
-        paths().forEach(path -> covers(path, asked(path)));
-        assertThat(neverAnswered()).isEmpty();
+        paths().forEach(path -> assertDocumented(path, requestPath(path)));
+        assertThat(uncoveredResponses()).isEmpty();
     }
 
     /** Puts the cluster into a state in which every optional response field is present. */
-    private void inTrouble() {
+    private void populateOptionalFields() {
         console.world.writeRing(MovingRing.of(
                 console.world.ring(), MovePhase.READ_NEW, IntStream.range(0, 64).toArray()));
         console.world
@@ -102,28 +103,34 @@ class OpenApiTest {
                 .store("demo-2", "00000000000000ff")
                 .podGone("demo-0");
         console.role = new OperatorRole.Leading(false);
-        var look = console.sees().world.observe();
-        console.lastPasses.reported(
+        var look = console.publishObservation().world.observe();
+        console.reconciliations.reported(
                 look.key(),
                 StatusCalculator.of(
                         look,
                         List.of(new Wait(Check.QUORUM_RULE, "Pod/demo-0", "too few", "more")),
                         true,
                         new MoveProgress.InProgress(
-                                "ScaleUp", "6 members", 64, 40, 1 << 30, "proofs of copies", ConsoleFixture.AHEAD)),
-                World.NOW);
+                                "ScaleUp",
+                                "6 members",
+                                64,
+                                40,
+                                1 << 30,
+                                "proofs of copies",
+                                ConsoleFixture.PENDING_CHANGES)),
+                FakeKubernetes.NOW);
     }
 
     private void restartWithoutRing() {
         console.close();
-        console = new ConsoleFixture(World.started("{replicas: 3}"), true, 0).sees();
+        console = new ConsoleFixture(FakeKubernetes.started("{replicas: 3}"), true, 0).publishObservation();
     }
 
-    private void covers(String path, String asked) {
-        covers(path, console.get(asked));
+    private void assertDocumented(String path, String asked) {
+        assertDocumented(path, console.get(asked));
     }
 
-    private void covers(String path, HttpResponse<String> answer) {
+    private void assertDocumented(String path, HttpResponse<String> answer) {
         String what = path + " " + answer.statusCode();
         JsonNode response =
                 document.get("paths").get(path).at("/get/responses").path(String.valueOf(answer.statusCode()));
@@ -148,7 +155,7 @@ class OpenApiTest {
         }
     }
 
-    private TreeSet<String> neverAnswered() {
+    private TreeSet<String> uncoveredResponses() {
         TreeSet<String> documented = new TreeSet<>();
         paths().forEach(path -> document.get("paths")
                 .get(path)
@@ -184,7 +191,7 @@ class OpenApiTest {
         return path.replace("{namespace}", "ns").replace("{cluster}", "demo");
     }
 
-    private static String asked(String path) {
+    private static String requestPath(String path) {
         return filled(path) + (path.endsWith("/mapping") ? "?key=a" : "");
     }
 }

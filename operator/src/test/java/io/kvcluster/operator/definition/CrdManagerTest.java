@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 /** Checks the log output of CRD updates. */
 @EnableKubernetesMockClient
 class CrdManagerTest {
-    private static final String PATH = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/" + CrdManager.NAME;
+    private static final String PATH = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/" + InstalledCrd.NAME;
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(CrdManager.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(InstalledCrd.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private KubernetesClient client;
     private KubernetesMockServer server;
@@ -56,7 +56,7 @@ class CrdManagerTest {
                                 .build())
                 .always();
 
-        CrdManager definition = new CrdManager(client, InstantSource.system());
+        InstalledCrd definition = new InstalledCrd(client, InstantSource.system());
         definition.installOrUpgrade();
         definition.installOrUpgrade();
 
@@ -71,7 +71,7 @@ class CrdManagerTest {
         CustomResourceDefinition older = serveOlderDefinition();
         server.expect().put().withPath(PATH).andReturn(200, older).once();
 
-        new CrdManager(client, InstantSource.system()).installOrUpgrade();
+        new InstalledCrd(client, InstantSource.system()).installOrUpgrade();
 
         assertThat(log.list.getFirst().getFormattedMessage()).matches("event=crd-updated revision=[1-9][0-9]* was=0");
     }

@@ -22,11 +22,11 @@ public final class FakeNodeAdmin implements NodeAdmin {
     private final Map<String, Liveness> liveness = new HashMap<>();
     private final Map<String, Publication> acknowledged = new HashMap<>();
     private final Map<String, RingCheck> rings = new HashMap<>();
-    private final Map<String, PushOutcome> answers = new HashMap<>();
+    private final Map<String, PushOutcome> pushOutcomes = new HashMap<>();
     private final Map<String, Instant> steadySince = new HashMap<>();
     private final List<NodeTarget> pushedTo = new ArrayList<>();
     private Set<NodeTarget> watched = Set.of();
-    private boolean deaf;
+    private boolean watchesHidden;
     private Instant watchedSince = LONG_AGO;
 
     public void report(String uid, NodeReport report) {
@@ -42,7 +42,7 @@ public final class FakeNodeAdmin implements NodeAdmin {
         steadySince.put(uid, instant);
     }
 
-    public void acknowledgedNothing(String uid) {
+    public void clearAcknowledgement(String uid) {
         acknowledged.remove(uid);
     }
 
@@ -60,13 +60,13 @@ public final class FakeNodeAdmin implements NodeAdmin {
     }
 
     /** Hides all watch states, as before the first watch is opened. */
-    public void deaf(boolean value) {
-        deaf = value;
+    public void hideWatches(boolean value) {
+        watchesHidden = value;
     }
 
     /** Sets the outcome of ring pushes to the pod. By default, pushes are acknowledged. */
-    public void answer(String pod, PushOutcome outcome) {
-        answers.put(pod, outcome);
+    public void setPushOutcome(String pod, PushOutcome outcome) {
+        pushOutcomes.put(pod, outcome);
     }
 
     public List<NodeTarget> pushedTo() {
@@ -78,7 +78,7 @@ public final class FakeNodeAdmin implements NodeAdmin {
     }
 
     /** Marks the current ring and addresses as acknowledged by every pod. */
-    public void acknowledgeWhatIsPushed(Observation world) {
+    public void acknowledgeCurrentRing(Observation world) {
         Map<String, String> hints = new HashMap<>();
         for (Member member : world.ring().orElseThrow().members()) {
             world.pod(member.getName())
@@ -105,7 +105,7 @@ public final class FakeNodeAdmin implements NodeAdmin {
     @Override
     public Map<String, WatchState> states(ClusterKey cluster) {
         Map<String, WatchState> states = new HashMap<>();
-        if (deaf) {
+        if (watchesHidden) {
             return states;
         }
         watched.forEach(target -> states.put(
@@ -135,7 +135,7 @@ public final class FakeNodeAdmin implements NodeAdmin {
         synchronized (pushedTo) {
             pushedTo.add(node);
         }
-        return answers.getOrDefault(
+        return pushOutcomes.getOrDefault(
                 node.pod(), new PushOutcome.Acknowledged(publication.ring().epoch()));
     }
 

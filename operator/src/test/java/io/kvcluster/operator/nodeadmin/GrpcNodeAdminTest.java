@@ -12,7 +12,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.kvcluster.operator.observation.World;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.proto.admin.CopyStatus;
 import io.kvcluster.proto.admin.DrainStatus;
@@ -80,7 +80,8 @@ class GrpcNodeAdminTest {
 
     @Test
     void aNodeThatReportsIsUpWithItsReport() {
-        node.says(report(1).addPeers(PeerView.newBuilder().setStoreId("bb").setUp(true)));
+        node.sendStatus(
+                report(1).addPeers(PeerView.newBuilder().setStoreId("bb").setUp(true)));
         awaitLiveness(Liveness.UP);
         NodeReport report = state().report().orElseThrow();
         assertThat(report.storeId()).isEqualTo("00000000000000aa");
@@ -92,10 +93,10 @@ class GrpcNodeAdminTest {
 
     @Test
     void partitionHealthIsCarriedAndAChangeTriggersAReconciliation() {
-        node.says(report(1));
+        node.sendStatus(report(1));
         await().until(() -> changes.get() == 1);
         assertThat(state().report().orElseThrow().health()).isEmpty();
-        node.says(report(1)
+        node.sendStatus(report(1)
                 .setHealth(PartitionHealth.newBuilder()
                         .addLeaderless(1)
                         .addIncomplete(2)
@@ -110,19 +111,20 @@ class GrpcNodeAdminTest {
     @Test
     void aFinishedRepairRestartsTheSteadyPeriodButLoadDoesNot() {
         Instant start = time.instant();
-        node.says(report(1).setHealth(PartitionHealth.newBuilder().addSuspect(3)));
+        node.sendStatus(report(1).setHealth(PartitionHealth.newBuilder().addSuspect(3)));
         awaitLiveness(Liveness.UP);
         time.advance(ofSeconds(1));
-        node.says(report(1).setKeys(7).setHealth(PartitionHealth.newBuilder().addSuspect(3)));
+        node.sendStatus(
+                report(1).setKeys(7).setHealth(PartitionHealth.newBuilder().addSuspect(3)));
         await().until(() -> state().report().orElseThrow().load().keys() == 7);
         assertThat(state().steadySince()).isEqualTo(start);
-        node.says(report(1).setHealth(PartitionHealth.getDefaultInstance()));
+        node.sendStatus(report(1).setHealth(PartitionHealth.getDefaultInstance()));
         await().until(() -> state().steadySince().equals(start.plusSeconds(1)));
     }
 
     @Test
-    void whatANodeSaysOfMovesIsCarried() {
-        node.says(report(7)
+    void convertsMoveStatus() {
+        node.sendStatus(report(7)
                 .setIncarnation(3)
                 .setLogBytes(99)
                 .setFollowsMoves(true)
@@ -155,8 +157,8 @@ class GrpcNodeAdminTest {
     }
 
     @Test
-    void whatANodeDoesNotSayOfMovesIsUnknownAndNotNothing() {
-        node.says(report(1));
+    void absentMoveStatusIsUnknown() {
+        node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
         assertThat(state().report().orElseThrow().moves()).isEqualTo(NodeReport.Moves.UNKNOWN);
         assertThat(NodeReport.Moves.UNKNOWN.supported()).isFalse();
@@ -165,29 +167,29 @@ class GrpcNodeAdminTest {
 
     @Test
     void proofsWakeTheListenerAndCountsDoNot() {
-        node.says(report(1).setDrain(DrainStatus.newBuilder().setHeldRecords(500)));
+        node.sendStatus(report(1).setDrain(DrainStatus.newBuilder().setHeldRecords(500)));
         awaitLiveness(Liveness.UP);
         await().until(() -> changes.get() == 1);
-        node.says(report(1)
+        node.sendStatus(report(1)
                 .setKeys(7)
                 .setLogBytes(5)
                 .setDrain(DrainStatus.newBuilder().setHeldRecords(499)));
         await().until(() -> state().report().orElseThrow().load().keys() == 7);
         assertThat(changes).hasValue(1);
-        node.says(report(1).setDrain(DrainStatus.newBuilder()));
+        node.sendStatus(report(1).setDrain(DrainStatus.newBuilder()));
         await().until(() -> changes.get() == 2);
-        node.says(report(1)
+        node.sendStatus(report(1)
                 .setDrain(DrainStatus.newBuilder())
                 .addCopies(CopyStatus.newBuilder().setCopyEpoch(4)));
         await().until(() -> changes.get() == 3);
-        node.says(report(1)
+        node.sendStatus(report(1)
                 .setDrain(DrainStatus.newBuilder())
                 .addCopies(CopyStatus.newBuilder()
                         .setCopyEpoch(4)
                         .setComplete(true)
                         .setKeys(1)));
         await().until(() -> changes.get() == 4);
-        node.says(report(1)
+        node.sendStatus(report(1)
                 .setKeys(8)
                 .setDrain(DrainStatus.newBuilder())
                 .addCopies(CopyStatus.newBuilder()
@@ -199,14 +201,14 @@ class GrpcNodeAdminTest {
     }
 
     @Test
-    void nothingIsKnownOfANodeBeforeItSaidSomething() {
+    void livenessIsUnknownBeforeTheFirstReport() {
         await().untilAsserted(() -> assertThat(node.streams).isNotEmpty());
         assertThat(state().liveness()).isEqualTo(Liveness.UNKNOWN);
     }
 
     @Test
-    void aNodeWhoseProcessEndedIsDownWithoutWaitingForTheSilence() {
-        node.says(report(1));
+    void stoppedNodeIsDownWithoutWaitingForTimeout() {
+        node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
         node.stop();
         time.runUntil(() -> state().liveness() == Liveness.DOWN, ofSeconds(2));
@@ -215,7 +217,7 @@ class GrpcNodeAdminTest {
 
     @Test
     void aNodeThatIsBackIsUpWithinTwoSeconds() throws IOException {
-        node.says(report(1));
+        node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
         int port = node.port;
         node.stop();
@@ -223,13 +225,13 @@ class GrpcNodeAdminTest {
         time.advance(ofSeconds(30));
         node.start(port);
         time.runUntil(() -> !node.streams.isEmpty(), ofSeconds(2));
-        node.says(report(1));
+        node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
     }
 
     @Test
     void aNodeThatFallsSilentIsDownBeforeDownAfterIsOver() {
-        node.says(report(1));
+        node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
         time.advance(ofSeconds(4));
         await().during(ofMillis(300)).until(() -> state().liveness() == Liveness.UP);
@@ -239,19 +241,19 @@ class GrpcNodeAdminTest {
     }
 
     @Test
-    void aSilentStreamIsGivenUpAndTheNodeIsDialledAgain() {
-        node.says(report(1));
+    void cancelsSilentStreamAndReconnects() {
+        node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
         time.advance(ofSeconds(6));
         awaitLiveness(Liveness.DOWN);
         await().until(() -> node.streams.size() == 2);
         assertThat(node.streams.getFirst().isCancelled()).isTrue();
-        node.says(report(1));
+        node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
     }
 
     @Test
-    void aNodeThatNeverAnswersIsDownInTheEnd() {
+    void nodeThatNeverRespondsIsEventuallyDown() {
         node.stop();
         admin.watch(CLUSTER, Set.of(new NodeTarget("demo-1", "uid-1", "127.0.0.1")), DOWN_AFTER);
         time.runUntil(
@@ -261,21 +263,21 @@ class GrpcNodeAdminTest {
     }
 
     @Test
-    void onlyNewsThatMayDecideSomethingWakesTheListener() {
-        node.says(report(1));
+    void onlyRelevantChangesNotifyTheListener() {
+        node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
         await().until(() -> changes.get() == 1);
         time.advance(ofSeconds(1));
-        node.says(report(1).setKeys(77).setDurableLsn(5));
+        node.sendStatus(report(1).setKeys(77).setDurableLsn(5));
         await().until(() -> state().report().orElseThrow().load().keys() == 77);
         assertThat(changes).hasValue(1);
-        node.says(report(2));
+        node.sendStatus(report(2));
         await().until(() -> changes.get() == 2);
     }
 
     @Test
     void aPodOfTheSameNameIsAnotherNode() {
-        node.says(report(1));
+        node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
         admin.watch(CLUSTER, Set.of(new NodeTarget("demo-0", "uid-new", "127.0.0.1")), DOWN_AFTER);
         await().until(() -> admin.states(CLUSTER).containsKey("uid-new"));
@@ -285,7 +287,7 @@ class GrpcNodeAdminTest {
 
     @Test
     void aForgottenClusterIsNotWatched() {
-        node.says(report(1));
+        node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
         admin.forget(CLUSTER);
         await().until(() -> admin.states(CLUSTER).isEmpty());
@@ -294,11 +296,11 @@ class GrpcNodeAdminTest {
 
     @Test
     void aRingIsAcknowledgedWithItsAddresses() {
-        Ring ring = World.settled("{replicas: 3}").ring();
+        Ring ring = FakeKubernetes.settled("{replicas: 3}").ring();
         Publication publication = new Publication(ring, Map.of("aa", "10.0.0.1"));
-        node.says(report(1));
+        node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
-        node.answer.set(PushRingResponse.newBuilder()
+        node.pushResponse.set(PushRingResponse.newBuilder()
                 .setVerdict(Verdict.ACCEPTED)
                 .setEpoch(1)
                 .build());
@@ -316,23 +318,25 @@ class GrpcNodeAdminTest {
             value = Verdict.class,
             names = {"OLDER", "FORK", "OTHER_CLUSTER", "INVALID", "VERDICT_UNSPECIFIED"})
     void aRefusalIsNoAcknowledgement(Verdict verdict) {
-        node.answer.set(PushRingResponse.newBuilder()
+        node.pushResponse.set(PushRingResponse.newBuilder()
                 .setVerdict(verdict)
                 .setMessage("why")
                 .build());
-        node.says(report(1));
+        node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
-        Publication publication = new Publication(World.settled("{replicas: 3}").ring(), Map.of());
+        Publication publication =
+                new Publication(FakeKubernetes.settled("{replicas: 3}").ring(), Map.of());
         assertThat(admin.push(CLUSTER, TARGET, publication)).isEqualTo(new PushOutcome.Refused(verdict.name(), "why"));
         assertThat(state().acknowledged()).isEmpty();
     }
 
     @Test
-    void aNodeThatIsNotReadyOrNotThereFails() {
-        Publication publication = new Publication(World.settled("{replicas: 3}").ring(), Map.of());
-        node.says(report(1));
+    void pushFailsIfNodeIsNotReadyOrUnreachable() {
+        Publication publication =
+                new Publication(FakeKubernetes.settled("{replicas: 3}").ring(), Map.of());
+        node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
-        node.answer.set(
+        node.pushResponse.set(
                 PushRingResponse.newBuilder().setVerdict(Verdict.NOT_READY).build());
         assertThat(admin.push(CLUSTER, TARGET, publication)).isInstanceOf(PushOutcome.Failed.class);
         node.stop();
@@ -342,8 +346,8 @@ class GrpcNodeAdminTest {
     }
 
     @Test
-    void aRingIsFetchedAndJudged() {
-        Ring ring = World.settled("{replicas: 3}").ring();
+    void fetchesAndValidatesRing() {
+        Ring ring = FakeKubernetes.settled("{replicas: 3}").ring();
         assertThat(admin.fetchRing(TARGET)).as("the node has no ring").isEmpty();
         node.ring.set(FetchRingResponse.newBuilder().setRing(ring.table()).build());
         assertThat(admin.fetchRing(TARGET)).contains(new RingCheck.Valid(ring));
@@ -389,7 +393,7 @@ class GrpcNodeAdminTest {
 
     /** A manually advanced clock for the watches. */
     private static final class TestTime implements InstantSource {
-        private volatile Instant now = World.NOW;
+        private volatile Instant now = FakeKubernetes.NOW;
 
         @Override
         public Instant instant() {
@@ -418,7 +422,7 @@ class GrpcNodeAdminTest {
     /** A node admin service whose responses are set by the test. */
     private static final class Node extends NodeAdminServiceGrpc.NodeAdminServiceImplBase {
         final List<ServerCallStreamObserver<NodeStatus>> streams = new CopyOnWriteArrayList<>();
-        final AtomicReference<PushRingResponse> answer = new AtomicReference<>();
+        final AtomicReference<PushRingResponse> pushResponse = new AtomicReference<>();
         final AtomicReference<PushRingRequest> pushed = new AtomicReference<>();
         final AtomicReference<FetchRingResponse> ring = new AtomicReference<>(FetchRingResponse.getDefaultInstance());
         private Server server;
@@ -438,7 +442,7 @@ class GrpcNodeAdminTest {
         }
 
         /** Waits for an open stream and sends the status on the newest one. */
-        void says(NodeStatus.Builder status) {
+        void sendStatus(NodeStatus.Builder status) {
             await().until(() -> !streams.isEmpty() && !streams.getLast().isCancelled());
             streams.getLast().onNext(status.build());
         }
@@ -453,11 +457,11 @@ class GrpcNodeAdminTest {
         @Override
         public void pushRing(PushRingRequest request, StreamObserver<PushRingResponse> responses) {
             pushed.set(request);
-            if (answer.get() == null) {
+            if (pushResponse.get() == null) {
                 responses.onError(Status.INTERNAL.asRuntimeException());
                 return;
             }
-            responses.onNext(answer.get());
+            responses.onNext(pushResponse.get());
             responses.onCompleted();
         }
 

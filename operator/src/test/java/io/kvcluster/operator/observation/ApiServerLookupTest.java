@@ -28,14 +28,14 @@ class ApiServerLookupTest {
 
     private KubernetesClient client;
     private KubernetesMockServer server;
-    private Instant now = World.NOW;
+    private Instant now = FakeKubernetes.NOW;
 
-    private ApiServerLookup site(boolean readsNodes) {
+    private ApiServerLookup lookup(boolean readsNodes) {
         return new ApiServerLookup(client, readsNodes, () -> now);
     }
 
     @Test
-    void aNamespaceIsAskedOnceInAWhile() {
+    void cachesNamespaceLookupUntilExpiry() {
         server.expect()
                 .get()
                 .withPath("/api/v1/namespaces/ns")
@@ -48,7 +48,7 @@ class ApiServerLookupTest {
                                 .endMetadata()
                                 .build())
                 .once();
-        ApiServerLookup site = site(true);
+        ApiServerLookup site = lookup(true);
         assertThat(site.assignsUserIds("ns")).isTrue();
         assertThat(site.assignsUserIds("ns")).isTrue();
         assertThat(server.getRequestCount()).isEqualTo(1);
@@ -59,24 +59,24 @@ class ApiServerLookupTest {
     }
 
     @Test
-    void aRightThatIsMissingIsNotAskedForAgainAndAgain() {
+    void cachesForbiddenLookup() {
         server.expect()
                 .get()
                 .withPath("/api/v1/nodes/m1")
                 .andReturn(403, new StatusBuilder().withCode(403).build())
                 .once();
-        ApiServerLookup site = site(true);
+        ApiServerLookup site = lookup(true);
         assertThat(site.nodeLabel("m1", "zone")).isEmpty();
         assertThat(site.nodeLabel("m1", "zone")).isEmpty();
         assertThat(server.getRequestCount()).isEqualTo(1);
-        assertThat(site(false).nodeLabel("m2", "zone")).isEmpty();
+        assertThat(lookup(false).nodeLabel("m2", "zone")).isEmpty();
         assertThat(server.getRequestCount())
                 .as("a namespace-scoped operator sends no request")
                 .isEqualTo(1);
     }
 
     @Test
-    void aMachineHasItsLabel() {
+    void readsKubernetesNodeLabel() {
         server.expect()
                 .get()
                 .withPath("/api/v1/nodes/m1")
@@ -89,17 +89,17 @@ class ApiServerLookupTest {
                                 .endMetadata()
                                 .build())
                 .once();
-        assertThat(site(true).nodeLabel("m1", "zone")).hasValue("a");
+        assertThat(lookup(true).nodeLabel("m1", "zone")).hasValue("a");
     }
 
     @Test
-    void aRefusalHoldsUntilAPodIsMade() {
+    void podCreationErrorLastsUntilAPodIsCreated() {
         Event refused = event("FailedCreate", "exceeded quota", "2026-03-01T11:00:00Z");
         Event made = event("SuccessfulCreate", "create Pod demo-0", "2026-03-01T11:05:00Z");
         eventsAre(refused);
-        assertThat(site(true).podCreationError(SET)).hasValue("exceeded quota");
+        assertThat(lookup(true).podCreationError(SET)).hasValue("exceeded quota");
         eventsAre(refused, made);
-        assertThat(site(true).podCreationError(SET)).isEmpty();
+        assertThat(lookup(true).podCreationError(SET)).isEmpty();
     }
 
     private void eventsAre(Event... events) {

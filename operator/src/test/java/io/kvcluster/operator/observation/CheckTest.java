@@ -17,7 +17,7 @@ class CheckTest {
     }
 
     @Test
-    void theNameOfAFailedStepSaysWhichOneItWas() {
+    void failedStepWaitIsNamedAfterTheStep() {
         Wait wait = Wait.ofFailedStep("GrowVolume", "PersistentVolumeClaim/data-demo-0", "refused", "another class");
         assertThat(wait.name()).isEqualTo("GrowVolumeFailed");
         assertThat(wait.check()).isEqualTo(Check.STEP_FAILED);

@@ -24,11 +24,11 @@ class ObserverTest {
     private static final ClusterKey KEY = new ClusterKey("ns", "demo");
 
     private KubernetesClient client;
-    private final World world = World.settled(SPEC);
+    private final FakeKubernetes world = FakeKubernetes.settled(SPEC);
     private final FakeNodeAdmin nodes = new FakeNodeAdmin();
 
     private Observation observe() {
-        return new Observer(nodes, new FakeSite(), () -> World.NOW)
+        return new Observer(nodes, new FakeKubernetesLookup(), () -> FakeKubernetes.NOW)
                 .observe(world.cluster(), SpecRules.effectiveSpec(world.cluster()), ResourceReader.live(client, KEY));
     }
 
@@ -91,14 +91,14 @@ class ObserverTest {
     }
 
     @Test
-    void aRingThatIsNoneIsUnreadableNotAbsent() {
+    void malformedRingIsUnreadableNotAbsent() {
         putRing("{");
         assertThat(observe().record()).isInstanceOf(RingRecord.Unreadable.class);
     }
 
     @Test
     void aRingOfAnotherClusterIsUnreadable() {
-        putRing(RingJson.write(World.settled(SPEC).ring().table().toBuilder()
+        putRing(RingJson.write(FakeKubernetes.settled(SPEC).ring().table().toBuilder()
                 .setCluster("other")
                 .build()));
         assertThat(observe().record()).isInstanceOf(RingRecord.Unreadable.class);

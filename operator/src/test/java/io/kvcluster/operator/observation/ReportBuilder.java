@@ -25,10 +25,10 @@ public final class ReportBuilder {
     public long epoch;
     public String hash = "";
     public int suspects;
-    public boolean clockOutOfStep;
+    public boolean clockSkewed;
     public final Map<String, Boolean> peers = new HashMap<>();
     public Load load = LOAD;
-    public boolean follows;
+    public boolean supportsMoves;
     public List<CopyProof> copies = List.of();
     public Optional<DrainProof> drain = Optional.empty();
     public boolean leader;
@@ -62,12 +62,12 @@ public final class ReportBuilder {
                 0,
                 suspects,
                 diskFull,
-                clockOutOfStep,
+                clockSkewed,
                 leader,
                 peers,
                 "1.0",
                 load,
-                new Moves(follows, copies, drain, groups),
+                new Moves(supportsMoves, copies, drain, groups),
                 health);
     }
 }

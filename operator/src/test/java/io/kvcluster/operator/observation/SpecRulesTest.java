@@ -66,30 +66,30 @@ class SpecRulesTest {
             {spec: {volumes: [{name: data, emptyDir: {}}]}}                                 | spec.podTemplate.spec.volumes names data, but that volume is reserved for the operator
             {metadata: {labels: {kvcluster.io/cluster: other}}}                             | spec.podTemplate.metadata.labels names kvcluster.io/cluster, but kvcluster.io labels are reserved for the operator
             """)
-    void aPodTemplateThatReachesForTheOperatorsOwnIsRefused(String overlay, String problem) {
-        assertThat(SpecRules.problems("demo", World.spec("{podTemplate: " + overlay + "}"), null))
+    void rejectsPodTemplateThatOverridesReservedFields(String overlay, String problem) {
+        assertThat(SpecRules.problems("demo", FakeKubernetes.spec("{podTemplate: " + overlay + "}"), null))
                 .containsExactly(problem);
     }
 
     @Test
     void aPodTemplateOfTheWrongTypeIsRefusedWithTheReason() {
-        assertThat(SpecRules.problems("demo", World.spec("{podTemplate: {spec: {containers: {a: b}}}}"), null))
+        assertThat(SpecRules.problems("demo", FakeKubernetes.spec("{podTemplate: {spec: {containers: {a: b}}}}"), null))
                 .singleElement()
                 .asString()
                 .startsWith("spec.podTemplate is not a pod template: ");
     }
 
     @Test
-    void theLastValidSpecSteersWhileTheAppliedOneIsNotValid() {
-        World world = World.settled("{replicas: 3}").withSpec("{replicas: 300}");
+    void lastValidSpecIsEffectiveWhileSpecIsInvalid() {
+        FakeKubernetes world = FakeKubernetes.settled("{replicas: 3}").withSpec("{replicas: 300}");
         EffectiveSpec effectiveSpec = SpecRules.effectiveSpec(world.cluster());
         assertThat(effectiveSpec.problems()).contains("spec.replicas is 300 but must be from 1 to 256");
         assertThat(effectiveSpec.spec().orElseThrow().replicas()).isEqualTo(3);
     }
 
     @Test
-    void anUnreadableMemoryOfTheLastSpecIsNone() {
-        World world = World.justApplied("{replicas: 300}");
+    void ignoresUnreadableLastValidSpec() {
+        FakeKubernetes world = FakeKubernetes.justApplied("{replicas: 300}");
         world.cluster()
                 .getMetadata()
                 .setAnnotations(Map.of(io.kvcluster.operator.resources.Labels.LAST_VALID_SPEC, "{"));

@@ -36,7 +36,7 @@ class NamesTest {
      * are limited to 63 characters.
      */
     @Property(tries = 500)
-    void everyNameIsADnsLabelWithRoomForTheRevision(
+    void everyNameIsADnsLabelThatFitsTheRevisionSuffix(
             @ForAll @AlphaChars @NumericChars @Chars({'-', '_', '.'}) @StringLength(min = 1, max = 63) String zone,
             @ForAll @CharRange(from = 'a', to = 'z') @StringLength(min = 1, max = 30) String cluster) {
         String name = Names.statefulSet(cluster, zone);

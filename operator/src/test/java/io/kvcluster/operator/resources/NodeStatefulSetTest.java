@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.kvcluster.operator.observation.World;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class NodeStatefulSetTest {
     private static StatefulSet desired(String spec, String zone) {
-        World world = World.justApplied(spec);
+        FakeKubernetes world = FakeKubernetes.justApplied(spec);
         return NodeStatefulSet.desired(
                 world.cluster(), world.cluster().getSpec(), zone, 2, PodSettings.of("node:default"));
     }
@@ -98,7 +98,7 @@ class NodeStatefulSetTest {
     }
 
     @Test
-    void noAlternativeOfAUsersAffinityLeadsPastTheZone() {
+    void addsZoneToEveryUserAffinityTerm() {
         StatefulSet set = desired("""
                 {replicas: 3, topology: {key: rack, zones: [a, b]}, podTemplate: {spec: {affinity: {nodeAffinity: {
                   requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [
@@ -124,7 +124,7 @@ class NodeStatefulSetTest {
     }
 
     @Test
-    void anOverlayWithoutAffinityDoesNotTakeTheZoneAway() {
+    void nullAffinityInOverlayKeepsTheZone() {
         StatefulSet set =
                 desired("{replicas: 3, topology: {zones: [a, b]}, podTemplate: {spec: {affinity: null}}}", "a");
         assertThat(ZoneAffinity.isPinned(set.getSpec().getTemplate().getSpec(), "topology.kubernetes.io/zone", "a"))
@@ -132,7 +132,7 @@ class NodeStatefulSetTest {
     }
 
     @Test
-    void aPodRequestsSomethingUnlessTheUserSaysWhat() {
+    void defaultsResourceRequestsUnlessSet() {
         assertThat(requests("{replicas: 3}")).isEqualTo("{cpu=100m, memory=512Mi}");
         assertThat(requests("{replicas: 3, resources: {requests: {memory: 2Gi}}}"))
                 .isEqualTo("{cpu=100m, memory=2Gi}");
@@ -151,8 +151,8 @@ class NodeStatefulSetTest {
     }
 
     @Test
-    void whereTheNamespaceGivesUserIdsNoneIsAskedFor() {
-        World world = World.justApplied("{replicas: 3}");
+    void omitsUserIdWhenNamespaceAssignsIt() {
+        FakeKubernetes world = FakeKubernetes.justApplied("{replicas: 3}");
         PodSpec pod = NodeStatefulSet.desired(
                         world.cluster(),
                         world.cluster().getSpec(),
@@ -171,7 +171,7 @@ class NodeStatefulSetTest {
     }
 
     @Test
-    void theNodeIsToldWhatItMayNotGuess() {
+    void passesNodeConfigurationInEnvironment() {
         var environment = container(desired(
                         "{replicas: 3, partitions: 128, durability: Periodic, fsyncIntervalMillis: 20, topology: {zones: [a]}}",
                         "a"))
@@ -191,13 +191,13 @@ class NodeStatefulSetTest {
     }
 
     @Test
-    void theNameComesBeforeTheAddressThatIsMadeOfIt() {
+    void nodeNameVariablePrecedesAddressThatUsesIt() {
         assertThat(container(desired("{replicas: 3}", "")).getEnv().getFirst().getName())
                 .isEqualTo("KV_NODE_NAME");
     }
 
     @Test
-    void podsMayDoAsLittleAsPossible() {
+    void podsRunWithLeastPrivilege() {
         PodSpec pod = desired("{replicas: 3}", "").getSpec().getTemplate().getSpec();
         assertThat(pod.getSecurityContext().getRunAsNonRoot()).isTrue();
         assertThat(pod.getSecurityContext().getSeccompProfile().getType()).isEqualTo("RuntimeDefault");
@@ -267,7 +267,7 @@ class NodeStatefulSetTest {
     }
 
     @Test
-    void thePodHashChangesWithWhatTheUserAskedOfPodsAndWithNothingElse() {
+    void podHashDependsOnlyOnPodFieldsOfTheSpec() {
         String hash = hash("{replicas: 3}");
         assertThat(hash("{replicas: 5, quorums: {read: 1}, paused: true, storage: {size: 20Gi}}"))
                 .isEqualTo(hash);
@@ -280,7 +280,7 @@ class NodeStatefulSetTest {
     }
 
     @Test
-    void podsOfATimeWithoutAFieldAreNotOutdatedByIt() {
+    void unsetNewFieldsKeepThePodHash() {
         assertThat(hash("{replicas: 3}")).isEqualTo("21b9d22bf5d94f18");
         assertThat(hash("{replicas: 3, resources: {requests: {cpu: 1}}}")).isNotEqualTo(hash("{replicas: 3}"));
     }
@@ -297,7 +297,7 @@ class NodeStatefulSetTest {
     }
 
     private static String hash(String spec) {
-        return NodeStatefulSet.podHash(World.spec(spec));
+        return NodeStatefulSet.podHash(FakeKubernetes.spec(spec));
     }
 
     private static Container container(StatefulSet set) {

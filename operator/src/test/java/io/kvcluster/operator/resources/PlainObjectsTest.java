@@ -8,12 +8,13 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.kvcluster.crd.KvCluster;
-import io.kvcluster.operator.observation.World;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class PlainObjectsTest {
-    private static final KvCluster CLUSTER = World.justApplied("{replicas: 3}").cluster();
+    private static final KvCluster CLUSTER =
+            FakeKubernetes.justApplied("{replicas: 3}").cluster();
 
     @Test
     void peersAreFoundWhetherReadyOrNot() {
@@ -51,20 +52,20 @@ class PlainObjectsTest {
 
     @Test
     void evictionsLeaveEveryPartitionItsQuorums() {
-        assertThat(spare(3, 2, 2)).isEqualTo(1);
-        assertThat(spare(5, 3, 3)).isEqualTo(2);
-        assertThat(spare(7, 1, 1))
+        assertThat(allowedDisruptions(3, 2, 2)).isEqualTo(1);
+        assertThat(allowedDisruptions(5, 3, 3)).isEqualTo(2);
+        assertThat(allowedDisruptions(7, 1, 1))
                 .as("consistency level quorum needs a majority")
                 .isEqualTo(3);
-        assertThat(spare(5, 2, 4)).isEqualTo(1);
-        assertThat(spare(3, 1, 3))
+        assertThat(allowedDisruptions(5, 2, 4)).isEqualTo(1);
+        assertThat(allowedDisruptions(3, 1, 3))
                 .as("at least one, or no Kubernetes node could be drained")
                 .isEqualTo(1);
-        assertThat(spare(1, 1, 1)).isEqualTo(1);
+        assertThat(allowedDisruptions(1, 1, 1)).isEqualTo(1);
     }
 
     @Test
-    void theRingIsPutIntoTheObjectThatWasRead() {
+    void writingTheRingKeepsConfigMapMetadata() {
         ConfigMap read = new ConfigMapBuilder(RingConfigMap.skeleton(CLUSTER))
                 .editMetadata()
                 .withResourceVersion("42")
@@ -78,7 +79,7 @@ class PlainObjectsTest {
     }
 
     @Test
-    void anObjectDiffersWhereAWantedFieldDoesAndNowhereElse() {
+    void diffComparesOnlyDesiredFields() {
         Service wanted = ObjectDiff.withHash(ClientService.desired(CLUSTER));
         Service found = new ServiceBuilder(wanted)
                 .editMetadata()
@@ -111,7 +112,7 @@ class PlainObjectsTest {
                 .hasValueSatisfying(path -> assertThat(path).contains("desired-hash"));
     }
 
-    private static int spare(int copies, int read, int write) {
+    private static int allowedDisruptions(int copies, int read, int write) {
         return copies
                 - NodeDisruptionBudget.desired(
                                 CLUSTER, copies, NodeDisruptionBudget.tolerableDisruptions(copies, read, write))

@@ -12,8 +12,8 @@ import io.kvcluster.operator.nodeadmin.NodeReport.LeaderState;
 import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.resources.NodeStatefulSet;
 import java.util.Map;
 import java.util.Optional;
@@ -25,25 +25,25 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RolloutTest {
     private static final String OLD = "{replicas: 3}";
     private static final String NEW = "{replicas: 3, image: 'node:2'}";
-    private static final String NEW_HASH = NodeStatefulSet.podHash(World.spec(NEW));
+    private static final String NEW_HASH = NodeStatefulSet.podHash(FakeKubernetes.spec(NEW));
 
     /** A settled cluster whose template has just changed. */
-    private static World changed() {
-        return World.settled(OLD).withSpec(NEW).objectsAsDesired();
+    private static FakeKubernetes changed() {
+        return FakeKubernetes.settled(OLD).withSpec(NEW).objectsAsDesired();
     }
 
-    private static World updated(World world, String pod) {
+    private static FakeKubernetes updated(FakeKubernetes world, String pod) {
         return world.podHash(pod, NEW_HASH);
     }
 
     @Test
     void nothingToDoWhenNoPodIsOutdated() {
-        assertThat(Rollout.next(World.settled(OLD).observe())).isInstanceOf(Rollout.UpToDate.class);
+        assertThat(Rollout.next(FakeKubernetes.settled(OLD).observe())).isInstanceOf(Rollout.UpToDate.class);
     }
 
     @Test
-    void anOperatorThatMakesPodsDifferentlyRestartsNobody() {
-        World world = World.settled(OLD)
+    void templateChangeByOperatorRestartsNoPod() {
+        FakeKubernetes world = FakeKubernetes.settled(OLD)
                 .edit(
                         StatefulSet.class,
                         set -> new StatefulSetBuilder(set)
@@ -59,7 +59,7 @@ class RolloutTest {
     }
 
     /** Sets the annotation that {@code kubectl rollout restart} sets. */
-    private static World askedForRestart(World world, String time) {
+    private static FakeKubernetes withRestartRequest(FakeKubernetes world, String time) {
         return world.edit(
                 StatefulSet.class,
                 set -> new StatefulSetBuilder(set)
@@ -74,17 +74,17 @@ class RolloutTest {
     }
 
     @Test
-    void aRestartThatWasAskedForIsDonePodByPodUnderTheQuorumRule() {
+    void requestedRestartProceedsOnePodAtATime() {
         String time = "2026-03-01T13:00:00+01:00";
-        World world = askedForRestart(World.settled(OLD), time);
+        FakeKubernetes world = withRestartRequest(FakeKubernetes.settled(OLD), time);
         assertThat(restarted(world)).isEqualTo("demo-0");
         restartedAt(world, "demo-0", time);
         assertThat(restarted(world)).isEqualTo("demo-1");
         world.notReady("demo-0");
-        assertThat(held(world).name()).isEqualTo("PreviousPodCatchingUp");
+        assertThat(blockedBy(world).name()).isEqualTo("PreviousPodCatchingUp");
     }
 
-    private static void restartedAt(World world, String pod, String time) {
+    private static void restartedAt(FakeKubernetes world, String pod, String time) {
         world.pod(
                 pod,
                 old -> new PodBuilder(old)
@@ -95,15 +95,15 @@ class RolloutTest {
     }
 
     @Test
-    void anOperatorThatIsNewHereDoesNotDoWhatWasAskedForLongAgo() {
-        assertThat(Rollout.next(askedForRestart(World.settled(OLD), "2026-02-20T12:00:00Z")
+    void ignoresOldRestartRequest() {
+        assertThat(Rollout.next(withRestartRequest(FakeKubernetes.settled(OLD), "2026-02-20T12:00:00Z")
                         .observe()))
                 .isInstanceOf(Rollout.UpToDate.class);
     }
 
     @Test
-    void aVolumeWhoseFileSystemGrowsOnlyAtAStartGetsOne() {
-        World world = World.settled(OLD)
+    void restartsPodWhenFileSystemResizeStaysPending() {
+        FakeKubernetes world = FakeKubernetes.settled(OLD)
                 .pod(
                         "demo-1",
                         pod -> new PodBuilder(pod)
@@ -115,7 +115,7 @@ class RolloutTest {
         assertThat(Rollout.next(world.observe()))
                 .as("most drivers expand the file system online")
                 .isInstanceOf(Rollout.UpToDate.class);
-        assertThat(restarted(world.later(World.NOW.plusSeconds(60)))).isEqualTo("demo-1");
+        assertThat(restarted(world.setTime(FakeKubernetes.NOW.plusSeconds(60)))).isEqualTo("demo-1");
     }
 
     private static PersistentVolumeClaim grown(PersistentVolumeClaim claim) {
@@ -131,8 +131,8 @@ class RolloutTest {
     }
 
     @Test
-    void aPodWhoseClaimWasDeletedIsNeverRestarted() {
-        World world = changed().claim("demo-0", RolloutTest::deleted);
+    void neverRestartsPodWithDeletedPvc() {
+        FakeKubernetes world = changed().claim("demo-0", RolloutTest::deleted);
         assertThat(restarted(world)).isEqualTo("demo-1");
         world.claim("demo-1", RolloutTest::deleted).claim("demo-2", RolloutTest::deleted);
         assertThat(Rollout.next(world.observe())).isInstanceOf(Rollout.UpToDate.class);
@@ -150,14 +150,14 @@ class RolloutTest {
     }
 
     @Test
-    void aPodThatDoesNotStartGetsTheTemplateOfNow() {
-        World world = World.settled(OLD).dead("demo-1").revisions("demo-1", "rev-1", "rev-2");
+    void restartsFailingPodWithOutdatedRevision() {
+        FakeKubernetes world = FakeKubernetes.settled(OLD).dead("demo-1").revisions("demo-1", "rev-1", "rev-2");
         assertThat(restarted(world)).isEqualTo("demo-1");
     }
 
     @Test
-    void aPodThatDoesNotStartIsLeftAloneWhenItHasTheTemplateOfNow() {
-        World world = World.settled(OLD).dead("demo-1").revisions("demo-1", "rev-2", "rev-2");
+    void keepsFailingPodWithCurrentRevision() {
+        FakeKubernetes world = FakeKubernetes.settled(OLD).dead("demo-1").revisions("demo-1", "rev-2", "rev-2");
         assertThat(Rollout.next(world.observe())).isInstanceOf(Rollout.UpToDate.class);
     }
 
@@ -165,15 +165,17 @@ class RolloutTest {
     @EnumSource(
             value = Phase.class,
             names = {"RECOVERING", "SERVING", "DRAINING"})
-    void aPodThatSaysSomethingIsNotRestartedForTheOperatorsSake(Phase phase) {
-        World world =
-                World.settled(OLD).phase("demo-1", phase).notReady("demo-1").revisions("demo-1", "rev-1", "rev-2");
+    void keepsReportingPodWithOutdatedRevision(Phase phase) {
+        FakeKubernetes world = FakeKubernetes.settled(OLD)
+                .phase("demo-1", phase)
+                .notReady("demo-1")
+                .revisions("demo-1", "rev-1", "rev-2");
         assertThat(Rollout.next(world.observe())).isInstanceOf(Rollout.UpToDate.class);
     }
 
     @Test
-    void podsGoOneAfterTheOther() {
-        World world = changed();
+    void restartsPodsOneAtATime() {
+        FakeKubernetes world = changed();
         assertThat(restarted(world)).isEqualTo("demo-0");
         updated(world, "demo-0");
         assertThat(restarted(world)).isEqualTo("demo-1");
@@ -184,63 +186,63 @@ class RolloutTest {
     }
 
     @Test
-    void theNextWaitsUntilTheOneBeforeExists() {
-        assertThat(held(changed().podGone("demo-0")).name()).isEqualTo("PodRestarting");
+    void waitsUntilPreviousPodExists() {
+        assertThat(blockedBy(changed().podGone("demo-0")).name()).isEqualTo("PodRestarting");
     }
 
     @Test
-    void theNextWaitsWhileTheOneBeforeIsLeaving() {
-        assertThat(held(changed().podLeaving("demo-0")).name()).isEqualTo("PodRestarting");
+    void waitsWhilePreviousPodIsTerminating() {
+        assertThat(blockedBy(changed().podTerminating("demo-0")).name()).isEqualTo("PodRestarting");
     }
 
     @ParameterizedTest
     @EnumSource(
             value = Phase.class,
             names = {"RECOVERING", "WAITING_FOR_RING", "DRAINING", "FAILED", "UNKNOWN"})
-    void theNextWaitsUntilTheOneBeforeServes(Phase phase) {
-        World world = updated(changed(), "demo-0").phase("demo-0", phase);
-        assertThat(held(world)).satisfies(wait -> {
+    void waitsUntilPreviousPodServes(Phase phase) {
+        FakeKubernetes world = updated(changed(), "demo-0").phase("demo-0", phase);
+        assertThat(blockedBy(world)).satisfies(wait -> {
             assertThat(wait.name()).isEqualTo("PreviousPodCatchingUp");
             assertThat(wait.object()).isEqualTo("Pod/demo-0");
         });
     }
 
     @Test
-    void theNextWaitsUntilPeersHearOfTheOneBefore() {
-        World world = updated(changed(), "demo-0").unheard("demo-0");
-        assertThat(held(world).name()).isEqualTo("PreviousPodCatchingUp");
+    void waitsUntilPeersReachPreviousPod() {
+        FakeKubernetes world = updated(changed(), "demo-0").unreachableFromPeers("demo-0");
+        assertThat(blockedBy(world).name()).isEqualTo("PreviousPodCatchingUp");
     }
 
     @Test
-    void theNextWaitsUntilTheOneBeforeIsReadyForKubernetesToo() {
-        World world = updated(changed(), "demo-0").notReady("demo-0");
-        assertThat(held(world).name()).isEqualTo("PreviousPodCatchingUp");
+    void waitsUntilPreviousPodIsReady() {
+        FakeKubernetes world = updated(changed(), "demo-0").notReady("demo-0");
+        assertThat(blockedBy(world).name()).isEqualTo("PreviousPodCatchingUp");
     }
 
     @Test
-    void aPodThatServesButIsNotReadyGoesBeforeThoseThatAre() {
+    void restartsUnreadyPodBeforeReadyPods() {
         assertThat(restarted(changed().notReady("demo-2"))).isEqualTo("demo-2");
     }
 
     @Test
-    void theNextWaitsUntilTheOneBeforeUsesTheRingInForce() {
-        World world = changed();
-        world.writeRing(World.next(world.ring()));
+    void waitsUntilPreviousPodUsesCurrentRing() {
+        FakeKubernetes world = changed();
+        world.writeRing(FakeKubernetes.next(world.ring()));
         updated(world, "demo-0");
-        assertThat(held(world).name()).isEqualTo("PreviousPodCatchingUp");
+        assertThat(blockedBy(world).name()).isEqualTo("PreviousPodCatchingUp");
     }
 
     @Test
-    void podsThatTheOperatorMerelyCannotSeeAreNotTakenForDeadNorForLive() {
-        World world = changed().liveness("demo-1", Liveness.DOWN).liveness("demo-2", Liveness.UNKNOWN);
-        assertThat(held(world).name())
+    void readyButUnreachablePodsCountAsNeitherDeadNorLive() {
+        FakeKubernetes world = changed().liveness("demo-1", Liveness.DOWN).liveness("demo-2", Liveness.UNKNOWN);
+        assertThat(blockedBy(world).name())
                 .as(
                         "both pods are ready and may be serving, so neither may restart, but they do not count towards the quorum of demo-0")
                 .isEqualTo("QuorumRule");
     }
 
     @Test
-    void anUnhealthyPodGoesFirst() {
+    void restartsUnhealthyPodFirst() {
         assertThat(restarted(changed().dead("demo-2"))).isEqualTo("demo-2");
     }
 
@@ -249,34 +251,34 @@ class RolloutTest {
             value = Phase.class,
             names = {"RECOVERING", "WAITING_FOR_RING", "FAILED"})
     void anOutdatedPodThatServesNothingIsNeverHeldBack(Phase phase) {
-        World world = changed().phase("demo-1", phase).dead("demo-2");
+        FakeKubernetes world = changed().phase("demo-1", phase).dead("demo-2");
         updated(world, "demo-2");
         assertThat(restarted(world)).isEqualTo("demo-1");
     }
 
     @Test
     void aCorrectedTemplateIsAppliedToThePodThatTheWrongOneBroke() {
-        World world = changed();
+        FakeKubernetes world = changed();
         updated(world, "demo-0").dead("demo-0");
-        assertThat(held(world).object()).isEqualTo("Pod/demo-0");
+        assertThat(blockedBy(world).object()).isEqualTo("Pod/demo-0");
         world.withSpec("{replicas: 3, image: 'node:3'}").objectsAsDesired();
         assertThat(restarted(world)).isEqualTo("demo-0");
     }
 
     @Test
-    void noPodGoesWhenItsPartitionsWouldLoseTheirQuorum() {
-        World world = World.settled("{replicas: 3}");
+    void doesNotRestartPodIfItsPartitionsWouldLoseQuorum() {
+        FakeKubernetes world = FakeKubernetes.settled("{replicas: 3}");
         world.store("demo-2", "00000000deadbeef");
         world.withSpec(NEW).objectsAsDesired();
         updated(world, "demo-2");
-        Wait wait = held(world);
+        Wait wait = blockedBy(world);
         assertThat(wait.name()).isEqualTo("QuorumRule");
         assertThat(wait.message()).contains("without demo-0", "1 others live, 2 required");
     }
 
     @Test
-    void aPodGoesWhenOnlyOthersPartitionsAreShort() {
-        World world = World.settled("{replicas: 6, replicationFactor: 1}");
+    void restartsPodIfOnlyUnrelatedPartitionsLackQuorum() {
+        FakeKubernetes world = FakeKubernetes.settled("{replicas: 6, replicationFactor: 1}");
         world.store("demo-5", "00000000deadbeef");
         world.withSpec("{replicas: 6, replicationFactor: 1, image: 'node:2'}").objectsAsDesired();
         updated(world, "demo-5");
@@ -284,28 +286,28 @@ class RolloutTest {
     }
 
     @Test
-    void whereQuorumsNeedEveryCopyAllOthersHaveToBeLive() {
-        World world = World.settled("{replicas: 2, replicationFactor: 2}")
+    void restartsPodIfQuorumNeedsAllReplicasAndOthersAreLive() {
+        FakeKubernetes world = FakeKubernetes.settled("{replicas: 2, replicationFactor: 2}")
                 .withSpec("{replicas: 2, replicationFactor: 2, image: 'node:2'}")
                 .objectsAsDesired();
         assertThat(restarted(world)).isEqualTo("demo-0");
     }
 
     @Test
-    void noPodThatMayServeGoesWhileTheRingIsMissing() {
-        assertThat(held(changed().withoutRingMap()).name()).isEqualTo("RingUnknown");
-        assertThat(held(changed().ringText("garbage")).name()).isEqualTo("RingUnknown");
+    void doesNotRestartServingPodWhileRingIsMissing() {
+        assertThat(blockedBy(changed().withoutRingMap()).name()).isEqualTo("RingUnknown");
+        assertThat(blockedBy(changed().ringText("garbage")).name()).isEqualTo("RingUnknown");
     }
 
     @Test
     void beforeTheFirstRingThereIsNothingToProtect() {
-        World world = World.started(OLD).withSpec(NEW).objectsAsDesired();
+        FakeKubernetes world = FakeKubernetes.started(OLD).withSpec(NEW).objectsAsDesired();
         assertThat(restarted(world)).isEqualTo("demo-0");
     }
 
     @Test
     void noPodIsDeletedBeforeTheControllerKnowsTheNewTemplate() {
-        World stale = changed()
+        FakeKubernetes stale = changed()
                 .edit(
                         StatefulSet.class,
                         set -> new StatefulSetBuilder(set)
@@ -313,28 +315,29 @@ class RolloutTest {
                                 .withGeneration(2L)
                                 .endMetadata()
                                 .build());
-        assertThat(held(stale).name()).isEqualTo("TemplateNotApplied");
+        assertThat(blockedBy(stale).name()).isEqualTo("TemplateNotApplied");
     }
 
     @Test
     void aSuspectReplicaRestartsBeforeTheReplicasThatServeItsReads() {
-        World world = changed().edit("demo-2", report -> report.health = health(Set.of(), Set.of(), Set.of(7)));
+        FakeKubernetes world =
+                changed().edit("demo-2", report -> report.health = health(Set.of(), Set.of(), Set.of(7)));
         assertThat(restarted(world)).isEqualTo("demo-2");
-        assertThat(held(updated(world, "demo-2")).message()).contains("partition 7", "can serve reads");
+        assertThat(blockedBy(updated(world, "demo-2")).message()).contains("partition 7", "can serve reads");
         assertThat(restarted(world.serve("demo-2"))).isEqualTo("demo-0");
     }
 
     @Test
     void noCompleteReplicaRestartsWhileALeaderRestoresAnIncompleteOne() {
-        World world = updated(changed(), "demo-2")
+        FakeKubernetes world = updated(changed(), "demo-2")
                 .edit("demo-2", report -> report.health = health(Set.of(), Set.of(7), Set.of()))
                 .load("demo-0", new Load(0, 0, 0, 0, 0, 0, Map.of(7, new LeaderState(1, 1, 0))));
-        assertThat(held(world).message()).contains("partition 7", "elect a Raft leader");
+        assertThat(blockedBy(world).message()).contains("partition 7", "elect a Raft leader");
     }
 
     @Test
     void groupsThatAlreadyHaveNoLeaderDoNotBlockAnUpgrade() {
-        World world = changed();
+        FakeKubernetes world = changed();
         world.expectedPods()
                 .forEach(pod -> world.edit(pod, report -> report.health = health(Set.of(7), Set.of(7), Set.of(7))));
         assertThat(restarted(world)).isEqualTo("demo-0");
@@ -342,27 +345,28 @@ class RolloutTest {
     }
 
     @Test
-    void oneFullDiskHoldsTheOtherPodsButAllFullDisksHoldNone() {
-        World world = updated(changed(), "demo-2").edit("demo-2", report -> report.diskFull = true);
-        assertThat(held(world).remedy()).contains("spec.storage.size");
+    void oneFullDiskBlocksRolloutButAllFullDisksDoNot() {
+        FakeKubernetes world = updated(changed(), "demo-2").edit("demo-2", report -> report.diskFull = true);
+        assertThat(blockedBy(world).remedy()).contains("spec.storage.size");
         world.edit("demo-0", report -> report.diskFull = true).edit("demo-1", report -> report.diskFull = true);
         assertThat(restarted(world)).isEqualTo("demo-0");
     }
 
     @Test
     void aRestartedPodMustReachTheReplicaThatStaysUp() {
-        World world = World.settled("{replicas: 5}")
+        FakeKubernetes world = FakeKubernetes.settled("{replicas: 5}")
                 .withSpec("{replicas: 5, image: 'node:2'}")
                 .objectsAsDesired();
         updated(world, "demo-0").edit("demo-0", report -> report.peers.replaceAll((_, _) -> false));
-        assertThat(held(world).message()).contains("reach each other");
+        assertThat(blockedBy(world).message()).contains("reach each other");
     }
 
     @Test
     void theLastSurvivorIsNotRestartedAndTheRemedyNamesTheRecovery() {
-        World world = changed().store("demo-1", "00000000deadbee1").store("demo-2", "00000000deadbee2");
+        FakeKubernetes world = changed().store("demo-1", "00000000deadbee1").store("demo-2", "00000000deadbee2");
         updated(updated(world, "demo-1"), "demo-2");
-        assertThat(held(world).remedy()).contains("kubectl kv recover demo -n ns", "kubectl delete pod demo-0 -n ns");
+        assertThat(blockedBy(world).remedy())
+                .contains("kubectl kv recover demo -n ns", "kubectl delete pod demo-0 -n ns");
     }
 
     private static Optional<PartitionHealth> health(
@@ -370,15 +374,15 @@ class RolloutTest {
         return Optional.of(new PartitionHealth(leaderless, incomplete, suspect, Set.of(), true));
     }
 
-    private static String restarted(World world) {
+    private static String restarted(FakeKubernetes world) {
         Rollout.Decision decision = Rollout.next(world.observe());
         assertThat(decision).isInstanceOf(Rollout.Restart.class);
         Rollout.Restart restart = (Rollout.Restart) decision;
-        assertThat(restart.uid()).isEqualTo(World.uid(restart.pod()));
+        assertThat(restart.uid()).isEqualTo(FakeKubernetes.uid(restart.pod()));
         return restart.pod();
     }
 
-    private static Wait held(World world) {
+    private static Wait blockedBy(FakeKubernetes world) {
         Rollout.Decision decision = Rollout.next(world.observe());
         assertThat(decision).isInstanceOf(Rollout.Blocked.class);
         return ((Rollout.Blocked) decision).reason();

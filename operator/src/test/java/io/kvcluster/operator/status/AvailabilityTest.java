@@ -10,7 +10,7 @@ import io.kvcluster.operator.nodeadmin.NodeReport.LeaderState;
 import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
-import io.kvcluster.operator.observation.World;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.proto.ring.Mode;
 import io.kvcluster.proto.ring.MovePhase;
@@ -40,7 +40,7 @@ class AvailabilityTest {
     private static final Set<Integer> THIRD = Set.of(3);
     private static final Set<Integer> ALL = IntStream.range(0, 8).boxed().collect(Collectors.toSet());
 
-    private World world = cluster("replicas: 3");
+    private FakeKubernetes world = cluster("replicas: 3");
 
     @Test
     void aGroupWithoutALeaderIsUnavailable() {
@@ -92,10 +92,10 @@ class AvailabilityTest {
     @Test
     void noRecoveryIsRequestedBeforeTheVotersHadTimeToElect() {
         loseRaftData();
-        world.nodes().steadySince(World.uid(C), World.NOW);
-        world.later(World.NOW.plusSeconds(6));
+        world.nodes().steadySince(FakeKubernetes.uid(C), FakeKubernetes.NOW);
+        world.setTime(FakeKubernetes.NOW.plusSeconds(6));
         assertUnavailable("NoLeader");
-        world.later(World.NOW.plusSeconds(7));
+        world.setTime(FakeKubernetes.NOW.plusSeconds(7));
         assertUnavailable("RecoveryRequired");
         world.withSpec("{replicas: 3, partitions: 8, electionTimeoutMillis: 5000}");
         assertUnavailable("NoLeader");
@@ -182,7 +182,7 @@ class AvailabilityTest {
     void aStalledLeaderThatIsCutOffOnlyDegradesUntilTheOthersFailToElect() {
         leads(A, 1, THIRD);
         report(A, new PartitionHealth(NONE, NONE, NONE, THIRD, true));
-        world.unheard(A);
+        world.unreachableFromPeers(A);
         assertDegraded("MembersDisconnected");
         reportLeaderless(THIRD, B, C);
         assertUnavailable("NoLeader");
@@ -198,7 +198,7 @@ class AvailabilityTest {
     }
 
     @Test
-    void nodesThatReportNoPartitionHealthAreJudgedByTheirCounts() {
+    void usesSuspectCountWhenPartitionHealthIsAbsent() {
         world.serveAll();
         assertThat(condition("Ready").getStatus()).isEqualTo("True");
         world.edit(A, report -> report.suspects = 2);
@@ -222,26 +222,26 @@ class AvailabilityTest {
 
     @Test
     void clockSkewIsAnOutageWhenNoReplicaCanCoordinate() {
-        world.clockOutOfStep(A);
+        world.clockSkewed(A);
         assertDegraded("ClockSkew");
-        world.clockOutOfStep(B).clockOutOfStep(C);
+        world.clockSkewed(B).clockSkewed(C);
         assertUnavailable("ClockSkew", "time synchronization");
     }
 
     @Test
     void aSingleLeaderWithClockSkewRefusesAllWrites() {
         singleLeader(2);
-        world.clockOutOfStep(B);
+        world.clockSkewed(B);
         assertDegraded("ClockSkew");
-        world.edit(B, report -> report.clockOutOfStep = false).clockOutOfStep(A);
+        world.edit(B, report -> report.clockSkewed = false).clockSkewed(A);
         assertUnavailable("ClockSkew", "demo-0");
     }
 
     @Test
     void membersMustReachEachOtherAndNotOnlyTheOperator() {
-        world.unheard(A);
+        world.unreachableFromPeers(A);
         assertDegraded("MembersDisconnected");
-        world.unheard(B);
+        world.unreachableFromPeers(B);
         assertUnavailable("MembersDisconnected", "8 of 8 partitions", "network policies");
     }
 
@@ -273,7 +273,8 @@ class AvailabilityTest {
                 .isEqualTo("True");
         world.edit(joiner, report -> report.diskFull = true);
         assertUnavailable(
-                "DiskFull", world.ring().partitionsOf(World.storeId(joiner)).size() + " of 8 partitions");
+                "DiskFull",
+                world.ring().partitionsOf(FakeKubernetes.storeId(joiner)).size() + " of 8 partitions");
     }
 
     @Test
@@ -295,7 +296,7 @@ class AvailabilityTest {
     @Test
     void withOneCopyPerWriteACrashOfTheLeaderIsAnOutageButAGracefulRestartIsNot() {
         singleLeader(1);
-        world.withStatus(status()).podLeaving(A);
+        world.withStatus(status()).podTerminating(A);
         assertDegraded("MembersMissing");
         world.podGone(A);
         assertUnavailable("NoLeader", "too few live replicas to elect one", "kvcluster.io/replace-store");
@@ -328,18 +329,18 @@ class AvailabilityTest {
 
     @Test
     void aNewClusterIsStartingUntilItsMembersStopMakingProgress() {
-        world = World.started("{replicas: 3}");
+        world = FakeKubernetes.started("{replicas: 3}");
         world.withStatus(status()).writeRing(world.firstRing());
-        world.nodes().steadySince(World.uid(A), World.NOW);
+        world.nodes().steadySince(FakeKubernetes.uid(A), FakeKubernetes.NOW);
         assertThat(condition("Available").getReason()).isEqualTo("Starting");
-        world.withStatus(status()).serveAll().unheard(A).unheard(B);
+        world.withStatus(status()).serveAll().unreachableFromPeers(A).unreachableFromPeers(B);
         assertThat(condition("Available").getReason()).isEqualTo("Starting");
-        world.later(World.NOW.plusSeconds(15));
+        world.setTime(FakeKubernetes.NOW.plusSeconds(15));
         assertUnavailable("MembersDisconnected");
     }
 
     @Test
-    void aLiveMemberThatDoesNotServeSaysSo() {
+    void reportsLiveMemberAsNotServing() {
         world.phase(B, Phase.FAILED);
         assertThat(problems()).containsExactly(null, "NotServing", null);
     }
@@ -351,8 +352,8 @@ class AvailabilityTest {
         assertUnavailable("RecoveryRequired", "Other unavailable partitions: 7 (DiskFull)");
     }
 
-    private static World cluster(String spec) {
-        World world = World.settled("{partitions: 8, " + spec + "}");
+    private static FakeKubernetes cluster(String spec) {
+        FakeKubernetes world = FakeKubernetes.settled("{partitions: 8, " + spec + "}");
         PartitionHealth healthy = new PartitionHealth(NONE, NONE, NONE, NONE, false);
         world.expectedPods().forEach(pod -> world.edit(pod, report -> report.health = Optional.of(healthy)));
         return world;
@@ -375,7 +376,7 @@ class AvailabilityTest {
     /** Only the ring changes: the nodes have not adopted it yet. */
     private void forceRecovery(String... lost) {
         writeRing(ForcedRecovery.apply(
-                world.ring(), Stream.of(lost).map(World::storeId).collect(Collectors.toSet())));
+                world.ring(), Stream.of(lost).map(FakeKubernetes::storeId).collect(Collectors.toSet())));
     }
 
     private void writeRing(RingCheck check) {

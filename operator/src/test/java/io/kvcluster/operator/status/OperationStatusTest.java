@@ -14,7 +14,7 @@ class OperationStatusTest {
     private static final Instant END = Instant.parse("2026-03-01T12:00:12Z");
 
     @Test
-    void theBeginningAndTheEndAreNewsAndWhatIsBetweenIsNot() {
+    void announcesOnlyStartAndFinish() {
         Operation up = operation("ScaleUp", "6 members", 1L << 28, BEGIN);
         assertThat(OperationStatus.announcements(null, up, END))
                 .containsExactly(new Announcement(
@@ -30,7 +30,7 @@ class OperationStatusTest {
     }
 
     @Test
-    void anotherGoalIsNewsAndWhatItWasGivenUpForIsNotDone() {
+    void announcesNewGoalWithoutFinishingTheOldOne() {
         assertThat(OperationStatus.announcements(
                         operation("ScaleUp", "6 members", 5, BEGIN),
                         operation("ScaleDown", "3 members", 5, BEGIN),
@@ -40,7 +40,7 @@ class OperationStatusTest {
     }
 
     @Test
-    void aReplacementIsDoneWhenTheRingGoesOnWithSomethingElse() {
+    void replacementFinishesWhenAnotherOperationFollows() {
         Operation replace = operation("Replace", "4 members", 1L << 30, BEGIN);
         assertThat(OperationStatus.announcements(replace, operation("ScaleUp", "4 members", 1L << 30, BEGIN), END))
                 .containsExactly(new Announcement(
@@ -54,7 +54,7 @@ class OperationStatusTest {
     }
 
     @Test
-    void whatIsNotKnownOfTheEffortIsLeftOut() {
+    void omitsUnknownDurationAndRate() {
         assertThat(done(0, BEGIN)).endsWith("48 replicas copied, about 0 bytes, in 12 s");
         assertThat(done(5, null)).endsWith("48 replicas copied, about 5 bytes");
         assertThat(done(0, "2026-03-01T12:00:13Z")).as("the clock was set back").endsWith("in 0 s");

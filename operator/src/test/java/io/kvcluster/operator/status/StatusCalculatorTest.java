@@ -10,8 +10,8 @@ import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.nodeadmin.Liveness;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.operator.observation.Check;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.observation.World;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
@@ -25,7 +25,7 @@ class StatusCalculatorTest {
 
     @Test
     void aSettledClusterIsReady() {
-        KvClusterStatus status = status(World.settled(SPEC));
+        KvClusterStatus status = status(FakeKubernetes.settled(SPEC));
         assertThat(status.phase()).isEqualTo("Ready");
         assertThat(status.ready()).isEqualTo("3/3");
         assertThat(status.quorums()).isEqualTo("2/2");
@@ -33,7 +33,7 @@ class StatusCalculatorTest {
         assertThat(status.readyReplicas()).isEqualTo(3);
         assertThat(status.version()).isEqualTo("1.0");
         assertThat(status.ring().epoch()).isEqualTo(1);
-        assertThat(status.ring().clusterId()).isEqualTo(World.CLUSTER_ID);
+        assertThat(status.ring().clusterId()).isEqualTo(FakeKubernetes.CLUSTER_ID);
         assertThat(status.ring().underReplicatedPartitions()).isZero();
         assertThat(conditions(status))
                 .containsExactly(
@@ -50,28 +50,28 @@ class StatusCalculatorTest {
             assertThat(member.state()).isEqualTo("NORMAL");
             assertThat(member.ownedPartitions()).isEqualTo(64);
             assertThat(member.epoch()).isEqualTo(1);
-            assertThat(member.storeId()).isEqualTo(World.storeId(member.name()));
+            assertThat(member.storeId()).isEqualTo(FakeKubernetes.storeId(member.name()));
         });
     }
 
     @Test
     void aClusterIsReadyOnlyWhenEverythingIs() {
-        assertThat(ready(World.started(SPEC))).isEqualTo("False NoRing");
-        assertThat(ready(World.settled(SPEC).dead("demo-1"))).isEqualTo("False MembersMissing");
-        assertThat(ready(World.settled(SPEC).notReady("demo-1"))).isEqualTo("False PodsNotReady");
-        assertThat(ready(World.settled(SPEC).withSpec("{replicas: 3, podTemplate: {spec: {nonsense: 1}}}")))
+        assertThat(ready(FakeKubernetes.started(SPEC))).isEqualTo("False NoRing");
+        assertThat(ready(FakeKubernetes.settled(SPEC).dead("demo-1"))).isEqualTo("False MembersMissing");
+        assertThat(ready(FakeKubernetes.settled(SPEC).notReady("demo-1"))).isEqualTo("False PodsNotReady");
+        assertThat(ready(FakeKubernetes.settled(SPEC).withSpec("{replicas: 3, podTemplate: {spec: {nonsense: 1}}}")))
                 .as("the applied spec is not the effective spec")
                 .isEqualTo("False InvalidSpec");
     }
 
-    private static String ready(World world) {
+    private static String ready(FakeKubernetes world) {
         Condition ready = condition(status(world), "Ready");
         return ready.getStatus() + " " + ready.getReason();
     }
 
     @Test
-    void aStoppedClusterIsNotWrong() {
-        World world = World.settled(SPEC);
+    void stoppedClusterIsNotDegraded() {
+        FakeKubernetes world = FakeKubernetes.settled(SPEC);
         world.withStatus(status(world)).withSpec("{replicas: 3, stopped: true}").rememberSpec();
         assertThat(status(world).phase()).isEqualTo("Stopping");
         world.observe().pods().keySet().forEach(world::podGone);
@@ -91,19 +91,19 @@ class StatusCalculatorTest {
     }
 
     @Test
-    void theSameWorldLaterHasTheSameStatus() {
-        World world = World.settled(SPEC);
+    void statusDoesNotChangeWithTimeAlone() {
+        FakeKubernetes world = FakeKubernetes.settled(SPEC);
         KvClusterStatus first = status(world);
-        world.withStatus(first).later(World.NOW.plusSeconds(3600));
+        world.withStatus(first).setTime(FakeKubernetes.NOW.plusSeconds(3600));
         assertThat(status(world)).isEqualTo(first);
     }
 
     @Test
     void waitsKeepTheTimeTheyBegan() {
-        World world = World.settled(SPEC).store("demo-1", "00000000deadbeef");
+        FakeKubernetes world = FakeKubernetes.settled(SPEC).store("demo-1", "00000000deadbeef");
         KvClusterStatus first =
                 StatusCalculator.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Complete());
-        world.withStatus(first).later(World.NOW.plusSeconds(3600));
+        world.withStatus(first).setTime(FakeKubernetes.NOW.plusSeconds(3600));
         assertThat(StatusCalculator.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Complete()))
                 .isEqualTo(first);
         assertThat(first.blockedBy().getFirst().since()).isEqualTo("2026-03-01T12:00:00Z");
@@ -112,14 +112,14 @@ class StatusCalculatorTest {
 
     @Test
     void aMemberOneEpochBehindServesAndOneThatIsTwoBehindDoesNot() {
-        World world = World.settled(SPEC);
-        Ring second = World.next(world.ring());
+        FakeKubernetes world = FakeKubernetes.settled(SPEC);
+        Ring second = FakeKubernetes.next(world.ring());
         world.writeRing(second);
         assertThat(conditions(status(world)))
                 .contains("Available=True QuorumsServed", "Degraded=False FullyReplicated");
-        world.writeRing(World.next(second));
+        world.writeRing(FakeKubernetes.next(second));
         assertThat(conditions(status(world))).contains("Available=False QuorumLost");
-        world.nodes().acknowledgeWhatIsPushed(world.observe());
+        world.nodes().acknowledgeCurrentRing(world.observe());
         assertThat(conditions(status(world)))
                 .as("an acknowledgement overrides the epoch of an earlier report")
                 .contains("Available=True QuorumsServed", "Degraded=False FullyReplicated");
@@ -127,7 +127,7 @@ class StatusCalculatorTest {
 
     @Test
     void aPartitionThatMovesNeedsItsOldAndItsNewReplicas() {
-        World world = World.settled("{replicas: 4, replicationFactor: 1, partitions: 8}");
+        FakeKubernetes world = FakeKubernetes.settled("{replicas: 4, replicationFactor: 1, partitions: 8}");
         int from = world.ring().primary(0).getIndex();
         int to = (from + 1) % 4;
         Ring moving = ((RingCheck.Valid) RingChange.next(
@@ -149,8 +149,8 @@ class StatusCalculatorTest {
     }
 
     @Test
-    void podsThatAreToJoinAreShownAndAreNoMembersMissing() {
-        World world = World.settled(SPEC).withSpec("{replicas: 4}");
+    void pendingPodsAreListedAndDoNotDegrade() {
+        FakeKubernetes world = FakeKubernetes.settled(SPEC).withSpec("{replicas: 4}");
         KvClusterStatus status = status(world);
         assertThat(status.members()).extracting(MemberStatus::name).contains("demo-3");
         assertThat(member(status, "demo-3").state()).isEqualTo("PENDING");
@@ -158,11 +158,11 @@ class StatusCalculatorTest {
     }
 
     @Test
-    void anOperationKeepsItsBeginningAndItsWholeUntilItArrives() {
-        World world = World.settled(SPEC);
-        world.withStatus(StatusCalculator.of(world.observe(), List.of(), true, underWay("six", 24, "")));
-        world.later(World.NOW.plusSeconds(60));
-        KvClusterStatus later = StatusCalculator.of(world.observe(), List.of(), true, underWay("six", 20, "a copy"));
+    void operationKeepsStartTimeAndTotalsUntilGoalChanges() {
+        FakeKubernetes world = FakeKubernetes.settled(SPEC);
+        world.withStatus(StatusCalculator.of(world.observe(), List.of(), true, inProgress("six", 24, "")));
+        world.setTime(FakeKubernetes.NOW.plusSeconds(60));
+        KvClusterStatus later = StatusCalculator.of(world.observe(), List.of(), true, inProgress("six", 20, "a copy"));
         assertThat(later.operation())
                 .isEqualTo(new Operation(
                         "ScaleUp",
@@ -173,8 +173,8 @@ class StatusCalculatorTest {
                         2000,
                         2400,
                         2,
-                        AHEAD.joining(),
-                        AHEAD.leaving(),
+                        PENDING_CHANGES.joining(),
+                        PENDING_CHANGES.leaving(),
                         "a copy",
                         "2026-03-01T12:00:00Z"));
         assertThat(conditions(later)).contains("Progressing=True ScaleUp");
@@ -185,7 +185,7 @@ class StatusCalculatorTest {
                         .operation())
                 .as("a reconciliation with unknown move progress keeps the operation")
                 .isEqualTo(later.operation());
-        Operation other = StatusCalculator.of(world.observe(), List.of(), true, underWay("three", 5, ""))
+        Operation other = StatusCalculator.of(world.observe(), List.of(), true, inProgress("three", 5, ""))
                 .operation();
         assertThat(other)
                 .isEqualTo(new Operation(
@@ -197,23 +197,24 @@ class StatusCalculatorTest {
                         500,
                         500,
                         2,
-                        AHEAD.joining(),
-                        AHEAD.leaving(),
+                        PENDING_CHANGES.joining(),
+                        PENDING_CHANGES.leaving(),
                         null,
                         "2026-03-01T12:01:00Z"));
         assertThat(status(world).operation()).isNull();
     }
 
-    private static final MoveProgress.PendingChanges AHEAD =
+    private static final MoveProgress.PendingChanges PENDING_CHANGES =
             new MoveProgress.PendingChanges(List.of("demo-3"), List.of("demo-0"), 2);
 
-    private static MoveProgress underWay(String goal, int copiesLeft, String waitingFor) {
-        return new MoveProgress.InProgress("ScaleUp", goal, 2, copiesLeft, copiesLeft * 100L, waitingFor, AHEAD);
+    private static MoveProgress inProgress(String goal, int copiesLeft, String waitingFor) {
+        return new MoveProgress.InProgress(
+                "ScaleUp", goal, 2, copiesLeft, copiesLeft * 100L, waitingFor, PENDING_CHANGES);
     }
 
     @Test
     void beforeTheFirstRingItIsPending() {
-        KvClusterStatus status = status(World.started(SPEC));
+        KvClusterStatus status = status(FakeKubernetes.started(SPEC));
         assertThat(status.phase()).isEqualTo("Pending");
         assertThat(status.ring()).isNull();
         assertThat(conditions(status)).contains("Available=False NoRing", "Degraded=False NoRing");
@@ -224,8 +225,10 @@ class StatusCalculatorTest {
 
     @Test
     void oneDeadMemberDegradesButQuorumsAreServed() {
-        World world = World.settled(SPEC);
-        world.withStatus(status(world)).later(World.NOW.plusSeconds(60)).dead("demo-1");
+        FakeKubernetes world = FakeKubernetes.settled(SPEC);
+        world.withStatus(status(world))
+                .setTime(FakeKubernetes.NOW.plusSeconds(60))
+                .dead("demo-1");
         KvClusterStatus status = status(world);
         assertThat(conditions(status)).contains("Available=True QuorumsServed", "Degraded=True MembersMissing");
         assertThat(status.phase()).isEqualTo("Degraded");
@@ -239,7 +242,8 @@ class StatusCalculatorTest {
 
     @Test
     void twoDeadMembersLoseTheQuorum() {
-        KvClusterStatus status = status(World.settled(SPEC).dead("demo-1").podGone("demo-2"));
+        KvClusterStatus status =
+                status(FakeKubernetes.settled(SPEC).dead("demo-1").podGone("demo-2"));
         assertThat(condition(status, "Available").getStatus()).isEqualTo("False");
         assertThat(condition(status, "Available").getReason()).isEqualTo("QuorumLost");
         assertThat(condition(status, "Available").getMessage()).contains("64 of 64", "demo-1, demo-2");
@@ -247,9 +251,9 @@ class StatusCalculatorTest {
     }
 
     @Test
-    void weakQuorumsStillPromiseLevelQuorum() {
-        World world =
-                World.settled("{replicas: 3, quorums: {read: 1, write: 1}}").dead("demo-1");
+    void availabilityNeedsAMajorityEvenWithWeakQuorums() {
+        FakeKubernetes world = FakeKubernetes.settled("{replicas: 3, quorums: {read: 1, write: 1}}")
+                .dead("demo-1");
         KvClusterStatus status = status(world);
         assertThat(conditions(status)).contains("Available=True QuorumsServed", "Warning=True WeakQuorums");
         assertThat(condition(status(world.dead("demo-2")), "Available").getStatus())
@@ -258,34 +262,34 @@ class StatusCalculatorTest {
 
     @Test
     void aMemberThatRecoversIsLiveButDoesNotCount() {
-        KvClusterStatus status = status(World.settled(SPEC).phase("demo-0", Phase.RECOVERING));
+        KvClusterStatus status = status(FakeKubernetes.settled(SPEC).phase("demo-0", Phase.RECOVERING));
         assertThat(member(status, "demo-0").live()).isTrue();
         assertThat(status.ring().underReplicatedPartitions()).isEqualTo(64);
     }
 
     @Test
     void aPodWithAnotherDiskIsNotLiveAndDegradesTheCluster() {
-        World world = World.settled(SPEC).store("demo-1", "00000000deadbeef");
+        FakeKubernetes world = FakeKubernetes.settled(SPEC).store("demo-1", "00000000deadbeef");
         KvClusterStatus status =
                 StatusCalculator.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Complete());
         assertThat(member(status, "demo-1").state()).isEqualTo("LOST_STORE");
         assertThat(member(status, "demo-1").live()).isFalse();
-        assertThat(member(status, "demo-1").storeId()).isEqualTo(World.storeId("demo-1"));
+        assertThat(member(status, "demo-1").storeId()).isEqualTo(FakeKubernetes.storeId("demo-1"));
         assertThat(conditions(status)).contains("Degraded=True StoreLost", "Progressing=False Settled");
     }
 
     @Test
-    void anOperatorThatHasJustStartedKeepsWhatWasSaidUntilItKnows() {
-        World world = World.settled(SPEC);
+    void restartedOperatorKeepsStatusUntilLivenessIsKnown() {
+        FakeKubernetes world = FakeKubernetes.settled(SPEC);
         KvClusterStatus before = status(world);
         world.withStatus(before);
         world.expectedPods().forEach(pod -> world.liveness(pod, Liveness.UNKNOWN));
         assertThat(status(world)).isEqualTo(before);
-        world.nodes().deaf(true);
+        world.nodes().hideWatches(true);
         assertThat(status(world))
                 .as("the first reconciliation has no watches yet")
                 .isEqualTo(before);
-        world.nodes().deaf(false);
+        world.nodes().hideWatches(false);
         world.address("demo-0", "10.9.9.9");
         assertThat(member(status(world), "demo-0").live())
                 .as("a pod at another address is another process")
@@ -298,15 +302,15 @@ class StatusCalculatorTest {
     }
 
     @Test
-    void whatALeavingPodSaidDoesNotCount() {
-        KvClusterStatus status = status(World.settled(SPEC).podLeaving("demo-2"));
+    void ignoresReportOfTerminatingPod() {
+        KvClusterStatus status = status(FakeKubernetes.settled(SPEC).podTerminating("demo-2"));
         assertThat(member(status, "demo-2").live()).isFalse();
         assertThat(status.replicas()).isEqualTo(2);
     }
 
     @Test
     void heldChangesAreAWarningAndDoNotProgress() {
-        World world = World.settled(SPEC).withSpec("{replicas: 5}");
+        FakeKubernetes world = FakeKubernetes.settled(SPEC).withSpec("{replicas: 5}");
         KvClusterStatus status = StatusCalculator.of(
                 world.observe(),
                 List.of(new Wait(Check.CHANGE_HELD, "spec.replicas", "spec.replicas is 5 but 3", "set it back")),
@@ -320,7 +324,7 @@ class StatusCalculatorTest {
 
     @Test
     void anInvalidSpecIsAWarningThatNamesTheProblemAndWhatStaysInForce() {
-        World world = World.settled(SPEC).withSpec("{replicas: 3, quorums: {read: 7}}");
+        FakeKubernetes world = FakeKubernetes.settled(SPEC).withSpec("{replicas: 3, quorums: {read: 7}}");
         KvClusterStatus status = status(world);
         assertThat(condition(status, "Warning").getReason()).isEqualTo("InvalidSpec");
         assertThat(condition(status, "Warning").getMessage())
@@ -330,17 +334,19 @@ class StatusCalculatorTest {
 
     @Test
     void aSpecThatNeverWasValidIsInvalid() {
-        World world = World.justApplied("{replicas: 2}");
+        FakeKubernetes world = FakeKubernetes.justApplied("{replicas: 2}");
         KvClusterStatus status = StatusCalculator.invalid(
-                world.cluster(), io.kvcluster.operator.observation.SpecRules.effectiveSpec(world.cluster()), World.NOW);
+                world.cluster(),
+                io.kvcluster.operator.observation.SpecRules.effectiveSpec(world.cluster()),
+                FakeKubernetes.NOW);
         assertThat(status.phase()).isEqualTo("Invalid");
         assertThat(status.blockedBy().getFirst().message())
                 .contains("spec.replicationFactor is 3 but must be at most spec.replicas, which is 2");
     }
 
     @Test
-    void pausedSaysSo() {
-        World world = World.settled(SPEC).withSpec("{replicas: 3, paused: true}");
+    void reportsPausedPhase() {
+        FakeKubernetes world = FakeKubernetes.settled(SPEC).withSpec("{replicas: 3, paused: true}");
         KvClusterStatus status = StatusCalculator.of(
                 world.observe(),
                 List.of(new Wait(Check.PAUSED, "spec.paused", "nothing is done", "unset it")),
@@ -350,7 +356,7 @@ class StatusCalculatorTest {
         assertThat(conditions(status)).contains("Progressing=False Paused");
     }
 
-    private static KvClusterStatus status(World world) {
+    private static KvClusterStatus status(FakeKubernetes world) {
         return StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete());
     }
 

@@ -14,7 +14,7 @@ class ReclaimTest {
     private static final Optional<String> ID = Optional.of("id");
 
     @Test
-    void retainKeepsClaimsAndMakesSureThatTheySayWhose() {
+    void retainLabelsPvcsWithTheClusterId() {
         assertThat(Reclaim.actions(ReclaimPolicy.RETAIN, List.of(claim("a"), labelled("b")), ID, "now"))
                 .containsExactly(new Reclaim.Label("a", Labels.CLUSTER_ID, "id"));
         assertThat(Reclaim.actions(ReclaimPolicy.RETAIN, List.of(claim("a")), Optional.empty(), "now"))

@@ -25,7 +25,7 @@ class ForcedRecoveryTest {
 
     @Test
     void thePreviewSortsPartitionsByTheReplicasThatTheyLose() {
-        Ring ring = Stores.of(5, 0, THREE).ring;
+        Ring ring = FakeStores.of(5, 0, THREE).ring;
         Set<String> lost = Set.copyOf(stores(ring.replicas(0)));
 
         ForcedRecovery.Preview preview = ForcedRecovery.preview(ring, lost, Map.of());
@@ -38,40 +38,40 @@ class ForcedRecoveryTest {
 
     @Test
     void thePreviewCountsDamagedReplicasAndTheWriteQuorum() {
-        Set<String> first = Set.of(Stores.id(0));
-        Ring majority = Stores.of(3, 0, THREE).ring;
-        Ring one = Stores.of(3, 0, DesiredRingState.of(3, 1, 1).withSingleLeader(true)).ring;
+        Set<String> first = Set.of(FakeStores.id(0));
+        Ring majority = FakeStores.of(3, 0, THREE).ring;
+        Ring one = FakeStores.of(3, 0, DesiredRingState.of(3, 1, 1).withSingleLeader(true)).ring;
 
         assertThat(ForcedRecovery.preview(majority, first, Map.of()).mayLoseWrites())
                 .isEmpty();
-        assertThat(ForcedRecovery.preview(majority, first, Map.of(Stores.id(1), List.of(4)))
+        assertThat(ForcedRecovery.preview(majority, first, Map.of(FakeStores.id(1), List.of(4)))
                         .mayLoseWrites())
                 .containsExactly(4);
         assertThat(ForcedRecovery.preview(one, first, Map.of()).mayLoseWrites()).hasSize(16);
     }
 
     @Test
-    void onlyALossThatTheBrakesHoldForGoodBlocksTheReplacement() {
-        Stores three = Stores.of(3, 0, THREE);
+    void onlyPermanentlyUnsafeLossBlocksReplacement() {
+        FakeStores three = FakeStores.of(3, 0, THREE);
         assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of())).isFalse();
-        assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of(Stores.id(1))))
+        assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of(FakeStores.id(1))))
                 .isFalse();
-        assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of(Stores.id(1), Stores.id(2))))
+        assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of(FakeStores.id(1), FakeStores.id(2))))
                 .isTrue();
-        assertThat(ForcedRecovery.blocksReplacement(Stores.of(5, 0, 1, 1, 1).ring, Set.of(Stores.id(1))))
+        assertThat(ForcedRecovery.blocksReplacement(FakeStores.of(5, 0, 1, 1, 1).ring, Set.of(FakeStores.id(1))))
                 .isTrue();
 
         recover(three, 1, 2);
-        three.step(THREE.joining(List.of(Stores.pod(1, 11, 0), Stores.pod(2, 12, 0))));
+        three.step(THREE.joining(List.of(FakeStores.pod(1, 11, 0), FakeStores.pod(2, 12, 0))));
         assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of())).isFalse();
-        assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of(Stores.id(11))))
+        assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of(FakeStores.id(11))))
                 .isTrue();
     }
 
     @Test
     void theLastReplicaOfAPartitionIsMarkedAsGoneOnlyByAForcedRecovery() {
         DesiredRingState two = DesiredRingState.of(2, 2, 2);
-        Stores stores = Stores.of(6, 0, two);
+        FakeStores stores = FakeStores.of(6, 0, two);
         List<String> lost = stores(stores.ring.replicas(0));
         // Both members were replaced while they were unreachable, and their disks turn out to be gone afterwards.
         RingCheck replaced = RingChange.next(
@@ -100,41 +100,41 @@ class ForcedRecoveryTest {
 
     @Test
     void aStoreThatIsNoMemberCannotBeExcluded() {
-        assertThat(ForcedRecovery.apply(Stores.of(3, 0, THREE).ring, Set.of(Stores.id(9))))
+        assertThat(ForcedRecovery.apply(FakeStores.of(3, 0, THREE).ring, Set.of(FakeStores.id(9))))
                 .isEqualTo(new RingCheck.Invalid(
-                        List.of("lost store is " + Stores.id(9) + ", but must be a member of ring epoch 1")));
+                        List.of("lost store is " + FakeStores.id(9) + ", but must be a member of ring epoch 1")));
     }
 
     @Test
     void anExcludedStoreNeverJoinsAgain() {
-        Stores stores = Stores.of(3, 0, THREE);
+        FakeStores stores = FakeStores.of(3, 0, THREE);
         recover(stores, 1, 2);
-        stores.run(THREE.joining(List.of(Stores.pod(1, 11, 0), Stores.pod(2, 12, 0))));
+        stores.run(THREE.joining(List.of(FakeStores.pod(1, 11, 0), FakeStores.pod(2, 12, 0))));
 
-        assertThat(stores.up(1).step(THREE.joining(List.of(Stores.pod(3, 1, 0)))))
+        assertThat(stores.up(1).step(THREE.joining(List.of(FakeStores.pod(3, 1, 0)))))
                 .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.MemberWait(
-                        "demo-3", "cannot join: a forced recovery excluded its store " + Stores.id(1)))));
+                        "demo-3", "cannot join: a forced recovery excluded its store " + FakeStores.id(1)))));
     }
 
     @Test
     void withFewerPodsThanReplicasTheRebuildWaitsForAPodOrALowerReplicationFactor() {
-        Stores stores = Stores.of(3, 0, THREE);
+        FakeStores stores = FakeStores.of(3, 0, THREE);
         recover(stores, 1, 2);
 
-        assertThat(stores.run(THREE.joining(List.of(Stores.pod(1, 11, 0)))))
+        assertThat(stores.run(THREE.joining(List.of(FakeStores.pod(1, 11, 0)))))
                 .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.PlacementWait(
                         "2 members can hold partitions, but replication factor 3 needs 3..256"))));
         assertThat(stores.run(DesiredRingState.of(2, 1, 2))).isEqualTo(new RingMachine.Settled());
-        assertThat(stores(stores.ring.members())).containsExactly(Stores.id(0), Stores.id(11));
+        assertThat(stores(stores.ring.members())).containsExactly(FakeStores.id(0), FakeStores.id(11));
     }
 
     @Test
     void aMoveThatTurnsBackWaitsUntilTheNewReplicaHasSharedItsRaftEntries() {
-        Stores stores = Stores.of(3, 0, THREE);
-        DesiredRingState four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
+        FakeStores stores = FakeStores.of(3, 0, THREE);
+        DesiredRingState four = THREE.joining(List.of(FakeStores.pod(3, 3, 0)));
         IntStream.range(0, 3).forEach(_ -> stores.step(four));
         int partition = stores.ring.moving().stream()
-                .filter(p -> !stores.ring.isTarget(p, Stores.id(0)))
+                .filter(p -> !stores.ring.isTarget(p, FakeStores.id(0)))
                 .findFirst()
                 .orElseThrow();
         recover(stores, 1, 2);
@@ -152,8 +152,8 @@ class ForcedRecoveryTest {
         int zones = random.nextInt(4);
         DesiredRingState first = anySpec(random, 7);
         int size = first.replicationFactor() + random.nextInt(3);
-        Stores stores = Stores.of(size, zones, first);
-        List<RingChange.NewMember> pods = new ArrayList<>(Stores.pods(0, size + random.nextInt(4), zones));
+        FakeStores stores = FakeStores.of(size, zones, first);
+        List<RingChange.NewMember> pods = new ArrayList<>(FakeStores.pods(0, size + random.nextInt(4), zones));
         DesiredRingState spec = random.nextBoolean() ? first : anySpec(random, Math.min(7, pods.size()));
         int nextStore = pods.size();
         for (int recoveries = 1 + random.nextInt(3); recoveries > 0; recoveries--) {
@@ -164,9 +164,9 @@ class ForcedRecoveryTest {
             List<Integer> lost = new ArrayList<>();
             for (int i = 0; i < pods.size(); i++) {
                 int store = Integer.parseInt(pods.get(i).storeId(), 16) - 77;
-                if (stores.ring.member(Stores.id(store)).isPresent() && random.nextDouble() < share) {
+                if (stores.ring.member(FakeStores.id(store)).isPresent() && random.nextDouble() < share) {
                     lost.add(store);
-                    pods.set(i, Stores.pod(i, nextStore++, zones));
+                    pods.set(i, FakeStores.pod(i, nextStore++, zones));
                 }
             }
             recover(stores, lost.stream().mapToInt(Integer::intValue).toArray());
@@ -190,19 +190,19 @@ class ForcedRecoveryTest {
 
     @Test
     void aSuspectPartitionOnTheSurvivorDoesNotDelayTheOthers() {
-        Stores stores = Stores.of(3, 0, THREE).suspectElsewhere(0);
+        FakeStores stores = FakeStores.of(3, 0, THREE).suspectElsewhere(0);
         recover(stores, 1, 2);
 
-        assertThat(stores.run(THREE.joining(List.of(Stores.pod(1, 11, 0), Stores.pod(2, 12, 0)))))
+        assertThat(stores.run(THREE.joining(List.of(FakeStores.pod(1, 11, 0), FakeStores.pod(2, 12, 0)))))
                 .isEqualTo(new RingMachine.Settled());
     }
 
     @Test
     void aSuspectSurvivorIsNotCopiedFromUntilItIsRepaired() {
-        Stores stores = Stores.of(3, 0, THREE).suspect(0);
+        FakeStores stores = FakeStores.of(3, 0, THREE).suspect(0);
         recover(stores, 1, 2);
 
-        stores.run(THREE.joining(List.of(Stores.pod(1, 11, 0), Stores.pod(2, 12, 0))));
+        stores.run(THREE.joining(List.of(FakeStores.pod(1, 11, 0), FakeStores.pod(2, 12, 0))));
 
         assertThat(stores.ring.moving())
                 .isNotEmpty()
@@ -215,7 +215,7 @@ class ForcedRecoveryTest {
                 .withSingleLeader(random.nextBoolean());
     }
 
-    private static RingMachine.MachineResult step(Stores stores, DesiredRingState wanted) {
+    private static RingMachine.MachineResult step(FakeStores stores, DesiredRingState wanted) {
         Ring before = stores.ring;
         RingMachine.MachineResult next = stores.step(wanted);
         if (next instanceof RingMachine.Changed) {
@@ -224,9 +224,9 @@ class ForcedRecoveryTest {
         return next;
     }
 
-    private static void recover(Stores stores, int... lost) {
+    private static void recover(FakeStores stores, int... lost) {
         Arrays.stream(lost).forEach(stores::down);
-        Set<String> ids = Arrays.stream(lost).mapToObj(Stores::id).collect(Collectors.toSet());
+        Set<String> ids = Arrays.stream(lost).mapToObj(FakeStores::id).collect(Collectors.toSet());
         Ring before = stores.ring;
         RingCheck made = ForcedRecovery.apply(before, ids);
         assertThat(made).isInstanceOf(RingCheck.Valid.class);

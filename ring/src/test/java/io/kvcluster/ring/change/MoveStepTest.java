@@ -54,7 +54,7 @@ class MoveStepTest {
     }
 
     @Test
-    void aLostMemberDoesNotLowerTheNumberOfExchanges() {
+    void lostMemberDoesNotLowerRequiredRepairSources() {
         assertThat(next(copy(), down(B), down(C), proof(D, COPY_EPOCH, true, A)))
                 .isEqualTo("demo-3 has completed repair with 1 of 2 required source replicas");
         assertThat(next(gone(copy(), C), down(B), proof(D, COPY_EPOCH, true, A)))
@@ -62,20 +62,20 @@ class MoveStepTest {
     }
 
     @Test
-    void withFewerSurvivorsAllOfThemWillDo() {
+    void repairWithAllSurvivorsSuffices() {
         assertThat(next(gone(gone(copy(), B), C), proof(D, COPY_EPOCH, true, A)))
                 .isEqualTo("READ_NEW");
     }
 
     @Test
-    void everyLiveMemberOfTheOldSetIsExchangedWith() {
+    void requiresRepairWithEveryLiveSourceReplica() {
         assertThat(next(copy(), proof(D, COPY_EPOCH, true, A, B)))
                 .isEqualTo("demo-3 has not completed repair with demo-2, which is live");
         assertThat(next(copy(), down(C), proof(D, COPY_EPOCH, true, A, B))).isEqualTo("READ_NEW");
     }
 
     @Test
-    void aSuspectMemberIsMetButDoesNotCount() {
+    void suspectSourceIsContactedButDoesNotCount() {
         StoreReport metAll = new StoreReport(
                 id(D), 1, true, 2, 0, 0, 0, List.of(new CopyProof(0, COPY_EPOCH, true, ids(A, B), ids(A, B, C))));
         assertThat(next(copy(), metAll)).isEqualTo("READ_NEW");
@@ -85,14 +85,14 @@ class MoveStepTest {
     }
 
     @Test
-    void withReadsOfAllAnExchangeReachesAll() {
+    void readQuorumOfAllRequiresRepairWithAllSources() {
         Ring reads = ring(List.of(A, B, C), 3, 1, List.of(A, B, D), 3, 1, MovePhase.COPY);
         assertThat(next(reads, down(C), proof(D, COPY_EPOCH, true, A, B)))
                 .isEqualTo("demo-3 has completed repair with 2 of 3 required source replicas");
     }
 
     @Test
-    void beforeAReadQuorumShrinksEverybodyExchanges() {
+    void everyReplicaRepairsBeforeReadQuorumShrinks() {
         Ring shrinks = ring(List.of(A, B, C), 2, 2, List.of(A, B, C), 1, 3, MovePhase.COPY);
         assertThat(CopyRule.provers(shrinks, 0)).hasSize(3);
         assertThat(next(shrinks, proof(A, COPY_EPOCH, true, B, C), proof(B, COPY_EPOCH, true, A, C)))
@@ -110,7 +110,7 @@ class MoveStepTest {
      * every later read quorum to find the write.
      */
     @Test
-    void whoeverNeedNotProveTheRestStillMeetsEveryRead() {
+    void requiredCopyProofsCoverEveryReadQuorum() {
         int checked = 0;
         for (int before = 1; before <= 4; before++) {
             for (int after = 1; after <= 4; after++) {
@@ -167,7 +167,7 @@ class MoveStepTest {
     // --- READ_NEW and BACK
 
     @Test
-    void theOldSetIsLeftBehindABarrierInBothSets() {
+    void completingAMoveRequiresBarrierInBothSets() {
         Ring reading = ring(List.of(A, B, C), 2, 2, List.of(A, B, D), 2, 2, MovePhase.READ_NEW);
         assertThat(next(reading, at(A, 3), at(B, 3), at(C, 3), at(D, 3))).isEqualTo("arrived");
         assertThat(next(reading, at(A, 3), down(B), down(C), at(D, 3)))
@@ -196,14 +196,14 @@ class MoveStepTest {
     }
 
     @Test
-    void whatAStoreAdoptedItKeepsThoughItIsDownNow() {
+    void adoptedEpochCountsWhileStoreIsDown() {
         Ring reading = ring(List.of(A, B, C), 2, 2, List.of(A, B, D), 2, 2, MovePhase.READ_NEW);
         StoreReport earlier = new StoreReport(id(B), 1, false, 3, 0, 0, 0, List.of());
         assertThat(next(reading, at(A, 3), earlier)).isEqualTo("arrived");
     }
 
     @Test
-    void theWayBackHasABarrierToo() {
+    void phaseBackRequiresABarrier() {
         Ring back = ring(List.of(A, B, C), 2, 2, List.of(A, B, D), 2, 2, MovePhase.BACK);
         assertThat(next(back, at(A, 3), at(B, 3), at(C, 3), at(D, 3))).isEqualTo("settled");
         assertThat(next(back, at(A, 3), at(B, 2), at(C, 3), at(D, 3)))
@@ -213,14 +213,14 @@ class MoveStepTest {
     }
 
     @Test
-    void aCancelledMoveIsOverAtOnceOrTurnsBack() {
-        assertThat(shown(MoveStep.nextStep(copy(), 0, false, reports()))).isEqualTo("settled");
+    void cancelEndsCopyImmediatelyAndRevertsReadNew() {
+        assertThat(describe(MoveStep.nextStep(copy(), 0, false, reports()))).isEqualTo("settled");
         Ring reading = ring(List.of(A, B, C), 2, 2, List.of(A, B, D), 2, 2, MovePhase.READ_NEW);
-        assertThat(shown(MoveStep.nextStep(reading, 0, false, reports()))).isEqualTo("BACK");
+        assertThat(describe(MoveStep.nextStep(reading, 0, false, reports()))).isEqualTo("BACK");
     }
 
     @Test
-    void otherStepsAreNone() {
+    void detectsIllegalTransitions() {
         Ring settled = Rings.ring();
         assertThat(Transitions.findIllegal(
                         settled,
@@ -263,7 +263,7 @@ class MoveStepTest {
             MovePhase phase) {
         int members = Math.max(
                 4, 1 + target.stream().mapToInt(Integer::intValue).max().orElse(0));
-        Stores stores = Stores.of(members, 0, 3, 2, 2);
+        FakeStores stores = FakeStores.of(members, 0, 3, 2, 2);
         Ring before = valid(RingChange.next(
                 stores.ring,
                 table -> table.setPartitions(
@@ -300,11 +300,11 @@ class MoveStepTest {
     }
 
     private static String id(int member) {
-        return Stores.id(member);
+        return FakeStores.id(member);
     }
 
     private static List<String> ids(Integer... members) {
-        return Arrays.stream(members).map(Stores::id).toList();
+        return Arrays.stream(members).map(FakeStores::id).toList();
     }
 
     private static StoreReport proof(int member, long copyEpoch, boolean complete, Integer... exchanged) {
@@ -340,10 +340,10 @@ class MoveStepTest {
     }
 
     private static String next(Ring ring, StoreReport... told) {
-        return shown(MoveStep.nextStep(ring, 0, true, told.length == 0 ? reports(at(A, 2)) : reports(told)));
+        return describe(MoveStep.nextStep(ring, 0, true, told.length == 0 ? reports(at(A, 2)) : reports(told)));
     }
 
-    private static String shown(MoveStep.StepResult next) {
+    private static String describe(MoveStep.StepResult next) {
         return switch (next) {
             case MoveStep.StepResult.Blocked(String why) -> why;
             case MoveStep.StepResult.Advance(Partition then, String what) ->

@@ -44,7 +44,7 @@ class RingChangeTest {
     }
 
     @Test
-    void whatMakesNoRingIsRefusedWithTheReason() {
+    void rejectsInvalidFirstRingWithReason() {
         assertThat(RingChange.first(first(members(2), 3, 2, 2)))
                 .isEqualTo(new RingChange.Refused(
                         List.of("2 members can hold partitions, but replication factor 3 needs 3..256")));

@@ -21,32 +21,32 @@ import net.jqwik.api.Property;
  * proof, and the rebalance must terminate.
  */
 class RingMachinePropertyTest {
-    private static final MoveLimits PACE = new MoveLimits(2, 3);
+    private static final MoveLimits LIMITS = new MoveLimits(2, 3);
 
     @Property(tries = 60)
-    void whateverIsWantedAndWhoeverIsDownEveryStepIsLegalAndItEnds(@ForAll long seed) {
+    void everyStepIsLegalAndRebalanceTerminates(@ForAll long seed) {
         Random random = new Random(seed);
         int zones = random.nextInt(4);
         int factor = 2 + random.nextInt(2);
-        Stores stores = Stores.of(factor + 1 + random.nextInt(4), zones, factor, factor, factor);
+        FakeStores stores = FakeStores.of(factor + 1 + random.nextInt(4), zones, factor, factor, factor);
         DesiredRing desired = new DesiredRing(zones, stores.ring.members().size(), factor);
         for (int i = 0; i < 60; i++) {
             desired.change(stores, random);
-            disturb(stores, random);
+            injectFaults(stores, random);
             step(stores, desired.wanted(stores));
         }
         for (int store = 0; store < desired.nextStore; store++) {
-            stores.up(store).tells(store);
+            stores.up(store).reportCopyProofs(store);
         }
         stores.adoptAll = true;
         DesiredRingState last = desired.wanted(stores);
         for (int i = 0; i < 300; i++) {
             if (!(step(stores, desired.wanted(stores)) instanceof RingMachine.Changed)) {
-                assertThat(RingMachine.next(stores.ring, desired.wanted(stores), stores.reports(last), PACE))
+                assertThat(RingMachine.next(stores.ring, desired.wanted(stores), stores.reports(last), LIMITS))
                         .as("seed %d: %s", seed, stores.ring.table())
                         .isInstanceOfAny(RingMachine.Settled.class, RingMachine.Waiting.class);
                 if (!isUnplaceable(stores, desired.wanted(stores))) {
-                    assertEnded(stores, last);
+                    assertSettled(stores, last);
                 }
                 return;
             }
@@ -54,13 +54,13 @@ class RingMachinePropertyTest {
         throw new AssertionError("no end: " + stores.ring.table());
     }
 
-    private static boolean isUnplaceable(Stores stores, DesiredRingState wanted) {
-        return RingMachine.next(stores.ring, wanted, stores.reports(wanted), PACE)
+    private static boolean isUnplaceable(FakeStores stores, DesiredRingState wanted) {
+        return RingMachine.next(stores.ring, wanted, stores.reports(wanted), LIMITS)
                         instanceof RingMachine.Waiting waiting
                 && waiting.waits().stream().anyMatch(wait -> wait.subject().equals("placement"));
     }
 
-    private static void assertEnded(Stores stores, DesiredRingState wanted) {
+    private static void assertSettled(FakeStores stores, DesiredRingState wanted) {
         Ring ring = stores.ring;
         for (int p = 0; p < ring.partitions(); p++) {
             assertThat(ring.moves(p)).isFalse();
@@ -70,16 +70,16 @@ class RingMachinePropertyTest {
         }
     }
 
-    private static RingMachine.MachineResult step(Stores stores, DesiredRingState wanted) {
+    private static RingMachine.MachineResult step(FakeStores stores, DesiredRingState wanted) {
         Ring before = stores.ring;
         MemberReports reports = stores.reports(wanted);
-        RingMachine.MachineResult next = RingMachine.next(before, wanted, reports, PACE);
-        assertThat(RingMachine.next(before, wanted, reports, PACE)).isEqualTo(next);
+        RingMachine.MachineResult next = RingMachine.next(before, wanted, reports, LIMITS);
+        assertThat(RingMachine.next(before, wanted, reports, LIMITS)).isEqualTo(next);
         if (next instanceof RingMachine.Changed changed) {
             assertThat(EpochRule.evaluate(before, changed.ring())).isEqualTo(new EpochRule.Accept());
             assertThat(changed.ring().epoch()).isEqualTo(before.epoch() + 1);
             assertSafe(before, changed.ring(), reports);
-            assertPace(changed.ring());
+            assertWithinMoveLimits(changed.ring());
             stores.ring = changed.ring();
         } else {
             assertThat(next).isNotInstanceOf(RingMachine.Refused.class);
@@ -127,7 +127,7 @@ class RingMachinePropertyTest {
         return ids;
     }
 
-    private static void assertPace(Ring ring) {
+    private static void assertWithinMoveLimits(Ring ring) {
         Map<String, Integer> in = new TreeMap<>();
         for (int p = 0; p < ring.partitions(); p++) {
             for (Member member : ring.target(p)) {
@@ -136,17 +136,17 @@ class RingMachinePropertyTest {
                 }
             }
         }
-        assertThat(in.values()).allMatch(count -> count <= PACE.maxIncoming());
+        assertThat(in.values()).allMatch(count -> count <= LIMITS.maxIncoming());
     }
 
-    private static void disturb(Stores stores, Random random) {
+    private static void injectFaults(FakeStores stores, Random random) {
         for (Member member : stores.ring.members()) {
             int store = Integer.parseInt(member.getStoreId(), 16) - 77;
             switch (random.nextInt(12)) {
                 case 0 -> stores.down(store);
                 case 1, 2, 3 -> stores.up(store);
-                case 4 -> stores.silent(store);
-                case 5, 6 -> stores.tells(store);
+                case 4 -> stores.withholdCopyProofs(store);
+                case 5, 6 -> stores.reportCopyProofs(store);
                 default -> {}
             }
         }
@@ -168,13 +168,13 @@ class RingMachinePropertyTest {
             this.factor = factor;
         }
 
-        void change(Stores stores, Random random) {
+        void change(FakeStores stores, Random random) {
             List<Member> members = stores.ring.members();
             Member any = members.get(random.nextInt(members.size()));
             switch (random.nextInt(20)) {
                 case 0 -> {
                     if (members.size() < 9) {
-                        pods.add(Stores.pod(nextStore, nextStore++, zones));
+                        pods.add(FakeStores.pod(nextStore, nextStore++, zones));
                     }
                 }
                 case 1 -> leave.add(any.getStoreId());
@@ -191,7 +191,7 @@ class RingMachinePropertyTest {
             }
         }
 
-        DesiredRingState wanted(Stores stores) {
+        DesiredRingState wanted(FakeStores stores) {
             List<DrainProof> drained = leave.stream()
                     .map(id -> Integer.parseInt(id, 16) - 77)
                     .map(stores::drained)

@@ -21,20 +21,20 @@ class RingMachineTest {
     private static final DesiredRingState THREE = DesiredRingState.of(3, 2, 2);
 
     @Test
-    void aRingThatIsWhatIsWantedIsSettled() {
-        assertThat(Stores.of(3, 3, 3, 2, 2).step(THREE)).isEqualTo(new RingMachine.Settled());
+    void ringInDesiredStateIsSettled() {
+        assertThat(FakeStores.of(3, 3, 3, 2, 2).step(THREE)).isEqualTo(new RingMachine.Settled());
     }
 
     @Test
     void newPodsJoinGetTheirShareAndAreNormal() {
-        Stores stores = Stores.of(3, 3, 3, 2, 2);
-        DesiredRingState six = THREE.joining(Stores.pods(0, 6, 3));
+        FakeStores stores = FakeStores.of(3, 3, 3, 2, 2);
+        DesiredRingState six = THREE.joining(FakeStores.pods(0, 6, 3));
 
         RingMachine.Changed first = (RingMachine.Changed) stores.step(six);
         assertThat(first.ring().members()).hasSize(6);
         assertThat(first.ring().members().subList(3, 6))
                 .allSatisfy(member -> assertThat(member.getState()).isEqualTo(MemberState.JOINING));
-        assertThat(first.steps()).contains("demo-3 joins with store " + Stores.id(3));
+        assertThat(first.steps()).contains("demo-3 joins with store " + FakeStores.id(3));
         assertThat(phases(first.ring()))
                 .as("no move starts before the other members can connect to the new ones")
                 .isEmpty();
@@ -47,20 +47,20 @@ class RingMachineTest {
 
     @Test
     void aMemberLeavesOnlyWithItsOwnProof() {
-        Stores stores = Stores.of(4, 0, 3, 2, 2);
+        FakeStores stores = FakeStores.of(4, 0, 3, 2, 2);
         Set<String> leave = ScaleDownSelector.choose(stores.ring, 3);
-        assertThat(leave).containsExactly(Stores.id(3));
+        assertThat(leave).containsExactly(FakeStores.id(3));
         DesiredRingState fewer = THREE.leaving(leave);
 
         RingMachine.MachineResult end = stores.run(fewer);
         assertThat(end)
                 .isEqualTo(new RingMachine.Waiting(List.of(
                         new RingMachine.MemberWait("demo-3", "is leaving and has not confirmed that it is drained"))));
-        assertThat(stores.ring.partitionsOf(Stores.id(3))).isEmpty();
+        assertThat(stores.ring.partitionsOf(FakeStores.id(3))).isEmpty();
 
         DrainProof of = stores.drained(3);
         List.of(
-                        new DrainProof(Stores.id(2), 1, of.epoch(), 0, 0, 0),
+                        new DrainProof(FakeStores.id(2), 1, of.epoch(), 0, 0, 0),
                         new DrainProof(of.storeId(), 0, of.epoch(), 0, 0, 0),
                         new DrainProof(of.storeId(), 1, 1, 0, 0, 0),
                         new DrainProof(of.storeId(), 1, of.epoch(), 1, 0, 0),
@@ -75,33 +75,34 @@ class RingMachineTest {
     }
 
     @Test
-    void aDrainProofSaysNothingWhileTheRingNamesTheStore() {
-        Stores stores = Stores.of(4, 0, 3, 2, 2);
+    void rejectsDrainProofWhileStoreHasPartitions() {
+        FakeStores stores = FakeStores.of(4, 0, 3, 2, 2);
         Member member = stores.ring.members().get(3);
 
-        assertThat(new DrainProof(Stores.id(3), 1, stores.ring.epoch(), 0, 0, 0).rejectionReason(stores.ring, member))
+        assertThat(new DrainProof(FakeStores.id(3), 1, stores.ring.epoch(), 0, 0, 0)
+                        .rejectionReason(stores.ring, member))
                 .contains("the ring still assigns it 12 partitions");
     }
 
     @Test
     void anIndexIsNeverUsedAgain() {
-        Stores stores = Stores.of(4, 0, 3, 2, 2);
-        DesiredRingState fewer = THREE.leaving(Set.of(Stores.id(3)));
+        FakeStores stores = FakeStores.of(4, 0, 3, 2, 2);
+        DesiredRingState fewer = THREE.leaving(Set.of(FakeStores.id(3)));
         stores.run(fewer);
         stores.run(fewer.withDrainProofs(List.of(stores.drained(3))));
         assertThat(stores.ring.table().getNextMemberIndex()).isEqualTo(4);
 
-        stores.run(THREE.joining(List.of(Stores.pod(3, 9, 0))));
+        stores.run(THREE.joining(List.of(FakeStores.pod(3, 9, 0))));
         assertThat(stores.ring.members()).extracting(Member::getIndex).containsExactly(0, 1, 2, 4);
         assertThat(stores.ring.table().getNextMemberIndex()).isEqualTo(5);
     }
 
     @Test
-    void noTwoMembersHaveIndexesThatEndAlike() {
-        Stores stores = Stores.of(3, 0, 3, 2, 2);
+    void memberIndexesAreUniqueModulo1024() {
+        FakeStores stores = FakeStores.of(3, 0, 3, 2, 2);
         stores.ring = ((RingCheck.Valid) RingChange.next(stores.ring, table -> table.setNextMemberIndex(1_024))).ring();
 
-        stores.run(THREE.joining(List.of(Stores.pod(3, 9, 0), Stores.pod(4, 10, 0))));
+        stores.run(THREE.joining(List.of(FakeStores.pod(3, 9, 0), FakeStores.pod(4, 10, 0))));
 
         assertThat(stores.ring.members())
                 .extracting(Member::getIndex)
@@ -112,15 +113,15 @@ class RingMachineTest {
 
     @Test
     void aCancelledScaleUpReturnsToTheOldRing() {
-        Stores stores = Stores.of(3, 3, 3, 2, 2);
+        FakeStores stores = FakeStores.of(3, 3, 3, 2, 2);
         List<Partition> before = settled(stores.ring);
-        DesiredRingState six = THREE.joining(Stores.pods(0, 6, 3));
+        DesiredRingState six = THREE.joining(FakeStores.pods(0, 6, 3));
         for (int epoch = 0; epoch < 2; epoch++) {
             stores.step(six);
         }
         assertThat(phases(stores.ring)).isNotEmpty();
 
-        DesiredRingState back = THREE.leaving(Set.of(Stores.id(3), Stores.id(4), Stores.id(5)));
+        DesiredRingState back = THREE.leaving(Set.of(FakeStores.id(3), FakeStores.id(4), FakeStores.id(5)));
         stores.run(back);
         stores.run(back.withDrainProofs(List.of(stores.drained(3), stores.drained(4), stores.drained(5))));
         assertThat(stores.ring.members()).hasSize(3);
@@ -129,20 +130,20 @@ class RingMachineTest {
 
     @Test
     void aCancelledScaleDownKeepsTheMember() {
-        Stores stores = Stores.of(4, 0, 3, 2, 2);
-        stores.step(THREE.leaving(Set.of(Stores.id(3))));
+        FakeStores stores = FakeStores.of(4, 0, 3, 2, 2);
+        stores.step(THREE.leaving(Set.of(FakeStores.id(3))));
         assertThat(phases(stores.ring)).containsOnly(MovePhase.COPY);
 
         assertThat(stores.run(THREE)).isEqualTo(new RingMachine.Settled());
-        assertThat(stores.ring.partitionsOf(Stores.id(3))).hasSize(12);
+        assertThat(stores.ring.partitionsOf(FakeStores.id(3))).hasSize(12);
         assertThat(stores.ring.members())
                 .allSatisfy(member -> assertThat(member.getState()).isEqualTo(MemberState.NORMAL));
     }
 
     @Test
     void aCancelWhileTheNewSetIsReadGoesThroughBack() {
-        Stores stores = Stores.of(3, 0, 3, 2, 2);
-        DesiredRingState four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
+        FakeStores stores = FakeStores.of(3, 0, 3, 2, 2);
+        DesiredRingState four = THREE.joining(List.of(FakeStores.pod(3, 3, 0)));
         stores.step(four);
         stores.step(four);
         stores.step(four);
@@ -150,7 +151,7 @@ class RingMachineTest {
 
         // The joining store is lost.
         stores.down(3);
-        DesiredRingState without = THREE.replacing(Map.of(Stores.id(3), true));
+        DesiredRingState without = THREE.replacing(Map.of(FakeStores.id(3), true));
         stores.step(without);
         assertThat(phases(stores.ring)).containsOnly(MovePhase.BACK);
         stores.adopted(0, 1).adopted(1, 1).adopted(2, 1);
@@ -164,25 +165,25 @@ class RingMachineTest {
 
     @Test
     void aPodWithAnotherDiskTakesThePlaceOfItsEarlierStore() {
-        Stores stores = Stores.of(3, 3, 3, 2, 2).down(2);
-        DesiredRingState other = THREE.joining(List.of(Stores.pod(2, 9, 3)));
+        FakeStores stores = FakeStores.of(3, 3, 3, 2, 2).down(2);
+        DesiredRingState other = THREE.joining(List.of(FakeStores.pod(2, 9, 3)));
         assertThat(stores.step(other))
                 .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.MemberWait(
                         "demo-2",
-                        "has store " + Stores.id(9)
+                        "has store " + FakeStores.id(9)
                                 + ", but the ring lists it with another store that is not being replaced"))));
 
-        assertThat(stores.run(other.replacing(Map.of(Stores.id(2), true)))).isEqualTo(new RingMachine.Settled());
+        assertThat(stores.run(other.replacing(Map.of(FakeStores.id(2), true)))).isEqualTo(new RingMachine.Settled());
         assertThat(stores.ring.members())
                 .extracting(Member::getStoreId)
-                .containsExactly(Stores.id(0), Stores.id(1), Stores.id(9));
-        assertThat(stores.ring.partitionsOf(Stores.id(9))).hasSize(16);
+                .containsExactly(FakeStores.id(0), FakeStores.id(1), FakeStores.id(9));
+        assertThat(stores.ring.partitionsOf(FakeStores.id(9))).hasSize(16);
     }
 
     @Test
     void aPodThatIsGoneIsReplacedByTheOthers() {
-        Stores stores = Stores.of(4, 0, 3, 2, 2).down(3);
-        DesiredRingState without = THREE.replacing(Map.of(Stores.id(3), false));
+        FakeStores stores = FakeStores.of(4, 0, 3, 2, 2).down(3);
+        DesiredRingState without = THREE.replacing(Map.of(FakeStores.id(3), false));
 
         assertThat(stores.run(without)).isEqualTo(new RingMachine.Settled());
         assertThat(stores.ring.members()).hasSize(3);
@@ -193,20 +194,20 @@ class RingMachineTest {
 
     @Test
     void aStoreThatReturnsBeforeItIsReplacedStays() {
-        Stores stores = Stores.of(4, 0, 3, 2, 2).down(3);
-        stores.step(THREE.replacing(Map.of(Stores.id(3), false)));
+        FakeStores stores = FakeStores.of(4, 0, 3, 2, 2).down(3);
+        stores.step(THREE.replacing(Map.of(FakeStores.id(3), false)));
         assertThat(stores.ring.members().get(3).getState()).isEqualTo(MemberState.REPLACED);
 
         stores.up(3);
         assertThat(stores.run(THREE)).isEqualTo(new RingMachine.Settled());
-        assertThat(stores.ring.partitionsOf(Stores.id(3))).hasSize(12);
+        assertThat(stores.ring.partitionsOf(FakeStores.id(3))).hasSize(12);
     }
 
     @Test
     void aGoneDiskNeverComesBack() {
-        Stores stores = Stores.of(4, 0, 3, 2, 2).down(3);
-        stores.step(THREE.replacing(Map.of(Stores.id(3), false)));
-        stores.step(THREE.replacing(Map.of(Stores.id(3), true)));
+        FakeStores stores = FakeStores.of(4, 0, 3, 2, 2).down(3);
+        stores.step(THREE.replacing(Map.of(FakeStores.id(3), false)));
+        stores.step(THREE.replacing(Map.of(FakeStores.id(3), true)));
         assertThat(stores.ring.members().get(3).getDiskGone()).isTrue();
 
         assertThat(stores.run(THREE)).isEqualTo(new RingMachine.Settled());
@@ -215,7 +216,7 @@ class RingMachineTest {
 
     @Test
     void theReplicationFactorAndTheQuorumsChangeByMovesToo() {
-        Stores stores = Stores.of(5, 0, 3, 2, 2);
+        FakeStores stores = FakeStores.of(5, 0, 3, 2, 2);
         for (DesiredRingState wanted : List.of(
                 DesiredRingState.of(5, 3, 3),
                 DesiredRingState.of(5, 1, 5),
@@ -235,15 +236,15 @@ class RingMachineTest {
     }
 
     @Test
-    void oneMemberLeadsAllAfterEachReplicaProvedItsCopy() {
-        Stores stores = Stores.of(3, 0, 3, 2, 2).silent(2);
+    void singleLeaderModeRequiresCopyProofOfEveryReplica() {
+        FakeStores stores = FakeStores.of(3, 0, 3, 2, 2).withholdCopyProofs(2);
         DesiredRingState led = DesiredRingState.of(3, 2, 2).withSingleLeader(true);
         assertThat(stores.run(led)).isInstanceOf(RingMachine.Waiting.class);
         assertThat(stores.ring.table().getMode()).isEqualTo(Mode.SINGLE_LEADER);
         assertThat(stores.ring.isWrittenByLeader(0)).isTrue();
         assertThat(stores.ring.hasSingleLeader(0)).isFalse();
 
-        stores.tells(2);
+        stores.reportCopyProofs(2);
         assertThat(stores.run(led)).isEqualTo(new RingMachine.Settled());
         Set<String> first = new HashSet<>();
         for (int p = 0; p < stores.ring.partitions(); p++) {
@@ -264,8 +265,8 @@ class RingMachineTest {
     }
 
     @Test
-    void quorumsWriteAgainOnlyWhenWhoeverIsLiveKnowsTheKeysOfTheGroups() {
-        Stores stores = Stores.of(3, 0, 3, 2, 2);
+    void leaderlessModeWaitsForLiveReplicasToApplyRaftEntries() {
+        FakeStores stores = FakeStores.of(3, 0, 3, 2, 2);
         stores.run(DesiredRingState.of(3, 2, 2).withSingleLeader(true));
         stores.behind(1);
         RingMachine.MachineResult next = stores.run(DesiredRingState.of(3, 2, 2));
@@ -280,27 +281,27 @@ class RingMachineTest {
     }
 
     @Test
-    void noMoreMovesAtOnceThanThePaceAllows() {
-        Stores stores = Stores.of(3, 0, 3, 2, 2);
-        DesiredRingState four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
+    void concurrentMovesRespectTheLimits() {
+        FakeStores stores = FakeStores.of(3, 0, 3, 2, 2);
+        DesiredRingState four = THREE.joining(List.of(FakeStores.pod(3, 3, 0)));
         stores.step(four);
         stores.step(four, new MoveLimits(2, 1));
         assertThat(phases(stores.ring)).containsExactly(MovePhase.COPY, MovePhase.COPY);
         for (int i = 0; i < 3; i++) {
-            String storeId = Stores.id(i);
+            String storeId = FakeStores.id(i);
             assertThat(java.util.stream.IntStream.range(0, 16)
                             .filter(p -> stores.ring.moves(p) && !stores.ring.isTarget(p, storeId))
                             .count())
                     .isLessThanOrEqualTo(1);
         }
-        stores.silent(3);
+        stores.withholdCopyProofs(3);
         assertThat(stores.step(four, new MoveLimits(2, 1))).isInstanceOf(RingMachine.Waiting.class);
     }
 
     @Test
-    void nothingBeginsToMoveToAStoreThatIsDownOrFromTooFew() {
-        Stores stores = Stores.of(3, 0, 3, 2, 2).down(3);
-        DesiredRingState four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
+    void moveNeedsLiveTargetAndEnoughSources() {
+        FakeStores stores = FakeStores.of(3, 0, 3, 2, 2).down(3);
+        DesiredRingState four = THREE.joining(List.of(FakeStores.pod(3, 3, 0)));
         stores.step(four);
         assertThat(phases(stores.ring)).isEmpty();
         assertThat(((RingMachine.Waiting) stores.step(four)).waits())
@@ -313,8 +314,8 @@ class RingMachineTest {
     }
 
     @Test
-    void whatCannotBePlacedKeepsItsPlaceAndSaysWhy() {
-        Stores stores = Stores.of(3, 0, 3, 2, 2);
+    void impossiblePlacementWaitsWithReason() {
+        FakeStores stores = FakeStores.of(3, 0, 3, 2, 2);
 
         assertThat(stores.step(DesiredRingState.of(5, 3, 3)))
                 .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.PlacementWait(
@@ -326,13 +327,13 @@ class RingMachineTest {
         RingChange.Created made = (RingChange.Created) RingChange.first(new RingChange.InitialRing(
                 "demo",
                 io.kvcluster.ring.Rings.CLUSTER_ID,
-                Stores.pods(0, 60, 3),
+                FakeStores.pods(0, 60, 3),
                 3,
                 2,
                 2,
                 1024,
                 io.kvcluster.ring.Rings.defaults()));
-        Stores stores = new Stores(made.ring());
+        FakeStores stores = new FakeStores(made.ring());
         stores.step(DesiredRingState.of(5, 3, 3), new MoveLimits(MoveLimits.MAX, MoveLimits.MAX));
 
         assertThat(phases(stores.ring)).hasSizeGreaterThan(900);
@@ -340,52 +341,59 @@ class RingMachineTest {
     }
 
     @Test
-    void aLeaverNeedsFullStrengthEnoughMembersZonesAndRoom() {
-        assertRefused(Stores.of(4, 0, 3, 2, 2).down(0), Set.of(Stores.id(3)), "is under-replicated because demo-0");
-        assertRefused(Stores.of(4, 0, 3, 2, 2).suspect(1), Set.of(Stores.id(3)), "is under-replicated because demo-1");
+    void leavingNeedsFullReplicationMembersZonesAndFreeSpace() {
         assertRefused(
-                Stores.of(3, 3, 3, 2, 2),
-                Set.of(Stores.id(2)),
+                FakeStores.of(4, 0, 3, 2, 2).down(0), Set.of(FakeStores.id(3)), "is under-replicated because demo-0");
+        assertRefused(
+                FakeStores.of(4, 0, 3, 2, 2).suspect(1),
+                Set.of(FakeStores.id(3)),
+                "is under-replicated because demo-1");
+        assertRefused(
+                FakeStores.of(3, 3, 3, 2, 2),
+                Set.of(FakeStores.id(2)),
                 "2 members would remain, but the replication factor is 3");
-        assertRefused(Stores.of(5, 3, 3, 2, 2), Set.of(Stores.id(2)), "2 zones would remain, but replicas must span 3");
-        assertRefused(Stores.of(4, 0, 3, 2, 2).free(0, 10), Set.of(Stores.id(3)), "demo-0 would receive ");
+        assertRefused(
+                FakeStores.of(5, 3, 3, 2, 2),
+                Set.of(FakeStores.id(2)),
+                "2 zones would remain, but replicas must span 3");
+        assertRefused(FakeStores.of(4, 0, 3, 2, 2).free(0, 10), Set.of(FakeStores.id(3)), "demo-0 would receive ");
     }
 
-    private static void assertRefused(Stores stores, Set<String> leave, String why) {
+    private static void assertRefused(FakeStores stores, Set<String> leave, String why) {
         assertThat(((RingMachine.Waiting) stores.step(THREE.leaving(leave))).waits())
                 .anySatisfy(wait ->
                         assertThat(wait.reason()).startsWith("cannot leave: ").contains(why));
     }
 
     @Test
-    void nobodyIsGivenUpAgainstTheBrakes() {
-        assertHeld(
-                Stores.of(4, 0, 3, 2, 2).down(2).down(3),
-                Map.of(Stores.id(3), false),
+    void safetyChecksBlockReplacement() {
+        assertReplacementBlocked(
+                FakeStores.of(4, 0, 3, 2, 2).down(2).down(3),
+                Map.of(FakeStores.id(3), false),
                 "only 2 of 4 members are reachable");
-        assertHeld(
-                Stores.of(4, 0, 3, 2, 2).down(2).down(3),
-                Map.of(Stores.id(3), true),
+        assertReplacementBlocked(
+                FakeStores.of(4, 0, 3, 2, 2).down(2).down(3),
+                Map.of(FakeStores.id(3), true),
                 "other healthy replicas and needs 2");
-        assertHeld(
-                Stores.of(3, 0, 3, 2, 2).down(1).down(2),
-                Map.of(Stores.id(1), true, Stores.id(2), true),
+        assertReplacementBlocked(
+                FakeStores.of(3, 0, 3, 2, 2).down(1).down(2),
+                Map.of(FakeStores.id(1), true, FakeStores.id(2), true),
                 "only 1 of 3 members are reachable");
-        assertHeld(
-                Stores.of(5, 0, 3, 2, 2).down(3).down(2),
-                Map.of(Stores.id(3), true),
+        assertReplacementBlocked(
+                FakeStores.of(5, 0, 3, 2, 2).down(3).down(2),
+                Map.of(FakeStores.id(3), true),
                 "other healthy replicas and needs 2");
-        Stores two = Stores.of(6, 3, 3, 2, 2).down(2).down(5);
+        FakeStores two = FakeStores.of(6, 3, 3, 2, 2).down(2).down(5);
         RingMachine.Changed changed =
-                (RingMachine.Changed) two.step(THREE.replacing(Map.of(Stores.id(2), true, Stores.id(5), true)));
+                (RingMachine.Changed) two.step(THREE.replacing(Map.of(FakeStores.id(2), true, FakeStores.id(5), true)));
         assertThat(changed.waits())
                 .noneSatisfy(wait -> assertThat(wait.subject()).isEqualTo("demo-5"));
-        Stores domains = Stores.of(6, 3, 3, 2, 2).down(2);
-        domains.step(THREE.replacing(Map.of(Stores.id(2), true)));
+        FakeStores domains = FakeStores.of(6, 3, 3, 2, 2).down(2);
+        domains.step(THREE.replacing(Map.of(FakeStores.id(2), true)));
         domains.down(3);
         assertThat(RingMachine.next(
                         domains.ring,
-                        THREE.replacing(Map.of(Stores.id(2), true, Stores.id(3), true)),
+                        THREE.replacing(Map.of(FakeStores.id(2), true, FakeStores.id(3), true)),
                         domains.reports(THREE),
                         MoveLimits.defaults()))
                 .satisfies(
@@ -399,33 +407,36 @@ class RingMachineTest {
     @Test
     void twoLostVolumesOfFiveAreReplacedAlthoughEachReplacementNeedsTheOther() {
         DesiredRingState wanted = DesiredRingState.of(5, 1, 5);
-        Stores stores = Stores.of(5, 0, wanted).down(3).down(4);
+        FakeStores stores = FakeStores.of(5, 0, wanted).down(3).down(4);
 
-        assertThat(stores.run(wanted.replacing(Map.of(Stores.id(3), true, Stores.id(4), true))
-                        .joining(List.of(Stores.pod(3, 8, 0), Stores.pod(4, 9, 0)))))
+        assertThat(stores.run(wanted.replacing(Map.of(FakeStores.id(3), true, FakeStores.id(4), true))
+                        .joining(List.of(FakeStores.pod(3, 8, 0), FakeStores.pod(4, 9, 0)))))
                 .isEqualTo(new RingMachine.Settled());
     }
 
     @Test
     void aClusterOfTwoReplacesOneLostVolumeButNotAnUnreachableMember() {
-        Stores stores = Stores.of(2, 0, 2, 1, 1);
+        FakeStores stores = FakeStores.of(2, 0, 2, 1, 1);
         DesiredRingState led = DesiredRingState.of(2, 1, 1).withSingleLeader(true);
         stores.run(led);
         stores.down(1);
 
-        assertThat(waits(stores.step(led.replacing(Map.of(Stores.id(1), false)))))
+        assertThat(waits(stores.step(led.replacing(Map.of(FakeStores.id(1), false)))))
                 .extracting(RingMachine.Wait::reason)
                 .containsExactly("cannot be replaced: only 1 of 2 members are reachable");
-        assertThat(stores.run(led.replacing(Map.of(Stores.id(1), true)).joining(List.of(Stores.pod(1, 9, 0)))))
+        assertThat(stores.run(led.replacing(Map.of(FakeStores.id(1), true)).joining(List.of(FakeStores.pod(1, 9, 0)))))
                 .isEqualTo(new RingMachine.Settled());
-        assertThat(stores.ring.members()).extracting(Member::getStoreId).containsExactly(Stores.id(0), Stores.id(9));
+        assertThat(stores.ring.members())
+                .extracting(Member::getStoreId)
+                .containsExactly(FakeStores.id(0), FakeStores.id(9));
     }
 
     @Test
-    void everyPodGivenAnEmptyDiskAtOnceReplacesNobody() {
-        Stores stores = Stores.of(3, 3, 3, 2, 2).down(0).down(1).down(2);
-        DesiredRingState all = THREE.joining(List.of(Stores.pod(0, 7, 3), Stores.pod(1, 8, 3), Stores.pod(2, 9, 3)))
-                .replacing(Map.of(Stores.id(0), true, Stores.id(1), true, Stores.id(2), true));
+    void doesNotReplaceWhenAllDisksAreLost() {
+        FakeStores stores = FakeStores.of(3, 3, 3, 2, 2).down(0).down(1).down(2);
+        DesiredRingState all = THREE.joining(
+                        List.of(FakeStores.pod(0, 7, 3), FakeStores.pod(1, 8, 3), FakeStores.pod(2, 9, 3)))
+                .replacing(Map.of(FakeStores.id(0), true, FakeStores.id(1), true, FakeStores.id(2), true));
         Ring before = stores.ring;
 
         assertThat(stores.step(all)).isInstanceOf(RingMachine.Waiting.class);
@@ -434,18 +445,18 @@ class RingMachineTest {
 
     @Test
     void aPodWhoseNewDiskIsLostTooIsReplacedAgain() {
-        Stores stores = Stores.of(3, 0, 3, 2, 2).down(0);
-        stores.step(THREE.joining(List.of(Stores.pod(0, 7, 0))).replacing(Map.of(Stores.id(0), true)));
+        FakeStores stores = FakeStores.of(3, 0, 3, 2, 2).down(0);
+        stores.step(THREE.joining(List.of(FakeStores.pod(0, 7, 0))).replacing(Map.of(FakeStores.id(0), true)));
         stores.down(7);
 
-        stores.step(
-                THREE.joining(List.of(Stores.pod(0, 8, 0))).replacing(Map.of(Stores.id(0), true, Stores.id(7), true)));
+        stores.step(THREE.joining(List.of(FakeStores.pod(0, 8, 0)))
+                .replacing(Map.of(FakeStores.id(0), true, FakeStores.id(7), true)));
 
         assertThat(stores.ring.members())
-                .filteredOn(member -> member.getStoreId().equals(Stores.id(7)))
+                .filteredOn(member -> member.getStoreId().equals(FakeStores.id(7)))
                 .allSatisfy(member -> assertThat(member.getDiskGone()).isTrue());
         assertThat(stores.ring.members())
-                .anySatisfy(member -> assertThat(member.getStoreId()).isEqualTo(Stores.id(8)));
+                .anySatisfy(member -> assertThat(member.getStoreId()).isEqualTo(FakeStores.id(8)));
     }
 
     private static List<RingMachine.Wait> waits(RingMachine.MachineResult next) {
@@ -456,7 +467,7 @@ class RingMachineTest {
         };
     }
 
-    private static void assertHeld(Stores stores, Map<String, Boolean> replace, String why) {
+    private static void assertReplacementBlocked(FakeStores stores, Map<String, Boolean> replace, String why) {
         assertThat(waits(stores.step(THREE.replacing(replace))))
                 .anySatisfy(wait -> assertThat(wait.reason())
                         .startsWith("cannot be replaced: ")
@@ -464,12 +475,12 @@ class RingMachineTest {
     }
 
     @Test
-    void thePlanTellsCopiesAndBytesBeforeAnythingBegins() {
-        Stores stores = Stores.of(3, 0, 3, 2, 2);
-        DesiredRingState four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
+    void planReportsReplicasAndBytesToCopy() {
+        FakeStores stores = FakeStores.of(3, 0, 3, 2, 2);
+        DesiredRingState four = THREE.joining(List.of(FakeStores.pod(3, 3, 0)));
 
         MovePlan grown = possible(MovePlan.of(stores.ring, four, stores.reports(four)));
-        long bytes = 12 * (Stores.LOG_BYTES / 16);
+        long bytes = 12 * (FakeStores.LOG_BYTES / 16);
         assertThat(grown.partitions()).isEqualTo(12);
         assertThat(grown.copies()).isEqualTo(12);
         assertThat(grown.bytes()).isEqualTo(bytes);
@@ -485,10 +496,10 @@ class RingMachineTest {
     }
 
     @Test
-    void thePlanCountsWhoIsGivenUpAsMissingAndFewerCopiesAsFewer() {
-        Stores stores = Stores.of(4, 0, 3, 2, 2);
+    void planReportsLowestReplicaCountForReplacementAndLowerFactor() {
+        FakeStores stores = FakeStores.of(4, 0, 3, 2, 2);
         String lost = stores.ring.members().get(1).getStoreId();
-        DesiredRingState replaced = THREE.replacing(Map.of(lost, true)).joining(List.of(Stores.pod(4, 4, 0)));
+        DesiredRingState replaced = THREE.replacing(Map.of(lost, true)).joining(List.of(FakeStores.pod(4, 4, 0)));
 
         MovePlan plan = possible(MovePlan.of(stores.ring, replaced, stores.reports(replaced)));
         assertThat(plan.partitions()).isEqualTo(12);
@@ -508,11 +519,12 @@ class RingMachineTest {
 
     @Test
     void theHighestOrdinalOfTheLargestZoneLeavesFirst() {
-        Ring ring = Stores.of(12, 5, 3, 2, 2).ring; // zones of 3, 3, 2, 2, 2
+        Ring ring = FakeStores.of(12, 5, 3, 2, 2).ring; // zones of 3, 3, 2, 2, 2
 
         assertThat(ScaleDownSelector.choose(ring, 12)).isEmpty();
-        assertThat(ScaleDownSelector.choose(ring, 10)).containsExactly(Stores.id(10), Stores.id(11));
-        assertThat(ScaleDownSelector.choose(ring, 9)).containsExactly(Stores.id(9), Stores.id(10), Stores.id(11));
+        assertThat(ScaleDownSelector.choose(ring, 10)).containsExactly(FakeStores.id(10), FakeStores.id(11));
+        assertThat(ScaleDownSelector.choose(ring, 9))
+                .containsExactly(FakeStores.id(9), FakeStores.id(10), FakeStores.id(11));
         assertThat(ScaleDownSelector.ordinal("demo-zone-12")).isEqualTo(12);
         assertThat(ScaleDownSelector.ordinal("demo")).isEqualTo(-1);
     }

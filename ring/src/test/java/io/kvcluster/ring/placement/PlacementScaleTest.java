@@ -19,7 +19,7 @@ class PlacementScaleTest {
     private static final int PARTITIONS = 128;
 
     @Property(tries = 200)
-    void membersComeAndGo(
+    void placementStaysValidAndMinimalAsMembersChange(
             @ForAll @IntRange(min = 3, max = 60) int members,
             @ForAll @IntRange(min = 1, max = 6) int zones,
             @ForAll @IntRange(min = 1, max = 5) int factor,
@@ -39,7 +39,7 @@ class PlacementScaleTest {
         after.addAll(candidates(members, members + come, zones));
         Placement.Placed next = place(after, first.target(), copies);
         assertPlacement(after, next, copies);
-        assertThat(new Exchanges(after, first.target(), next.target()).improve())
+        assertThat(new ResidualGraph(after, first.target(), next.target()).hasNegativeCycle())
                 .as(
                         "%d of %d in %d zones went, %d came, %d moved: another placement moves fewer",
                         go, members, zones, come, next.moved())
@@ -47,14 +47,14 @@ class PlacementScaleTest {
     }
 
     @Test
-    void aPlacementThatMovesTooMuchIsSeen() {
+    void residualGraphDetectsExcessMoves() {
         List<Candidate> members = candidates(0, 12, 3);
         List<List<Integer>> first = place(members, List.of(), 3).target();
         List<List<Integer>> turned = new ArrayList<>(first);
         Collections.rotate(turned, 1);
 
-        assertThat(new Exchanges(members, first, first).improve()).isFalse();
-        assertThat(new Exchanges(members, first, turned).improve()).isTrue();
+        assertThat(new ResidualGraph(members, first, first).hasNegativeCycle()).isFalse();
+        assertThat(new ResidualGraph(members, first, turned).hasNegativeCycle()).isTrue();
     }
 
     private static List<Candidate> candidates(int from, int to, int zones) {

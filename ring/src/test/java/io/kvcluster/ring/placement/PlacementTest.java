@@ -162,7 +162,7 @@ class PlacementTest {
     }
 
     @Test
-    void zonesOfUnequalSizeShareByTheirWeightWhereZonesAreFewerThanCopies() {
+    void unequalZonesShareByWeightWhenFewerThanReplicas() {
         Map<Integer, Integer> loads =
                 loads(new Case(candidates(4, 2), 3, 64).place().target());
 
@@ -170,23 +170,25 @@ class PlacementTest {
     }
 
     @Test
-    void asksForEnoughMembersAndSensibleNumbers() {
-        assertThat(why(candidates(2), 3, 64))
+    void rejectsInvalidArguments() {
+        assertThat(rejectionReason(candidates(2), 3, 64))
                 .isEqualTo("2 members can hold partitions, but replication factor 3 needs 3..256");
-        assertThat(why(candidates(257), 3, 64)).startsWith("257 members can hold partitions");
-        assertThat(why(candidates(3), 0, 64)).isEqualTo("replicationFactor is 0, but must be in 1..7");
-        assertThat(why(candidates(8), 8, 64)).isEqualTo("replicationFactor is 8, but must be in 1..7");
-        assertThat(why(candidates(3), 3, 48)).isEqualTo("partitions is 48, but must be a power of two in 8..1024");
-        assertThat(why(List.of(new Candidate(1, "", 1), new Candidate(1, "", 1)), 1, 8))
+        assertThat(rejectionReason(candidates(257), 3, 64)).startsWith("257 members can hold partitions");
+        assertThat(rejectionReason(candidates(3), 0, 64)).isEqualTo("replicationFactor is 0, but must be in 1..7");
+        assertThat(rejectionReason(candidates(8), 8, 64)).isEqualTo("replicationFactor is 8, but must be in 1..7");
+        assertThat(rejectionReason(candidates(3), 3, 48))
+                .isEqualTo("partitions is 48, but must be a power of two in 8..1024");
+        assertThat(rejectionReason(List.of(new Candidate(1, "", 1), new Candidate(1, "", 1)), 1, 8))
                 .isEqualTo("member index 1 is negative or duplicated");
-        assertThat(why(List.of(new Candidate(-1, "", 1)), 1, 8)).isEqualTo("member index -1 is negative or duplicated");
-        assertThat(why(List.of(new Candidate(1, "", 0)), 1, 8))
+        assertThat(rejectionReason(List.of(new Candidate(-1, "", 1)), 1, 8))
+                .isEqualTo("member index -1 is negative or duplicated");
+        assertThat(rejectionReason(List.of(new Candidate(1, "", 0)), 1, 8))
                 .isEqualTo("weight of member 1 is 0, but must be in 1..1000");
-        assertThat(why(List.of(new Candidate(1, "", 1_001)), 1, 8))
+        assertThat(rejectionReason(List.of(new Candidate(1, "", 1_001)), 1, 8))
                 .isEqualTo("weight of member 1 is 1001, but must be in 1..1000");
     }
 
-    private static String why(List<Candidate> candidates, int factor, int partitions) {
+    private static String rejectionReason(List<Candidate> candidates, int factor, int partitions) {
         return ((Placement.Unplaceable) Placement.place(candidates, List.of(), factor, partitions)).reason();
     }
 

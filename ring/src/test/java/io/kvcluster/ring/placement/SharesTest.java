@@ -15,7 +15,7 @@ class SharesTest {
     }
 
     @Test
-    void whoHoldsMoreAlreadyIsRoundedUpFirst() {
+    void largerCurrentLoadIsRoundedUpFirst() {
         Shares shares = Shares.divide(10, new int[] {1, 1, 1}, zeros(3), all(3, 10));
 
         assertThat(shares.rounded(new int[] {0, 3, 4})).containsExactly(3, 3, 4);
@@ -24,18 +24,18 @@ class SharesTest {
     }
 
     @Test
-    void whatACapCutsOffGoesToTheOthersByWeight() {
+    void excessOverCapIsRedistributedByWeight() {
         assertThat(rounded(12, new int[] {10, 1, 2}, zeros(3), all(3, 6))).containsExactly(6, 2, 4);
     }
 
     @Test
-    void whatAFloorTakesIsTakenFromTheOthersByWeight() {
+    void floorReducesOtherSharesByWeight() {
         assertThat(rounded(12, new int[] {1, 50, 50}, new int[] {4, 0, 0}, all(3, 12)))
                 .containsExactly(4, 4, 4);
     }
 
     @Test
-    void floorsAndCapsTogetherSettleWhereTheyMust() {
+    void respectsFloorsAndCapsTogether() {
         assertThat(rounded(20, new int[] {100, 1, 1}, new int[] {0, 8, 0}, new int[] {9, 9, 9}))
                 .containsExactly(9, 8, 3);
         assertThat(rounded(6, new int[] {1, 1}, new int[] {3, 3}, new int[] {3, 3}))
@@ -43,7 +43,7 @@ class SharesTest {
     }
 
     @Test
-    void whatCannotBeDividedIsAnError() {
+    void rejectsTotalOutsideFloorsAndCaps() {
         assertThatThrownBy(() -> Shares.divide(21, new int[] {1, 1}, zeros(2), all(2, 10)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("floors 0 and caps 20 make it impossible to divide 21");

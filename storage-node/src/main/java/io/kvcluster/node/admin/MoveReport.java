@@ -2,7 +2,7 @@ package io.kvcluster.node.admin;
 
 import io.kvcluster.node.consensus.RaftGroups;
 import io.kvcluster.node.membership.RingKeeper;
-import io.kvcluster.node.repair.RepairManager;
+import io.kvcluster.node.repair.NodeRepair;
 import io.kvcluster.node.repair.RepairReport;
 import io.kvcluster.node.storage.StorageReport;
 import io.kvcluster.node.storage.Store;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Builds the parts of the node status that cover partition moves, draining and Raft groups. Thread-safe. */
-public record MoveReport(Store store, RingKeeper keeper, RepairManager repair, RaftGroups localGroups) {
+public record MoveReport(Store store, RingKeeper keeper, NodeRepair repair, RaftGroups localGroups) {
 
     /**
      * The state that the operator waits on during a rebalance. Instances are equal as long as no relevant progress was

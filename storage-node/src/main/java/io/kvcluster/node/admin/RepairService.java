@@ -1,7 +1,7 @@
 package io.kvcluster.node.admin;
 
+import io.kvcluster.node.repair.NodeRepair;
 import io.kvcluster.node.repair.PartitionReport;
-import io.kvcluster.node.repair.RepairManager;
 import io.kvcluster.node.repair.RepairReport;
 import io.kvcluster.node.repair.ScrubReport;
 import io.kvcluster.node.rpc.RepairAccess;
@@ -24,11 +24,11 @@ import java.util.function.Consumer;
 public final class RepairService implements RepairAccess {
     private final String node;
     private final Store store;
-    private final RepairManager repair;
+    private final NodeRepair repair;
     private final RepairMetrics metrics;
 
     /** @param node the node's name */
-    public RepairService(String node, Store store, RepairManager repair, RepairMetrics metrics) {
+    public RepairService(String node, Store store, NodeRepair repair, RepairMetrics metrics) {
         this.node = node;
         this.store = store;
         this.repair = repair;

@@ -17,12 +17,12 @@ final class FailureDetector {
     private final PeerConfig config;
     private final PeerContext wiring;
     private final PeerTable peers;
-    private final LinkManager links;
+    private final PeerLinks links;
     private int checks;
     private boolean diskFull;
     private Loop.@Nullable Timer timer;
 
-    FailureDetector(PeerConfig config, PeerContext wiring, PeerTable peers, LinkManager links) {
+    FailureDetector(PeerConfig config, PeerContext wiring, PeerTable peers, PeerLinks links) {
         this.config = config;
         this.wiring = wiring;
         this.peers = peers;

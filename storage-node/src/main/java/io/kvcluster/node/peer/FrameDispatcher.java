@@ -23,10 +23,10 @@ final class FrameDispatcher {
     private final RingSource rings;
     private final PendingRequests[] pendingByLoop;
     private final PeerCounters counters;
-    private final LinkManager links;
+    private final PeerLinks links;
     private volatile @Nullable PeerRequestHandler handler;
 
-    FrameDispatcher(PeerContext wiring, PendingRequests[] pendingByLoop, PeerCounters counters, LinkManager links) {
+    FrameDispatcher(PeerContext wiring, PendingRequests[] pendingByLoop, PeerCounters counters, PeerLinks links) {
         this.hlc = wiring.hlc();
         this.clock = wiring.clock();
         this.rings = wiring.rings();

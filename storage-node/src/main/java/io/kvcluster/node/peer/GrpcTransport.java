@@ -47,7 +47,7 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
     private static final int KEEPALIVE_SECONDS = 20;
 
-    /** gRPC logs a stack trace for every name that does not resolve and every refused connection. {@link LinkManager} logs the reason once. */
+    /** gRPC logs a stack trace for every name that does not resolve and every refused connection. {@link PeerLinks} logs the reason once. */
     private static final Logger CHANNEL_LOG = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
     static {

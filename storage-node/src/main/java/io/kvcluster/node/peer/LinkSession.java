@@ -26,7 +26,7 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
     final String expectedStoreId;
 
     final long startedNanos;
-    private final LinkManager links;
+    private final PeerLinks links;
     private final FrameDispatcher dispatcher;
     private final Outbox outbox;
 
@@ -50,7 +50,7 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
 
     /** @param lane null on an accepted link, whose lane is given by the peer's Hello */
     LinkSession(
-            LinkManager links,
+            PeerLinks links,
             FrameDispatcher dispatcher,
             Outbox outbox,
             @Nullable Lane lane,

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Entry point of the package; implements {@link Peers} on a transport. A core loop queues a request in the link's
  * outbox, and the transport sends it in its next iteration. The responses in a frame return to the requesting loop as
- * one task. Everything else runs on the peer loop; see {@link LinkManager} and {@link FailureDetector}.
+ * one task. Everything else runs on the peer loop; see {@link PeerLinks} and {@link FailureDetector}.
  */
 public final class PeerNetwork implements Peers {
     /** The oldest protocol version that this release supports. */
@@ -29,7 +29,7 @@ public final class PeerNetwork implements Peers {
     private final PeerTable peers;
     private final PendingRequests[] pendingByLoop;
     private final PeerCounters counters = new PeerCounters();
-    private final LinkManager links;
+    private final PeerLinks links;
     private final FailureDetector failureDetector;
 
     public PeerNetwork(PeerConfig config, PeerContext wiring) {
@@ -46,7 +46,7 @@ public final class PeerNetwork implements Peers {
                     counters,
                     wiring.rings());
         }
-        this.links = new LinkManager(config, wiring, peers, pendingByLoop, counters);
+        this.links = new PeerLinks(config, wiring, peers, pendingByLoop, counters);
         this.failureDetector = new FailureDetector(config, wiring, peers, links);
     }
 

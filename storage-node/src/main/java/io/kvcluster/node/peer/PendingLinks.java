@@ -20,11 +20,11 @@ final class PendingLinks {
 
     private final PeerConfig config;
     private final PeerContext wiring;
-    private final LinkManager links;
+    private final PeerLinks links;
     private final Set<LinkSession> opening = new LinkedHashSet<>();
     private boolean stopped;
 
-    PendingLinks(PeerConfig config, PeerContext wiring, LinkManager links) {
+    PendingLinks(PeerConfig config, PeerContext wiring, PeerLinks links) {
         this.config = config;
         this.wiring = wiring;
         this.links = links;

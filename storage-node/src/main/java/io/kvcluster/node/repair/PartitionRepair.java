@@ -200,7 +200,7 @@ final class PartitionRepair {
         }
     }
 
-    /** See {@link RepairManager#requestStateTransfer}. */
+    /** See {@link NodeRepair#requestStateTransfer}. */
     void requestStateTransfer(String storeId) {
         ReplicaPair pair = schedule.pair(storeId);
         if (pair != null) {

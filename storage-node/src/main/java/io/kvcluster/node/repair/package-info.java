@@ -20,7 +20,7 @@
  * completed session <em>covers</em> the lower of the two promises: both replicas have the same data up to it. The
  * <em>watermark</em> is the lowest covered timestamp over all pairs of replicas.
  *
- * <p>{@link io.kvcluster.node.repair.RepairManager} is the entry point. {@code RepairScheduler} starts the due work on one
+ * <p>{@link io.kvcluster.node.repair.NodeRepair} is the entry point. {@code RepairScheduler} starts the due work on one
  * loop. {@code PartitionRepair} holds the state of one replica ({@code LocalReplicaState}, {@code SessionSchedule} and
  * {@code WatermarkProgress}) and is accessed only on the partition's loop.
  */

@@ -2,8 +2,8 @@ package io.kvcluster.node.admin;
 
 import static io.kvcluster.node.membership.TestRings.first;
 import static io.kvcluster.node.membership.TestRings.next;
-import static io.kvcluster.node.membership.TestRings.sealed;
 import static io.kvcluster.node.membership.TestRings.storeId;
+import static io.kvcluster.node.membership.TestRings.withHash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -110,7 +110,7 @@ class NodeAdminServiceIT {
     }
 
     @Test
-    void aPushedRingIsDurableWhenTheAnswerComesAndCanBeFetched() throws IOException {
+    void aPushedRingIsDurableWhenAcceptedAndCanBeFetched() throws IOException {
         RingTable ring = first("a", "b", "c");
         assertThat(push(ring).getVerdict()).as("before the store is open").isEqualTo(Verdict.NOT_READY);
         keeper.open();
@@ -137,8 +137,8 @@ class NodeAdminServiceIT {
         RingTable two = next(one);
         push(two);
         assertThat(push(one).getVerdict()).isEqualTo(Verdict.OLDER);
-        assertThat(push(sealed(two.toBuilder().setCluster("x"))).getVerdict()).isEqualTo(Verdict.FORK);
-        assertThat(push(sealed(next(two).toBuilder().setClusterId(TestRings.OTHER_CLUSTER_ID)))
+        assertThat(push(withHash(two.toBuilder().setCluster("x"))).getVerdict()).isEqualTo(Verdict.FORK);
+        assertThat(push(withHash(next(two).toBuilder().setClusterId(TestRings.OTHER_CLUSTER_ID)))
                         .getVerdict())
                 .isEqualTo(Verdict.OTHER_CLUSTER);
         PushRingResponse invalid = push(next(two).toBuilder().setEpoch(99).build());
@@ -149,7 +149,7 @@ class NodeAdminServiceIT {
     }
 
     @Test
-    void requestsThatAreWrongAreRefusedByFieldAndValue() throws IOException {
+    void invalidRequestsAreRefusedWithFieldAndValue() throws IOException {
         keeper.open();
         assertThat(node().pushRing(PushRingRequest.getDefaultInstance()).getMessage())
                 .isEqualTo("ring is required");
@@ -169,7 +169,7 @@ class NodeAdminServiceIT {
     }
 
     @Test
-    void aWatcherHearsAReportAtOnceThenEachSecondAndAtAnyProgress() {
+    void aWatcherGetsAStatusImmediatelyThenEverySecondAndOnProgress() {
         Iterator<NodeStatus> reportsHeard = node().watchStatus(WatchStatusRequest.getDefaultInstance());
         long started = environment.clock().nanos();
         assertThat(reportsHeard.next().getName()).isEqualTo("a");
@@ -187,7 +187,7 @@ class NodeAdminServiceIT {
     }
 
     @Test
-    void watchersAreBoundedAndThoseThatLeaveMakeRoom() {
+    void watchersAreBoundedAndCancellingFreesASlot() {
         List<Context.CancellableContext> open = new ArrayList<>();
         for (int i = 0; i < NodeAdminService.MAX_WATCHERS; i++) {
             open.add(watch());
@@ -204,7 +204,7 @@ class NodeAdminServiceIT {
     }
 
     @Test
-    void whatIsAskedOfRepairGoesThereAndItsAnswerComesBack() {
+    void repairRequestsAreDelegated() {
         RepairResponse answer = node().repair(RepairRequest.newBuilder()
                 .addPartitions(1)
                 .addPartitions(5)

@@ -25,10 +25,10 @@ import org.openjdk.jmh.runner.options.TimeValue;
  * the new baseline.
  */
 public final class Regression {
-    private static final double MORE_CPU = 1.4;
-    private static final double MORE_BYTES = 1.1;
+    private static final double MAX_CPU_RATIO = 1.4;
+    private static final double MAX_ALLOCATION_RATIO = 1.1;
     /** Allocation differences below this number of bytes are measurement noise. */
-    private static final double SOME_BYTES = 32;
+    private static final double ALLOCATION_NOISE_BYTES = 32;
 
     private static final String CALIBRATION = CalibrationBench.class.getSimpleName() + ".calibration";
     private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
@@ -125,10 +125,10 @@ public final class Regression {
         if (was == null) {
             return "new";
         }
-        if (is.allocatedBytes() > was.allocatedBytes() * MORE_BYTES + SOME_BYTES) {
+        if (is.allocatedBytes() > was.allocatedBytes() * MAX_ALLOCATION_RATIO + ALLOCATION_NOISE_BYTES) {
             return "MORE ALLOCATED";
         }
-        if (is.cpuMicros() > was.cpuMicros() * speed * MORE_CPU) {
+        if (is.cpuMicros() > was.cpuMicros() * speed * MAX_CPU_RATIO) {
             return "MORE CPU";
         }
         return "";

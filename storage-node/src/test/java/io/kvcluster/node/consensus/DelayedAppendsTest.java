@@ -43,7 +43,7 @@ class DelayedAppendsTest {
     }
 
     @Test
-    void whatIsSentFirstArrivesFirstHoweverLongItWaits() {
+    void keepsTheSendOrderRegardlessOfDelays() {
         hold(10, 2, 100);
         hold(12, 1, 20);
         world.runForMillis(90);
@@ -54,7 +54,7 @@ class DelayedAppendsTest {
     }
 
     @Test
-    void aBeatSaysWhatTheFollowerCanHave() {
+    void aHeartbeatExcludesDelayedEntries() {
         hold(10, 2, 100);
         Message.Append beat = held.heartbeatWithoutDelayed(append(12, 0));
         assertThat(beat.previous().index()).isEqualTo(10);
@@ -63,7 +63,7 @@ class DelayedAppendsTest {
     }
 
     @Test
-    void whatIsSentAgainTakesThePlaceOfWhatIsHeld() {
+    void aResendReplacesTheDelayedAppends() {
         hold(10, 2, 100);
         hold(12, 1, 100);
         world.runForMillis(50);

@@ -30,16 +30,16 @@ class FastReadIndexTest {
             new Random(1),
             new RaftMembers(1, VoterSet.of("a", "b", "c")),
             PersistentState.EMPTY);
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> callbacks = new ArrayList<>();
     private final FastReadIndex.Reader group = new FastReadIndex.Reader() {
         @Override
         public void mayRead(PendingRead read, long index) {
-            heard.add("may read at " + index);
+            callbacks.add("may read at " + index);
         }
 
         @Override
         public void fallBackToCore(PendingRead read, String silent) {
-            heard.add("doubts, because of " + silent);
+            callbacks.add("doubts, because of " + silent);
         }
     };
     private final PendingRead read = new PendingRead() {
@@ -58,65 +58,65 @@ class FastReadIndexTest {
         }
     }
 
-    private void says(String member, Message message) {
+    private void receive(String member, Message message) {
         step(new Event.Received(member, message));
     }
 
     @BeforeEach
-    void aLeads() {
+    void electLeader() {
         while (core.leader() == null && core.term().election() == 0) {
             step(new Event.Tick());
-            says("b", new Message.PreVoteResponse(TERM, true, Evidence.COMPLETE));
+            receive("b", new Message.PreVoteResponse(TERM, true, Evidence.COMPLETE));
         }
-        says("b", new Message.VoteResponse(TERM, true, Evidence.COMPLETE));
+        receive("b", new Message.VoteResponse(TERM, true, Evidence.COMPLETE));
         assertThat(core.leader()).isEqualTo("a");
         assertThat(core.confirmers())
                 .as("until an entry of its term is committed")
                 .isNull();
-        says("b", new Message.Appended(TERM, 1, 0, Message.ReplicaState.INITIAL));
+        receive("b", new Message.Appended(TERM, 1, 0, Message.ReplicaState.INITIAL));
         assertThat(core.confirmers()).hasSize(1);
     }
 
-    private FastReadIndex question() {
+    private FastReadIndex newReadIndex() {
         return new FastReadIndex(group, core, read, 1);
     }
 
     @Test
-    void aReadWaitsForAYesAndSeesWhatWasCommittedWhenItCame() {
-        FastReadIndex question = question();
+    void aReadWaitsForConfirmationAndUsesTheCommitIndexAtItsArrival() {
+        FastReadIndex question = newReadIndex();
         step(new Event.Propose(List.of(10)));
-        says("b", new Message.Appended(TERM, 2, 0, Message.ReplicaState.INITIAL));
+        receive("b", new Message.Appended(TERM, 2, 0, Message.ReplicaState.INITIAL));
         assertThat(core.commitIndex()).isEqualTo(2);
-        assertThat(heard).isEmpty();
+        assertThat(callbacks).isEmpty();
         question.confirmed("b", 0);
-        assertThat(heard).containsExactly("may read at 1");
+        assertThat(callbacks).containsExactly("may read at 1");
     }
 
     @Test
-    void aYesToALeaderOfAnEarlierTermIsNone() {
-        FastReadIndex question = question();
-        says("c", new Message.Append(new Term(1, 2), new LogPosition(1, TERM), List.of(), 1, 0, 0, 0));
+    void aConfirmationForAnEarlierTermDoesNotCount() {
+        FastReadIndex question = newReadIndex();
+        receive("c", new Message.Append(new Term(1, 2), new LogPosition(1, TERM), List.of(), 1, 0, 0, 0));
         question.confirmed("b", 0);
-        assertThat(heard).containsExactly("doubts, because of b");
+        assertThat(callbacks).containsExactly("doubts, because of b");
     }
 
     @Test
-    void aMemberThatLostItsRecordsMeanwhileDoesNotSpeakForWhatItWas() {
-        question().confirmed("b", 1);
-        assertThat(heard).containsExactly("doubts, because of b");
+    void aConfirmationFromAReplicaThatLostDataDoesNotCount() {
+        newReadIndex().confirmed("b", 1);
+        assertThat(callbacks).containsExactly("doubts, because of b");
     }
 
     @Test
-    void oneOfSeveralThatSaysNothingIsEnoughToDoubtOnce() {
+    void oneMissingConfirmationFallsBackToTheCoreOnce() {
         FastReadIndex question = new FastReadIndex(group, core, read, 2);
         question.confirmed("b", 0);
         question.notConfirmed("c");
         question.notConfirmed("b");
-        assertThat(heard).containsExactly("doubts, because of c");
+        assertThat(callbacks).containsExactly("doubts, because of c");
     }
 
     @Test
-    void whenOneIsSilentTheCoreAsksEverybody() {
+    void theCoreQueriesAllFollowersAfterAFailedConfirmation() {
         step(new Event.ConfirmFailed("b"));
         assertThat(core.confirmers()).isNull();
         assertThat(core.step(new Event.Read(7)).stream().map(effect -> ((Effect.Send) effect).to()))

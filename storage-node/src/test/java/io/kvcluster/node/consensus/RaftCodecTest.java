@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** The hand-written codec must use the same wire format as the generated protobuf classes, which other releases use. */
 class RaftCodecTest {
     private static final Term TERM = new Term(7, 3);
-    private static final LogPosition PLACE = new LogPosition(300, new Term(6, 1));
+    private static final LogPosition POSITION = new LogPosition(300, new Term(6, 1));
     private static final Message.ReplicaState REPLICA = new Message.ReplicaState(2, false);
 
     private final SplittableRandom random = new SplittableRandom(1);
@@ -69,7 +69,7 @@ class RaftCodecTest {
     }
 
     @Test
-    void anAppendIsThatOfTheGeneratedClasses() throws Exception {
+    void anAppendMatchesTheGeneratedEncoding() throws Exception {
         for (int i = 0; i < 2_000; i++) {
             List<ByteString> sent = new ArrayList<>();
             for (int left = random.nextInt(4); left > 0; left--) {
@@ -86,7 +86,7 @@ class RaftCodecTest {
     }
 
     @Test
-    void itsAnswerIsToo() throws Exception {
+    void anAppendResponseMatchesTheGeneratedEncoding() throws Exception {
         for (int i = 0; i < 2_000; i++) {
             Message.ReplicaState replica = new Message.ReplicaState(number(), random.nextBoolean());
             Message.Appended appended = new Message.Appended(term(), number(), number(), replica);
@@ -106,15 +106,15 @@ class RaftCodecTest {
     }
 
     @Test
-    void everyOtherKindArrivesAsItWasSent() throws Exception {
+    void allOtherMessagesRoundTrip() throws Exception {
         for (Message message : List.of(
-                new Message.PreVote(TERM, PLACE),
+                new Message.PreVote(TERM, POSITION),
                 new Message.PreVoteResponse(TERM, true, Evidence.NONE),
                 new Message.PreVoteResponse(TERM, true, Evidence.LOSS_ACCEPTED),
-                new Message.Vote(TERM, PLACE),
+                new Message.Vote(TERM, POSITION),
                 new Message.VoteResponse(TERM, false, Evidence.COMPLETE),
-                new Message.Rejected(TERM, 9, PLACE, 12, 4, REPLICA),
-                new Message.StateTransfer(TERM, PLACE, 5),
+                new Message.Rejected(TERM, 9, POSITION, 12, 4, REPLICA),
+                new Message.StateTransfer(TERM, POSITION, 5),
                 new Message.TimeoutNow(TERM),
                 new Message.StaleTerm(TERM))) {
             assertThat(decoded(RaftCodec.encode(message, List.of()))).isEqualTo(message);
@@ -122,17 +122,17 @@ class RaftCodecTest {
     }
 
     @Test
-    void aQuestionForReadsIsAnAppendAfterTheFirstPlace() throws Exception {
+    void aReadIndexRequestIsEncodedAsAnEmptyAppendAtTheLogStart() throws Exception {
         assertThat(decoded(RaftCodec.encode(new Message.ConfirmLeader(TERM, 8, 5), List.of())))
                 .isEqualTo(new Message.Append(TERM, LogPosition.START, List.of(), 0, 8, 5, 0));
     }
 
     @Test
-    void aKindOfALaterReleaseIsNothingAndAnAppendThatWasCutIsUnreadable() throws Exception {
+    void anUnknownMessageDecodesToNullAndATruncatedAppendIsMalformed() throws Exception {
         assertThat(RaftCodec.decode(ByteString.EMPTY, (_, sent) -> entries(sent)))
                 .isNull();
         List<ByteString> sent = List.of(ByteString.copyFromUtf8("an entry"));
-        ByteString whole = RaftCodec.encode(new Message.Append(TERM, PLACE, entries(sent), 1, 2, 3, 4), sent);
+        ByteString whole = RaftCodec.encode(new Message.Append(TERM, POSITION, entries(sent), 1, 2, 3, 4), sent);
         int afterTerm = 2 + generated(TERM).getSerializedSize();
         for (int length = afterTerm + 1; length < whole.size(); length++) {
             ByteString cut = whole.substring(0, length);

@@ -40,7 +40,7 @@ class ClockSkewTest {
 
     @Test
     void everyLevelIsRefusedWithClockSkewAndNothingIsApplied() {
-        cluster.nodes.getFirst().outOfStep = "the clock differs";
+        cluster.nodes.getFirst().skewReason = "the clock differs";
         for (ConsistencyLevel level :
                 List.of(ConsistencyLevel.LOCAL, ConsistencyLevel.EVENTUAL, ConsistencyLevel.QUORUM)) {
             assertThat(run(0, put(level))).isInstanceOfSatisfying(Outcome.NotApplied.class, refused -> {
@@ -54,16 +54,16 @@ class ClockSkewTest {
     }
 
     @Test
-    void othersCoordinateMeanwhileAndItsReplicaCounts() {
-        cluster.nodes.getFirst().outOfStep = "the clock differs";
+    void aSkewedNodeStillServesAsAReplica() {
+        cluster.nodes.getFirst().skewReason = "the clock differs";
         assertThat(run(1, put(ConsistencyLevel.ALL))).isInstanceOf(Outcome.Applied.class);
     }
 
     @Test
-    void itGoesOnWhenTheClocksAgreeAgain() {
-        cluster.nodes.getFirst().outOfStep = "the clock differs";
+    void coordinationResumesWhenTheSkewEnds() {
+        cluster.nodes.getFirst().skewReason = "the clock differs";
         assertThat(run(0, put(ConsistencyLevel.QUORUM))).isInstanceOf(Outcome.NotApplied.class);
-        cluster.nodes.getFirst().outOfStep = null;
+        cluster.nodes.getFirst().skewReason = null;
         assertThat(run(0, put(ConsistencyLevel.QUORUM))).isInstanceOf(Outcome.Applied.class);
     }
 

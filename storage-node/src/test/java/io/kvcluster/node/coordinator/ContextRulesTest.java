@@ -65,7 +65,7 @@ class ContextRulesTest {
     }
 
     @Test
-    void aContextOfAMemberIsTaken() {
+    void aContextOfAMemberIsAccepted() {
         byte[] given = ((Outcome.Applied) put(new byte[0])).contextToken();
         assertThat(put(given)).isInstanceOf(Outcome.Applied.class);
         assertThat(put(token(new Actor(1, 1), Hlc.of(1_000, 0)))).isInstanceOf(Outcome.Applied.class);

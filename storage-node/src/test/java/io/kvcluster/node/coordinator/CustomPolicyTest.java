@@ -84,14 +84,14 @@ class CustomPolicyTest {
     }
 
     @Test
-    void aReadGivesTheResultAndStoresNothing() {
+    void aReadReturnsTheMergedValueWithoutStoringIt() {
         writeSiblings("ab", "bc");
         assertThat(read(1_000)).containsExactly("abc");
         assertThat(stored()).containsExactly("bc", "ab");
     }
 
     @Test
-    void aWriteIsMergedWithWhatItsCoordinatorHoldsAndStored() {
+    void aWriteIsMergedWithTheCoordinatorsSiblingsAndStored() {
         writeSiblings("ab", "bc");
         put(2, "x", new byte[0]);
         assertThat(stored()).containsExactly("abcx");
@@ -99,14 +99,14 @@ class CustomPolicyTest {
     }
 
     @Test
-    void aWriteWithTheContextOfWhatItReplacesIsNotMerged() {
+    void aWriteIsNotMergedWithValuesThatItsContextCovers() {
         byte[] context = put(0, "ab", new byte[0]).contextToken();
         put(1, "x", context);
         assertThat(stored()).containsExactly("x");
     }
 
     @Test
-    void aDeleteTakesAwayWhatItsCoordinatorSees() {
+    void aDeleteRemovesTheCoordinatorsSiblings() {
         writeSiblings("ab", "bc");
         run(
                 2,
@@ -120,7 +120,7 @@ class CustomPolicyTest {
     }
 
     @Test
-    void aResolverThatThrowsLeavesTheValuesSideBySide() {
+    void aResolverThatThrowsKeepsTheSiblings() {
         writeSiblings("ab", "bc");
         cluster.merge = (left, right) -> {
             throw new IllegalStateException("broken");
@@ -132,9 +132,9 @@ class CustomPolicyTest {
     }
 
     @Test
-    void aResolverThatDoesNotEndIsNotWaitedForBeyondItsLimit() {
+    void aResolverThatHangsTimesOut() {
         writeSiblings("ab", "bc");
-        cluster.workerMoves = false;
+        cluster.resolverWorkerRuns = false;
         long begin = cluster.time.now();
         assertThat(read(1_000)).containsExactly("bc", "ab");
         assertThat(cluster.time.now() - begin).isLessThan(150 * MILLIS);
@@ -144,14 +144,14 @@ class CustomPolicyTest {
     }
 
     @Test
-    void aReadWhoseDeadlineComesBeforeTheResolversLimitIsAnswered() {
+    void aReadSucceedsIfItsDeadlinePrecedesTheResolverTimeout() {
         writeSiblings("ab", "bc");
-        cluster.workerMoves = false;
+        cluster.resolverWorkerRuns = false;
         assertThat(read(45)).containsExactly("bc", "ab");
     }
 
     @Test
-    void aResolverThatIsNotInstalledLeavesTheValuesSideBySide() {
+    void aMissingResolverKeepsTheSiblings() {
         writeSiblings("ab", "bc");
         cluster.resolver = "absent";
         assertThat(read(1_000)).containsExactly("bc", "ab");

@@ -51,7 +51,7 @@ class ForwardSimTest {
 
     /** Refuses the first {@code times} forwarded commands. */
     private void refuse(PeerStatus why, int times) {
-        cluster.answers = (from, question, answer) ->
+        cluster.responseInterceptor = (from, question, answer) ->
                 question.hasForwardRequest() && refusals < times ? refusal(question, why) : answer;
     }
 
@@ -61,14 +61,14 @@ class ForwardSimTest {
     }
 
     @Test
-    void anotherReplicaServesWhatOneHasNoRoomFor() {
+    void triesAnotherReplicaIfOneIsOverloaded() {
         refuse(PeerStatus.PEER_OVERLOADED, 1);
         assertThat(put()).isInstanceOf(Outcome.Applied.class);
         assertThat(refusals).isEqualTo(1);
     }
 
     @Test
-    void theClientHearsAtOnceWhenAllRefuse() {
+    void failsImmediatelyIfAllReplicasRefuse() {
         refuse(PeerStatus.PEER_OVERLOADED, Integer.MAX_VALUE);
         assertThat(put()).isInstanceOfSatisfying(Outcome.NotApplied.class, refused -> {
             assertThat(refused.reason()).isEqualTo(Reason.OVERLOADED);
@@ -78,14 +78,14 @@ class ForwardSimTest {
     }
 
     @Test
-    void whileTheRingChangesItIsTriedAgain() {
+    void retriesDuringARingChange() {
         refuse(PeerStatus.PEER_WRONG_EPOCH, 4);
         assertThat(put()).isInstanceOf(Outcome.Applied.class);
         assertThat(refusals).isEqualTo(4);
     }
 
     @Test
-    void butNoLongerThanTheClientWaits() {
+    void stopsRetryingAtTheDeadline() {
         refuse(PeerStatus.PEER_WRONG_EPOCH, Integer.MAX_VALUE);
         assertThat(put()).isNotInstanceOf(Outcome.Applied.class);
         assertThat(cluster.time.now()).isBetween(5_000 * MILLIS, 5_200 * MILLIS);

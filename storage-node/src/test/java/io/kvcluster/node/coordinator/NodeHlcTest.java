@@ -16,7 +16,7 @@ class NodeHlcTest {
      * without limit.
      */
     @Test
-    void aFastClockLeadsItNoFurtherThanTheLargestOffset() {
+    void aFastClockAdvancesTheHlcByAtMostTheMaximumOffset() {
         for (long ahead = 0; ahead < HOUR; ahead += 100) {
             assertThat(hlc.tryObserve(Hlc.of(NOW + ahead, 0)))
                     .as("%d ms ahead", ahead)
@@ -26,7 +26,7 @@ class NodeHlcTest {
     }
 
     @Test
-    void whatAMajorityHasReachedIsTakenAndTheWallClockCatchesUp() {
+    void acceptsAMajorityTimestampUntilTheWallClockCatchesUp() {
         long theirs = Hlc.of(NOW + HOUR, 0);
         assertThat(hlc.tryObserve(theirs)).isFalse();
         hlc.recordAgreed(theirs);
@@ -38,19 +38,19 @@ class NodeHlcTest {
 
     /** Otherwise a slightly fast clock, and the majority that follows it, would keep raising the acceptance limit. */
     @Test
-    void whatIsNearTheWallClockAnywayIsNoAgreement() {
+    void ignoresAnAgreedTimestampNearTheWallClock() {
         hlc.recordAgreed(Hlc.of(NOW + 1_999, 0));
         assertThat(hlc.tryObserve(Hlc.of(NOW + 2_001, 0))).isFalse();
     }
 
     @Test
-    void aStoreThatStartsAgainInAClusterAheadGoesOnWhereItWas() {
+    void resumesFromTheStoredTimestampAfterARestart() {
         NodeHlc again = new NodeHlc(() -> wall, Hlc.of(NOW + HOUR, 0));
         assertThat(again.tryObserve(Hlc.of(NOW + HOUR + 1_500, 0))).isTrue();
     }
 
     @Test
-    void nonsenseIsRefused() {
+    void rejectsOutOfRangeTimestamps() {
         for (long nonsense : new long[] {-1, Long.MIN_VALUE, Long.MAX_VALUE}) {
             assertThat(hlc.tryObserve(nonsense)).isFalse();
         }

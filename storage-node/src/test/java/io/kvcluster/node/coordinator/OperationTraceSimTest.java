@@ -27,19 +27,19 @@ class OperationTraceSimTest {
     }
 
     @Test
-    void aRegisterWriteTellsItsQuestionsItsCopiesAndItsAcknowledgements() {
+    void aQuorumWriteTracesVersionQueriesWritesAndResponses() {
         List<String> told = run(0, put("v"));
         assertThat(told)
                 .startsWith("PUT at node-0", "asked node-0 VERSION_QUESTION", "asked node-1 VERSION_QUESTION")
                 .contains("asked node-1 WRITE", "asked node-2 WRITE", "answered node-0")
-                .contains("node-1 served VERSION_QUESTION of " + ToldTrace.CONTEXT)
+                .contains("node-1 served VERSION_QUESTION of " + RecordingOperationTrace.CONTEXT)
                 .contains("finished QUORUM Applied");
         assertThat(told.indexOf("asked node-1 WRITE")).isLessThan(told.indexOf("finished QUORUM Applied"));
         assertThat(told).doesNotContain("hedged");
     }
 
     @Test
-    void aReadThatMeetsAnOlderReplicaTellsTheMergeAndTheRepair() {
+    void aReadOfAStaleReplicaTracesTheMergeAndTheWriteBack() {
         cluster.nodes.get(2).cutOff = true;
         run(0, put("v"));
         cluster.nodes.get(2).cutOff = false;
@@ -67,16 +67,16 @@ class OperationTraceSimTest {
     @Test
     void aWriteBackToASlowReplicaIsHedged() {
         Outcome[] outcome = submit(0, put("v"));
-        cluster.time.runUntil(() -> cluster.told.contains("asked node-2 WRITE"));
+        cluster.time.runUntil(() -> cluster.traceEvents.contains("asked node-2 WRITE"));
         cutOffOthers(true); // drops the write requests in flight
         cluster.time.runUntil(() -> outcome[0] != null);
         cutOffOthers(false);
 
         Outcome[] read = submit(0, SimulatedCluster.get("key", cluster.time.now() + SECOND));
-        cluster.time.runUntil(() -> cluster.told.contains("answered node-1"));
+        cluster.time.runUntil(() -> cluster.traceEvents.contains("answered node-1"));
         cluster.nodes.get(1).pausedUntil = cluster.time.now() + 2 * SECOND;
         cluster.time.runUntil(() -> read[0] != null);
-        assertThat(cluster.told)
+        assertThat(cluster.traceEvents)
                 .containsSubsequence(
                         "asked node-1 WRITE_BACK",
                         "asked node-2 WRITE_BACK",
@@ -91,14 +91,14 @@ class OperationTraceSimTest {
     }
 
     @Test
-    void whatIsNotTracedTellsNothingAndItsMessagesCarryNothing() {
+    void anUntracedOperationEmitsNoEventsAndSendsNoTraceContext() {
         cluster.traced = false;
         assertThat(run(0, put("v"))).isEmpty();
         Outcome[] outcome = submit(0, SimulatedCluster.get("key", cluster.time.now() + SECOND));
         // Peers with tracing enabled receive no trace context to join.
         cluster.traced = true;
         cluster.time.runUntil(() -> outcome[0] != null);
-        assertThat(cluster.told).isEmpty();
+        assertThat(cluster.traceEvents).isEmpty();
     }
 
     private Command put(String value) {
@@ -114,11 +114,11 @@ class OperationTraceSimTest {
     private List<String> run(int node, Command command) {
         Outcome[] outcome = submit(node, command);
         cluster.time.runUntil(() -> outcome[0] != null);
-        return new ArrayList<>(cluster.told);
+        return new ArrayList<>(cluster.traceEvents);
     }
 
     private Outcome[] submit(int node, Command command) {
-        cluster.told.clear();
+        cluster.traceEvents.clear();
         Outcome[] outcome = new Outcome[1];
         cluster.submit(cluster.nodes.get(node), command, got -> outcome[0] = got);
         return outcome;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class PolicyChangeSimTest {
     private static final long MILLIS = 1_000_000;
     private static final int SEEDS = 150;
-    private static final HistoryChecker JUDGE = HistoryChecker.linearizable();
+    private static final HistoryChecker CHECKER = HistoryChecker.linearizable();
 
     @Test
     void theNewestVersionStaysALinearizableRegisterWhilePoliciesMix() {
@@ -38,7 +38,7 @@ class PolicyChangeSimTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             boolean faults = seed % 2 == 1;
             Run run = new Run(seed, faults);
-            HistoryChecker.CheckResults judgement = JUDGE.check(History.ofEvents(run.events));
+            HistoryChecker.CheckResults judgement = CHECKER.check(History.ofEvents(run.events));
             assertThat(judgement.passed()).as("seed %d: %s", seed, judgement).isTrue();
             if (!faults) {
                 assertThat(run.failed)
@@ -59,7 +59,7 @@ class PolicyChangeSimTest {
     }
 
     @Test
-    void whatIsWrittenUnderSiblingsIsKeptWhateverCameBefore() {
+    void keepsConcurrentWritesAfterASwitchToSiblings() {
         for (long seed = 0; seed < SEEDS; seed++) {
             BlindWrites run = new BlindWrites(seed);
             assertThat(run.found).as("seed %d", seed).containsAll(run.acknowledged);
@@ -82,7 +82,7 @@ class PolicyChangeSimTest {
 
     /** Passes only because the context of a register write includes the result of its version query. */
     @Test
-    void whatARegisterWriteReplacedStaysReplacedOnAReplicaThatMissedIt() {
+    void anOverwrittenValueDoesNotReturnFromAStaleReplica() {
         for (long seed = 0; seed < 20; seed++) {
             SimulatedCluster cluster = new SimulatedCluster(seed, 3, ConflictPolicy.LAST_WRITER_WINS);
             cluster.lossRate = 0;

@@ -44,13 +44,13 @@ class ReturningLinkSimTest {
     }
 
     @Test
-    void howeverLongItTakes() {
+    void operationsSucceedSoonAfterALongLinkOutage() {
         assertThat(new Run(PUT, 3_000).endedMillis).isBetween(3_000L, 3_900L);
         assertThat(new Run(GET, 3_000).endedMillis).isBetween(3_000L, 3_900L);
     }
 
     @Test
-    void withoutItTheSilentOneIsWaitedForUntilTheDeadline() {
+    void operationsFailAtTheDeadlineIfTheLinkStaysDown() {
         Run put = new Run(PUT, DEADLINE_MILLIS);
         assertThat(put.outcome).isInstanceOfSatisfying(Outcome.NotApplied.class, refused -> {
             assertThat(refused.reason()).isEqualTo(Reason.NOT_ENOUGH_REPLICAS);

@@ -59,12 +59,12 @@ final class SimulatedCluster {
     final Ring ring;
     double lossRate = 0.01;
     /** Intercepts each response in flight. Returning null drops it. */
-    Answers answers = (from, question, answer) -> answer;
+    ResponseInterceptor responseInterceptor = (from, question, answer) -> answer;
 
     /** Number of peer requests sent. */
-    int questions;
+    int requestsSent;
 
-    final List<String> unreadable = new ArrayList<>();
+    final List<String> malformedReports = new ArrayList<>();
 
     /** The name of the configured resolver, or null for none. Changes apply immediately on every node. */
     @Nullable String resolver;
@@ -72,7 +72,7 @@ final class SimulatedCluster {
     /** The resolver's merge function. The next field controls whether the resolver's worker runs its tasks. */
     BinaryOperator<String> merge = (left, right) -> left;
 
-    boolean workerMoves = true;
+    boolean resolverWorkerRuns = true;
     final List<String> resolverFailures = new ArrayList<>();
     private final Coordination.Custom custom = new Coordination.Custom(
             () -> resolver,
@@ -82,7 +82,7 @@ final class SimulatedCluster {
                         @Override
                         public boolean offer(Runnable task) {
                             time.after(MILLIS / 2, () -> {
-                                if (workerMoves) {
+                                if (resolverWorkerRuns) {
                                     task.run();
                                 }
                             });
@@ -103,12 +103,12 @@ final class SimulatedCluster {
     /** Whether operations are traced. The next field collects their events. */
     boolean traced;
 
-    final List<String> told = new ArrayList<>();
+    final List<String> traceEvents = new ArrayList<>();
     int conflictsDiscarded;
 
     /** Alters or drops a response, to simulate a faulty node or network. */
-    interface Answers {
-        @Nullable PeerMessage told(SimulatedNode from, PeerMessage question, PeerMessage answer);
+    interface ResponseInterceptor {
+        @Nullable PeerMessage intercept(SimulatedNode from, PeerMessage question, PeerMessage answer);
     }
 
     SimulatedCluster(long seed, int size, ConflictPolicy policy) {
@@ -176,12 +176,12 @@ final class SimulatedCluster {
         boolean unlinked;
 
         /** The clock skew reason that the peer layer reports, or null if there is no skew. */
-        @Nullable String outOfStep;
+        @Nullable String skewReason;
 
         /** The ring that this node has adopted. */
         Ring current = ring;
 
-        private long life;
+        private long processGeneration;
 
         @Nullable Coordination coordination;
 
@@ -196,8 +196,9 @@ final class SimulatedCluster {
         void boot() {
             incarnation++;
             up = true;
-            long mine = ++life;
-            VirtualTime.ProcessLoop loop = time.new ProcessLoop(() -> up && life == mine, () -> pausedUntil);
+            long mine = ++processGeneration;
+            VirtualTime.ProcessLoop loop =
+                    time.new ProcessLoop(() -> up && processGeneration == mine, () -> pausedUntil);
             Clock clock = new Clock() {
                 @Override
                 public long wallMillis() {
@@ -249,7 +250,7 @@ final class SimulatedCluster {
 
         void crash() {
             up = false;
-            life++;
+            processGeneration++;
             disk.crash();
         }
 
@@ -278,9 +279,9 @@ final class SimulatedCluster {
             done.accept(new Outcome.NotApplied(io.kvcluster.node.command.Reason.STARTING, true, "connection refused"));
             return;
         }
-        long life = node.life;
+        long life = node.processGeneration;
         coordination.handler().handle(command, outcome -> {
-            if (node.life == life) {
+            if (node.processGeneration == life) {
                 done.accept(outcome);
             }
         });
@@ -297,12 +298,12 @@ final class SimulatedCluster {
 
     private final class SimulatedPeers implements Peers {
         private final SimulatedNode self;
-        private final long life;
+        private final long processGeneration;
         private long ids;
 
-        SimulatedPeers(SimulatedNode self, long life) {
+        SimulatedPeers(SimulatedNode self, long processGeneration) {
             this.self = self;
-            this.life = life;
+            this.processGeneration = processGeneration;
         }
 
         @Override
@@ -321,7 +322,7 @@ final class SimulatedCluster {
             PeerMessage message = request.setId(++ids)
                     .setDeadlineMillis((int) Math.max(1, (deadlineNanos - time.now()) / MILLIS))
                     .build();
-            questions++;
+            requestsSent++;
             loop.schedule(Math.max(0, deadlineNanos - time.now()), () -> {
                 if (!ended[0]) {
                     ended[0] = true;
@@ -336,7 +337,7 @@ final class SimulatedCluster {
                         to,
                         () -> arrived(to, message, hlcSent, answer -> {
                             long hlcBack = to.hlc.current();
-                            PeerMessage built = answers.told(to, message, answer.build());
+                            PeerMessage built = responseInterceptor.intercept(to, message, answer.build());
                             if (built == null) {
                                 return;
                             }
@@ -344,7 +345,9 @@ final class SimulatedCluster {
                                     to,
                                     self,
                                     () -> loop.post(() -> {
-                                        if (!ended[0] && self.life == life && self.hlc.tryObserve(hlcBack)) {
+                                        if (!ended[0]
+                                                && self.processGeneration == processGeneration
+                                                && self.hlc.tryObserve(hlcBack)) {
                                             ended[0] = true;
                                             listener.dispatch(built);
                                         }
@@ -364,12 +367,12 @@ final class SimulatedCluster {
             if (random.nextDouble() < lossRate || from.cutOff || to.cutOff) {
                 return;
             }
-            long receiver = to.life;
+            long receiver = to.processGeneration;
             time.after(networkDelay(), () -> deliver(to, receiver, delivery));
         }
 
         private void deliver(SimulatedNode to, long receiver, Runnable delivery) {
-            if (!to.up || to.life != receiver || to.cutOff) {
+            if (!to.up || to.processGeneration != receiver || to.cutOff) {
                 return;
             }
             if (to.pausedUntil > time.now()) {
@@ -396,12 +399,12 @@ final class SimulatedCluster {
 
         @Override
         public void reportMalformed(String storeId, MalformedMessageException what) {
-            unreadable.add(storeId + " " + what.getMessage());
+            malformedReports.add(storeId + " " + what.getMessage());
         }
 
         @Override
         public @Nullable String clockSkewReason() {
-            return self.outOfStep;
+            return self.skewReason;
         }
 
         @Override
@@ -460,13 +463,13 @@ final class SimulatedCluster {
 
         @Override
         public OperationTrace begin(Kind kind, int partition, String requestId) {
-            told.add(kind + " at " + name);
-            return new ToldTrace(told);
+            traceEvents.add(kind + " at " + name);
+            return new RecordingOperationTrace(traceEvents);
         }
 
         @Override
         public Runnable served(ByteString context, OperationTrace.Step step) {
-            return () -> told.add(name + " served " + step + " of " + context.toStringUtf8());
+            return () -> traceEvents.add(name + " served " + step + " of " + context.toStringUtf8());
         }
 
         @Override

@@ -19,19 +19,19 @@ import java.util.random.RandomGenerator;
  * cache.
  */
 final class SimulatedStore {
-    private record Held(byte[] meta, byte[] record, Location at) {}
+    private record StoredVersion(byte[] meta, byte[] record, Location at) {}
 
-    private record Append(int partition, Key key, Held held, long reservation, Runnable done) {}
+    private record Append(int partition, Key key, StoredVersion held, long reservation, Runnable done) {}
 
-    private final Map<Integer, Map<Key, Held>> durable = new HashMap<>();
-    private final ArrayDeque<Append> onTheWay = new ArrayDeque<>();
+    private final Map<Integer, Map<Key, StoredVersion>> durable = new HashMap<>();
+    private final ArrayDeque<Append> pending = new ArrayDeque<>();
     private final VirtualTime time;
     private final RandomGenerator random;
     private long lsn;
     private long diskBusyUntil;
     private long reserved;
     private final Map<Integer, Long> repaired = new HashMap<>();
-    private final Map<Integer, Long> copies = new HashMap<>();
+    private final Map<Integer, Long> copyEpochs = new HashMap<>();
 
     SimulatedStore(VirtualTime time, RandomGenerator random) {
         this.time = time;
@@ -40,11 +40,11 @@ final class SimulatedStore {
 
     /** Keeps a random prefix of the pending appends and discards the rest. */
     void crash() {
-        int kept = random.nextInt(onTheWay.size() + 1);
+        int kept = random.nextInt(pending.size() + 1);
         for (int i = 0; i < kept; i++) {
-            apply(onTheWay.poll());
+            apply(pending.poll());
         }
-        onTheWay.clear();
+        pending.clear();
         diskBusyUntil = time.now();
     }
 
@@ -61,11 +61,11 @@ final class SimulatedStore {
     }
 
     private void enqueue(Append append, Loop loop) {
-        onTheWay.add(append);
+        pending.add(append);
         diskBusyUntil = Math.max(diskBusyUntil, time.now()) + 50_000 + random.nextInt(2_000_000);
         time.at(diskBusyUntil, () -> {
-            if (onTheWay.peek() == append) {
-                apply(onTheWay.poll());
+            if (pending.peek() == append) {
+                apply(pending.poll());
                 loop.post(append.done());
             }
         });
@@ -78,16 +78,16 @@ final class SimulatedStore {
          * Records that are visible to this process. A durable record becomes visible only when its append callback
          * runs.
          */
-        private final Map<Integer, Map<Key, Held>> shown = new HashMap<>();
+        private final Map<Integer, Map<Key, StoredVersion>> visible = new HashMap<>();
 
         Opened(Loop loop) {
             this.loop = loop;
-            durable.forEach((partition, keys) -> shown.put(partition, new HashMap<>(keys)));
+            durable.forEach((partition, keys) -> visible.put(partition, new HashMap<>(keys)));
         }
 
         @Override
         public Lookup lookup(int partition, Key key) {
-            Held held = shown.getOrDefault(partition, Map.of()).get(key);
+            StoredVersion held = visible.getOrDefault(partition, Map.of()).get(key);
             return held == null ? new Lookup.Absent() : new Lookup.Found(held.meta(), held.at(), 0);
         }
 
@@ -98,7 +98,7 @@ final class SimulatedStore {
 
         @Override
         public void read(int partition, Key key, Location at, Consumer<ReadResult> done) {
-            Held held = shown.getOrDefault(partition, Map.of()).get(key);
+            StoredVersion held = visible.getOrDefault(partition, Map.of()).get(key);
             ReadResult result =
                     held != null && held.at().equals(at) ? new ReadResult.Bytes(held.record()) : new ReadResult.Gone();
             if (random.nextBoolean()) {
@@ -118,10 +118,10 @@ final class SimulatedStore {
                 SpacePriority priority,
                 Consumer<AppendResult> done) {
             long mine = ++lsn;
-            Held held = new Held(meta, record, new Location(1, (int) mine, record.length));
+            StoredVersion held = new StoredVersion(meta, record, new Location(1, (int) mine, record.length));
             enqueue(
                     new Append(partition, key, held, 0, () -> {
-                        shown.computeIfAbsent(partition, _ -> new HashMap<>()).put(key, held);
+                        visible.computeIfAbsent(partition, _ -> new HashMap<>()).put(key, held);
                         done.accept(new AppendResult.Durable(mine));
                     }),
                     loop);
@@ -139,8 +139,8 @@ final class SimulatedStore {
 
         @Override
         public boolean removeFromIndex(int partition, Key key, Location at) {
-            Map<Key, Held> keys = shown.getOrDefault(partition, Map.of());
-            Held held = keys.get(key);
+            Map<Key, StoredVersion> keys = visible.getOrDefault(partition, Map.of());
+            StoredVersion held = keys.get(key);
             boolean lies = held != null && held.at().equals(at);
             if (lies) {
                 keys.remove(key);
@@ -156,14 +156,14 @@ final class SimulatedStore {
 
         @Override
         public long lastCopyEpoch(int partition) {
-            return copies.getOrDefault(partition, 0L);
+            return copyEpochs.getOrDefault(partition, 0L);
         }
 
         @Override
         public void beginCopy(int partition, long move, Loop caller, Runnable durable) {
             enqueue(
                     new Append(0, null, null, 0, () -> {
-                        copies.merge(partition, move, Math::max);
+                        copyEpochs.merge(partition, move, Math::max);
                         caller.post(durable);
                     }),
                     loop);
@@ -211,7 +211,7 @@ final class SimulatedStore {
 
         @Override
         public long keyCount(int partition) {
-            return shown.getOrDefault(partition, Map.of()).size();
+            return visible.getOrDefault(partition, Map.of()).size();
         }
     }
 }

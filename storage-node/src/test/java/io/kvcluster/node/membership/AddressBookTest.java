@@ -26,12 +26,12 @@ class AddressBookTest {
 
     private final SimWorld world = new SimWorld(1);
     private final SimLoop loop = new SimLoop(world, "keeper", 100);
-    private final List<List<PeerTarget>> told = new ArrayList<>();
+    private final List<List<PeerTarget>> publishedTargets = new ArrayList<>();
     private AddressBook book;
 
     @BeforeEach
     void open() throws IOException {
-        book = new AddressBook(storeId("a"), new FileDisk(directory), loop, told::add);
+        book = new AddressBook(storeId("a"), new FileDisk(directory), loop, publishedTargets::add);
         book.open();
         world.runForMillis(1);
     }
@@ -47,7 +47,7 @@ class AddressBookTest {
     }
 
     private List<String> addressesOf(String name) {
-        return told.getLast().stream()
+        return publishedTargets.getLast().stream()
                 .filter(target -> target.storeId().equals(storeId(name)))
                 .findFirst()
                 .orElseThrow()
@@ -55,23 +55,25 @@ class AddressBookTest {
     }
 
     @Test
-    void withoutHintsMembersAreReachedAsTheRingSays() {
+    void withoutHintsTheRingAddressesAreUsed() {
         adopt("a", "b", "c");
-        assertThat(told.getLast()).extracting(PeerTarget::name).containsExactly("b", "c");
+        assertThat(publishedTargets.getLast()).extracting(PeerTarget::name).containsExactly("b", "c");
         assertThat(addressesOf("b")).containsExactly("b.demo-nodes.default.svc");
     }
 
     @Test
-    void hintsComeFirstAndTheRingsAddressStays() {
+    void hintsPrecedeTheRingAddress() {
         hint(Map.of(storeId("b"), "127.0.0.2"));
-        assertThat(told).as("no targets without a ring").isEmpty();
+        assertThat(publishedTargets).as("no targets without a ring").isEmpty();
         adopt("a", "b", "c");
         assertThat(addressesOf("b")).containsExactly("127.0.0.2", "b.demo-nodes.default.svc");
         hint(Map.of(storeId("b"), "127.0.0.9"));
         assertThat(addressesOf("b")).containsExactly("127.0.0.9", "b.demo-nodes.default.svc");
-        int before = told.size();
+        int before = publishedTargets.size();
         hint(Map.of(storeId("b"), "127.0.0.9"));
-        assertThat(told).as("unchanged targets are not published again").hasSize(before);
+        assertThat(publishedTargets)
+                .as("unchanged targets are not published again")
+                .hasSize(before);
     }
 
     @Test
@@ -122,7 +124,7 @@ class AddressBookTest {
     }
 
     @Test
-    void aDamagedFileCostsOnlyTheHints() throws IOException {
+    void aCorruptFileLosesOnlyTheHints() throws IOException {
         Files.writeString(directory.resolve("peers.json"), "{\"half");
         open();
         adopt("a", "b", "c");

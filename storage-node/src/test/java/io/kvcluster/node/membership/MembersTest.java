@@ -46,7 +46,7 @@ class MembersTest {
     }
 
     @Test
-    void everyMemberOfTheRingIsShownWithItsShareAndItsLife() throws IOException {
+    void everyMemberIsListedWithPartitionCountsAndLiveness() throws IOException {
         Members members = members();
         reports = List.of(
                 new PeerReport(storeId("b"), "b", true, 111, 222, "10.0.0.2", 1, true, ""),
@@ -72,14 +72,14 @@ class MembersTest {
     }
 
     @Test
-    void aNodeShowsItselfWhereTheOperatorSaysThatItIsReached() throws IOException {
+    void aNodeListsItselfAtTheOperatorsAddressHint() throws IOException {
         Members members = members();
         ownAddress = "10.0.0.1";
         assertThat(members.nodes().getFirst().getAddress()).isEqualTo("10.0.0.1");
     }
 
     @Test
-    void aPartitionThatMovesIsMappedToBothSets() throws IOException {
+    void aMovingPartitionIsMappedToSourceAndTargetReplicas() throws IOException {
         RingTable.Builder table = first("a", "b", "c", "d").toBuilder();
         table.getPartitionsBuilder(2)
                 .setMove(Move.newBuilder()
@@ -88,7 +88,7 @@ class MembersTest {
                         .setWrite(1)
                         .setPhase(MovePhase.COPY)
                         .setCopyEpoch(1));
-        Ring ring = Ring.require(TestRings.sealed(table));
+        Ring ring = Ring.require(TestRings.withHash(table));
         Members members = members(ring.table());
         reports = List.of(new PeerReport(storeId("b"), "b", true, 111, 222, "10.0.0.2", 1, true, ""));
         GetMappingResponse mapping = members.mapping(ring, 2);

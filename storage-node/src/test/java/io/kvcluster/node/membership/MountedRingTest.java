@@ -46,7 +46,7 @@ class MountedRingTest {
     }
 
     @Test
-    void theFileIsLookedAtAgainAndAgain() throws IOException {
+    void theFileIsPolledPeriodically() throws IOException {
         keeper.open();
         world.runForMillis(12_000);
         assertThat(reads).isEqualTo(3);
@@ -59,7 +59,7 @@ class MountedRingTest {
     }
 
     @Test
-    void aFileThatLagsChangesNothing() throws IOException {
+    void anOlderRingInTheFileIsIgnored() throws IOException {
         keeper.open();
         keeper.offer(next(first("a", "b", "c")), "test", decision -> {});
         text = Optional.of(RingJson.write(first("a", "b", "c")));
@@ -69,7 +69,7 @@ class MountedRingTest {
     }
 
     @Test
-    void aRingThatCameTooEarlyIsOfferedAgain() throws IOException {
+    void aRingReadBeforeTheStoreOpensIsOfferedAgain() throws IOException {
         text = Optional.of(RingJson.write(first("a", "b", "c")));
         world.runForMillis(1_000);
         assertThat(keeper.current()).isNull();
@@ -79,7 +79,7 @@ class MountedRingTest {
     }
 
     @Test
-    void aBrokenOrUnreadableFileIsPassedOverUntilItIsGood() throws IOException {
+    void aMalformedOrUnreadableFileIsIgnoredUntilItIsValid() throws IOException {
         keeper.open();
         text = Optional.of("{");
         world.runForMillis(6_000);

@@ -1,10 +1,10 @@
 package io.kvcluster.node.membership;
 
 import static io.kvcluster.node.membership.TestRings.first;
-import static io.kvcluster.node.membership.TestRings.follow;
 import static io.kvcluster.node.membership.TestRings.next;
-import static io.kvcluster.node.membership.TestRings.sealed;
+import static io.kvcluster.node.membership.TestRings.nextBuilder;
 import static io.kvcluster.node.membership.TestRings.storeId;
+import static io.kvcluster.node.membership.TestRings.withHash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -106,14 +106,14 @@ class RingKeeperTest {
     void aRestartingStoreLearnsOfItsExclusionFromTheMountedRingBeforeItServes() throws IOException {
         RingTable ring = first("a", "b", "c");
         offer(ring);
-        List<Membership> heard = new ArrayList<>();
+        List<Membership> memberships = new ArrayList<>();
         keeper = new RingKeeper(identity, disk, loop);
-        keeper.listenMembership(loop, heard::add);
+        keeper.listenMembership(loop, memberships::add);
 
         keeper.open(Optional.of(withoutThisStore(ring)));
         world.runForMillis(1);
 
-        assertThat(heard).doesNotContain(new Membership.Member()).last().isInstanceOf(Membership.NotInRing.class);
+        assertThat(memberships).doesNotContain(new Membership.Member()).last().isInstanceOf(Membership.NotInRing.class);
         assertThat(keeper.exclusionReason()).contains("excluded store " + identity.storeId, "PersistentVolumeClaim");
         assertThat(keeper.currentUnlessExcluded()).isNull();
         start(Integer.MAX_VALUE);
@@ -151,7 +151,7 @@ class RingKeeperTest {
     }
 
     @Test
-    void theFirstRingMakesTheStoreOneOfItsCluster() throws IOException {
+    void theFirstRingSetsTheStoresClusterId() throws IOException {
         RingTable ring = first("a", "b", "c");
         assertThat(offer(ring)).isInstanceOf(Adopted.class);
         assertThat(keeper.current().table()).isEqualTo(ring);
@@ -194,7 +194,7 @@ class RingKeeperTest {
     }
 
     @Test
-    void aStoreWhoseClusterIdCannotBeKeptUsesNoRing() {
+    void noRingIsAdoptedIfTheClusterIdCannotBePersisted() {
         identity.failing = true;
         assertRefused(offer(first("a", "b", "c")), Cause.NOT_READY, "no space left");
         assertThat(keeper.current()).isNull();
@@ -204,7 +204,7 @@ class RingKeeperTest {
     }
 
     @Test
-    void theLastRingIsFoundAgainAtStart() throws IOException {
+    void theLatestRingIsLoadedAtStartup() throws IOException {
         RingTable two = next(first("a", "b", "c"));
         offer(first("a", "b", "c"));
         offer(two);
@@ -218,7 +218,7 @@ class RingKeeperTest {
     void epochsMayBeSkippedButNeverGoBack() {
         RingTable one = first("a", "b", "c");
         offer(one);
-        RingTable five = sealed(one.toBuilder().setEpoch(5).setPreviousHash(one.getHash()));
+        RingTable five = withHash(one.toBuilder().setEpoch(5).setPreviousHash(one.getHash()));
         assertThat(offer(five)).isInstanceOf(Adopted.class);
         assertRefused(offer(next(one)), Cause.OLDER);
         assertThat(keeper.current().epoch()).isEqualTo(5);
@@ -229,7 +229,7 @@ class RingKeeperTest {
     void sameEpochWithAnotherHashIsAForkCountedOnceForEachRing() {
         RingTable one = first("a", "b", "c");
         offer(one);
-        RingTable fork = sealed(one.toBuilder().setCluster("other-hand"));
+        RingTable fork = withHash(one.toBuilder().setCluster("other-hand"));
         assertRefused(offer(fork), Cause.FORK, fork.getHash(), one.getHash());
         assertRefused(offer(fork), Cause.FORK);
         assertThat(keeper.forks()).isEqualTo(1);
@@ -240,7 +240,7 @@ class RingKeeperTest {
     }
 
     @Test
-    void aForkThatAPeerNamesInAHeartbeatIsCounted() {
+    void aForkReportedInAHeartbeatIsCounted() {
         RingTable one = first("a", "b", "c");
         keeper.onRingReported(storeId("b"), 1, "whatever");
         world.runForMillis(1);
@@ -264,7 +264,7 @@ class RingKeeperTest {
     }
 
     @Test
-    void aTableThatIsNoRingIsRefusedInWords() {
+    void anInvalidTableIsRefusedWithAReason() {
         assertRefused(offer(RingTable.getDefaultInstance()), Cause.INVALID, "epoch");
         RingTable one = first("a", "b", "c");
         assertRefused(offer(one.toBuilder().setCluster("changed").build()), Cause.INVALID, "hash");
@@ -280,35 +280,35 @@ class RingKeeperTest {
     }
 
     @Test
-    void aMemberThatIsLeftOutAdoptsTheRingThatSaysSoAndReportsIt() {
-        List<Membership> heard = new ArrayList<>();
+    void aRemovedMemberAdoptsTheRingAndReportsNotInRing() {
+        List<Membership> memberships = new ArrayList<>();
         SimLoop listener = new SimLoop(world, "listener", 100);
-        keeper.listenMembership(listener, heard::add);
+        keeper.listenMembership(listener, memberships::add);
         RingTable one = first("a", "b", "c");
         offer(one);
-        RingTable two = sealed(withoutMember(one));
+        RingTable two = withHash(withoutMember(one));
         assertThat(offer(two)).isInstanceOf(Adopted.class);
         assertThat(keeper.current().epoch()).isEqualTo(2);
         assertThat(keeper.membership())
                 .isInstanceOfSatisfying(
                         Membership.NotInRing.class,
                         membership -> assertThat(membership.reason()).contains("no longer lists"));
-        assertThat(heard).hasSize(3).last().isInstanceOf(Membership.NotInRing.class);
+        assertThat(memberships).hasSize(3).last().isInstanceOf(Membership.NotInRing.class);
     }
 
     /** Otherwise it would keep offering its remaining data to the replicas of an outdated ring. */
     @Test
-    void whoWasAMemberGoesOnWithTheRingsOfItsClusterAlsoAfterARestart() throws IOException {
+    void aFormerMemberKeepsAdoptingRingsEvenAfterARestart() throws IOException {
         RingTable one = first("a", "b", "c");
         offer(one);
-        RingTable two = sealed(withoutMember(one));
+        RingTable two = withHash(withoutMember(one));
         offer(two);
-        RingTable three = sealed(follow(two));
+        RingTable three = withHash(nextBuilder(two));
         assertThat(offer(three)).isInstanceOf(Adopted.class);
 
         start(Integer.MAX_VALUE);
         assertThat(keeper.current().epoch()).isEqualTo(3);
-        assertThat(offer(sealed(follow(three)))).isInstanceOf(Adopted.class);
+        assertThat(offer(withHash(nextBuilder(three)))).isInstanceOf(Adopted.class);
         assertThat(keeper.membership()).isInstanceOf(Membership.NotInRing.class);
     }
 
@@ -316,7 +316,7 @@ class RingKeeperTest {
      * Returns the successor of {@code before} without its first member. All partitions move to the other two members.
      */
     private static RingTable.Builder withoutMember(RingTable before) {
-        RingTable.Builder table = follow(before).removeMembers(0);
+        RingTable.Builder table = nextBuilder(before).removeMembers(0);
         for (int p = 0; p < table.getPartitionsCount(); p++) {
             table.getPartitionsBuilder(p)
                     .clearReplicas()
@@ -332,7 +332,7 @@ class RingKeeperTest {
         RingTable.Builder table = first("a", "b", "c").toBuilder();
         table.getMembersBuilder(0).setIncarnation(4);
         identity.incarnation = 3;
-        assertRefused(offer(sealed(table)), Cause.INVALID, "incarnation 4", "restored volume");
+        assertRefused(offer(withHash(table)), Cause.INVALID, "incarnation 4", "restored volume");
         assertThat(keeper.current()).isNull();
     }
 
@@ -343,7 +343,7 @@ class RingKeeperTest {
     }
 
     @Test
-    void aDamagedRingFileEndsTheStartBecauseAnOlderRingMightBeAcceptedWithoutIt() throws IOException {
+    void aCorruptRingFileFailsStartupBecauseAnOlderRingMightBeAcceptedWithoutIt() throws IOException {
         offer(first("a", "b", "c"));
         Path file = directory.resolve("ring.json");
         Files.writeString(file, Files.readString(file).replace("\"epoch\": 1", "\"epoch\": 2"));
@@ -355,21 +355,21 @@ class RingKeeperTest {
     }
 
     @Test
-    void aRingFileOfAnotherClusterEndsTheStart() {
+    void aRingFileOfAnotherClusterFailsStartup() {
         offer(first("a", "b", "c"));
         identity.clusterId = TestRings.OTHER_CLUSTER_ID;
         assertThatThrownBy(() -> start(Integer.MAX_VALUE)).hasMessageContaining(TestRings.OTHER_CLUSTER_ID);
     }
 
     @Test
-    void aTemporaryFileOfACrashIsNoObstacle() throws IOException {
+    void aTemporaryFileLeftByACrashIsReplaced() throws IOException {
         Files.writeString(directory.resolve("ring.json.tmp"), "half a ri");
         assertThat(offer(first("a", "b", "c"))).isInstanceOf(Adopted.class);
         assertThat(directory.resolve("ring.json.tmp")).doesNotExist();
     }
 
     @Test
-    void listenersHearEveryRingInOrderOnTheirLoopAndLateOnesTheOneInUse() {
+    void listenersGetEveryRingInOrderOnTheirLoopAndLateListenersGetTheCurrentOne() {
         SimLoop core = new SimLoop(world, "core", 100);
         List<Long> early = new ArrayList<>();
         keeper.listen(core, ring -> {

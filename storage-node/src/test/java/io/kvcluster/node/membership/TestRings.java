@@ -49,19 +49,19 @@ public final class TestRings {
             }
             table.addPartitions(partition);
         }
-        return sealed(table);
+        return withHash(table);
     }
 
     /** Returns the next ring, with the same members. */
     public static RingTable next(RingTable before) {
-        return sealed(follow(before));
+        return withHash(nextBuilder(before));
     }
 
-    public static RingTable.Builder follow(RingTable before) {
+    public static RingTable.Builder nextBuilder(RingTable before) {
         return before.toBuilder().setEpoch(before.getEpoch() + 1).setPreviousHash(before.getHash());
     }
 
-    public static RingTable sealed(RingTable.Builder table) {
+    public static RingTable withHash(RingTable.Builder table) {
         RingTable sealed =
                 table.clearHash().setHash(RingJson.hash(table.build())).build();
         Ring.require(sealed);

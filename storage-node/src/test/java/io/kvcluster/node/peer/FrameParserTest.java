@@ -96,7 +96,7 @@ class FrameParserTest {
     }
 
     @Test
-    void passesOverWhatALaterReleaseAdds() throws Exception {
+    void ignoresUnknownFields() throws Exception {
         UnknownFieldSet.Field later = UnknownFieldSet.Field.newBuilder()
                 .addVarint(1)
                 .addLengthDelimited(ByteString.copyFromUtf8("later"))
@@ -110,7 +110,7 @@ class FrameParserTest {
     }
 
     @Test
-    void refusesBytesThatEndTooSoonWhereverTheyEnd() throws Exception {
+    void rejectsInputTruncatedAtAnyOffset() throws Exception {
         PeerFrame frame = frame(10);
         byte[] bytes = frame.toByteArray();
         int refused = 0;
@@ -132,7 +132,7 @@ class FrameParserTest {
     /** The sizes are below and above the size of the per-thread read buffer. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1_000, 70_000, 1_000_000})
-    void framesOfAnySizeCrossTheMarshaller(int bytes) {
+    void framesOfAnySizeRoundTripThroughTheMarshaller(int bytes) {
         MethodDescriptor<PeerFrame, PeerFrame> method = StreamMarshaller.of(PeerServiceGrpc.getConnectMethod(), parser);
         PeerFrame frame = frame(bytes);
         assertThat(method.parseRequest(method.streamRequest(frame))).isEqualTo(frame);

@@ -30,8 +30,8 @@ class GrpcLinkTest {
 
     @ParameterizedTest(name = "dialled: {0}")
     @ValueSource(booleans = {true, false})
-    void whatTheTasksOfATurnAndTheirOwnTasksSayLeavesInOneFrame(boolean dialled) throws Exception {
-        List<String> seen = turn(dialled, (loop, link) -> {
+    void batchesMessagesOfOneIterationAndItsNestedTasksIntoOneFrame(boolean dialled) throws Exception {
+        List<String> seen = eventsAfterFirstFrame(dialled, (loop, link) -> {
             link.wake();
             loop.post(() -> {
                 events.add("operation");
@@ -46,8 +46,8 @@ class GrpcLinkTest {
 
     @ParameterizedTest(name = "dialled: {0}")
     @ValueSource(booleans = {true, false})
-    void theEndOfALinkDoesNotOvertakeItsLastFrame(boolean dialled) throws Exception {
-        List<String> seen = turn(dialled, (_, link) -> {
+    void closingALinkDoesNotOvertakeItsLastFrame(boolean dialled) throws Exception {
+        List<String> seen = eventsAfterFirstFrame(dialled, (_, link) -> {
             link.wake();
             link.close("seen");
         });
@@ -76,23 +76,24 @@ class GrpcLinkTest {
      * Runs {@code work} when one end of a link receives its first frame, and returns the events at that end from then
      * until the link closes.
      */
-    private List<String> turn(boolean dialled, BiConsumer<Loop, Transport.Link<PeerFrame>> work) throws Exception {
+    private List<String> eventsAfterFirstFrame(boolean dialled, BiConsumer<Loop, Transport.Link<PeerFrame>> work)
+            throws Exception {
         try (EventLoops loops = new EventLoops("link", 1, ended::completeExceptionally);
                 GrpcTransport transport = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), loops)) {
             Loop loop = loops.loops(16).getFirst();
-            Transport.Listener<PeerFrame> watched = new Watched(link -> work.accept(loop, link));
-            transport.accept(_ -> dialled ? new Greeting() : watched);
+            Transport.Listener<PeerFrame> watched = new RecordingListener(link -> work.accept(loop, link));
+            transport.accept(_ -> dialled ? new FirstFrameSender() : watched);
             transport.start(List.of());
-            transport.connect("127.0.0.1:" + transport.port(), false, dialled ? watched : new Greeting());
+            transport.connect("127.0.0.1:" + transport.port(), false, dialled ? watched : new FirstFrameSender());
             return ended.get();
         }
     }
 
-    private final class Watched implements Transport.Listener<PeerFrame> {
+    private final class RecordingListener implements Transport.Listener<PeerFrame> {
         private final Consumer<Transport.Link<PeerFrame>> work;
         private final CompletableFuture<Transport.Link<PeerFrame>> link = new CompletableFuture<>();
 
-        Watched(Consumer<Transport.Link<PeerFrame>> work) {
+        RecordingListener(Consumer<Transport.Link<PeerFrame>> work) {
             this.work = work;
         }
 
@@ -143,7 +144,7 @@ class GrpcLinkTest {
         }
     }
 
-    private static final class Greeting implements Transport.Listener<PeerFrame> {
+    private static final class FirstFrameSender implements Transport.Listener<PeerFrame> {
         @Override
         public void opened(Transport.Link<PeerFrame> link) {
             link.send(PeerFrame.getDefaultInstance());

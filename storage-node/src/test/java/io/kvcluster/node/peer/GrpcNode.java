@@ -23,12 +23,12 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
     final SystemEnvironment environment;
     final Clock clock;
     final GrpcTransport transport;
-    final List<Loop> askers;
-    final PeerNetwork room;
+    final List<Loop> coreLoops;
+    final PeerNetwork peerNetwork;
     private final String host;
     private final int incarnation;
     volatile String clusterId = "cluster-1";
-    volatile boolean answering = true;
+    volatile boolean responding = true;
 
     GrpcNode(String name, String host, int incarnation, Path directory, BindableService... others) throws IOException {
         this.name = name;
@@ -37,9 +37,9 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
         this.environment = new SystemEnvironment(new FileDisk(directory));
         this.clock = environment.clock();
         this.transport = new GrpcTransport(new GrpcTransport.Config(host, 0, 1), environment.network(1));
-        this.askers =
+        this.coreLoops =
                 List.of(environment.newLoop(name + "-core-0", 100_000), environment.newLoop(name + "-core-1", 100_000));
-        this.room = new PeerNetwork(
+        this.peerNetwork = new PeerNetwork(
                 PeerConfig.defaults(),
                 new PeerContext(
                         this,
@@ -50,8 +50,8 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
                         new CorrectedClock(clock),
                         environment.newRandom("peer"),
                         environment.newLoop(name + "-peers", 1_000),
-                        askers));
-        room.start(this);
+                        coreLoops));
+        peerNetwork.start(this);
         transport.start(List.of(others));
     }
 
@@ -60,11 +60,11 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
     }
 
     void linkWith(GrpcNode... others) {
-        room.setTargets(Arrays.stream(others).map(GrpcNode::target).toList());
+        peerNetwork.setTargets(Arrays.stream(others).map(GrpcNode::target).toList());
     }
 
     PeerReport report(String peer) {
-        return room.reports().stream()
+        return peerNetwork.reports().stream()
                 .filter(report -> report.name().equals(peer))
                 .findFirst()
                 .orElse(new PeerReport("", peer, false, 0, 0, "", 0, false, "unknown"));
@@ -75,43 +75,47 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
     }
 
     /** Completes with the record of the response or the name of the failure. */
-    CompletableFuture<String> ask(String peer, String key) {
-        return ask(peer, PeerCluster.read(key), 0, 5_000);
+    CompletableFuture<String> request(String peer, String key) {
+        return request(peer, PeerCluster.read(key), 0, 5_000);
     }
 
-    CompletableFuture<String> ask(String peer, PeerMessage.Builder request, int loop, long withinMillis) {
-        CompletableFuture<String> heard = new CompletableFuture<>();
-        askers.get(loop)
-                .post(() -> room.sendRequest(
+    CompletableFuture<String> request(String peer, PeerMessage.Builder request, int loop, long withinMillis) {
+        CompletableFuture<String> outcome = new CompletableFuture<>();
+        coreLoops
+                .get(loop)
+                .post(() -> peerNetwork.sendRequest(
                         PeerCluster.storeIdOf(peer),
                         request,
-                        askers.get(loop),
+                        coreLoops.get(loop),
                         clock.nanos() + withinMillis * 1_000_000,
                         new PeerResponseListener() {
                             @Override
                             public void onResponse(PeerMessage answer) {
-                                heard.complete(
+                                outcome.complete(
                                         answer.getReadAnswer().getRecord().toStringUtf8());
                             }
 
                             @Override
                             public void onFailure(PeerFailure why) {
-                                heard.complete(why.name());
+                                outcome.complete(why.name());
                             }
                         }));
-        return heard;
+        return outcome;
     }
 
-    String askAndWait(String peer, String key) throws Exception {
-        return ask(peer, key).get(20, TimeUnit.SECONDS);
+    String requestAndWait(String peer, String key) throws Exception {
+        return request(peer, key).get(20, TimeUnit.SECONDS);
     }
 
     @Override
     public void handle(String fromStoreId, List<PeerMessage> requests, Responder responder) {
-        if (answering) {
-            askers.get(0)
+        if (responding) {
+            coreLoops
+                    .get(0)
                     .post(() -> requests.forEach(request -> responder.respond(
-                            request.hasWriteRequest() ? PeerBench.written(request) : PeerCluster.answerTo(request))));
+                            request.hasWriteRequest()
+                                    ? PeerBench.writeResponse(request)
+                                    : PeerCluster.responseTo(request))));
         }
     }
 

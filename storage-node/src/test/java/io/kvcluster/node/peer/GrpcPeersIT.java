@@ -45,7 +45,7 @@ class GrpcPeersIT {
     }
 
     private boolean hasOneLinkForEachPeer(GrpcNode node) {
-        PeerCounters counters = node.room.counters();
+        PeerCounters counters = node.peerNetwork.counters();
         return counters.linksOpened.sum() - counters.linksClosed.sum() == nodes.size() - 1L;
     }
 
@@ -55,7 +55,7 @@ class GrpcPeersIT {
     }
 
     @Test
-    void threeNodesAskEachOtherOverOneLinkForEachPair() throws Exception {
+    void threeNodesExchangeRequestsOverOneLinkPerPair() throws Exception {
         node("a", "127.0.0.1", 1);
         node("b", "127.0.0.1", 1);
         node("c", "127.0.0.1", 1);
@@ -68,7 +68,7 @@ class GrpcPeersIT {
                     if (from != to) {
                         String key = from.name + to.name + i;
                         expected.add(key);
-                        answers.add(from.ask(to.name, PeerCluster.read(key), i % 2, 20_000));
+                        answers.add(from.request(to.name, PeerCluster.read(key), i % 2, 20_000));
                     }
                 }
             }
@@ -76,7 +76,7 @@ class GrpcPeersIT {
         for (int i = 0; i < answers.size(); i++) {
             assertThat(answers.get(i).get(30, TimeUnit.SECONDS)).isEqualTo(expected.get(i));
         }
-        PeerCounters counters = nodes.getFirst().room.counters();
+        PeerCounters counters = nodes.getFirst().peerNetwork.counters();
         assertThat(counters.framesSent.sum())
                 .as("8,000 messages were sent in batches")
                 .isLessThan(counters.messagesSent.sum() / 2);
@@ -84,7 +84,7 @@ class GrpcPeersIT {
 
     /** This node passes the address on to other nodes, which may be unable to resolve the name. */
     @Test
-    void whoIsDialledByNameIsReportedByAddress() throws Exception {
+    void aPeerDialledByNameIsReportedByItsIpAddress() throws Exception {
         GrpcNode a = node("a", "127.0.0.1", 1);
         AtomicReference<String> remote = new AtomicReference<>();
         GrpcTransport dialler = new GrpcTransport(
@@ -110,23 +110,23 @@ class GrpcPeersIT {
     }
 
     @Test
-    void largeRecordsTravelAndTooLargeOnesAreRefused() throws Exception {
+    void largeRecordsAreDeliveredAndOversizedOnesRefused() throws Exception {
         GrpcNode a = node("a", "127.0.0.1", 1);
         node("b", "127.0.0.1", 1);
         linkAll();
         List<CompletableFuture<String>> answers = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            answers.add(a.ask("b", PeerCluster.read("v".repeat(1024 * 1024) + i), 0, 20_000));
+            answers.add(a.request("b", PeerCluster.read("v".repeat(1024 * 1024) + i), 0, 20_000));
         }
         for (int i = 0; i < 20; i++) {
             assertThat(answers.get(i).get(30, TimeUnit.SECONDS))
                     .hasSize(1024 * 1024 + Integer.toString(i).length());
         }
-        assertThat(a.askAndWait("b", "v".repeat(7 * 1024 * 1024))).hasSize(7 * 1024 * 1024);
+        assertThat(a.requestAndWait("b", "v".repeat(7 * 1024 * 1024))).hasSize(7 * 1024 * 1024);
         // The siblings that seven replicas can accept for one key while they are partitioned from each other.
         int siblings = 7 * Limits.SIBLINGS_BYTES;
-        assertThat(a.askAndWait("b", "v".repeat(siblings))).hasSize(siblings);
-        assertThat(a.askAndWait("b", "v".repeat(Limits.PEER_MESSAGE_BYTES))).isEqualTo("NOT_SENT");
+        assertThat(a.requestAndWait("b", "v".repeat(siblings))).hasSize(siblings);
+        assertThat(a.requestAndWait("b", "v".repeat(Limits.PEER_MESSAGE_BYTES))).isEqualTo("NOT_SENT");
     }
 
     @Test
@@ -135,21 +135,21 @@ class GrpcPeersIT {
         GrpcNode b = node("b", "127.0.0.1", 1);
         node("c", "127.0.0.1", 1);
         linkAll();
-        b.answering = false;
-        CompletableFuture<String> inFlight = a.ask("b", PeerCluster.read("k"), 0, 30_000);
-        await().until(() -> a.room.counters().messagesSent.sum() > 0 && a.room.queuedMessages() == 0);
+        b.responding = false;
+        CompletableFuture<String> inFlight = a.request("b", PeerCluster.read("k"), 0, 30_000);
+        await().until(() -> a.peerNetwork.counters().messagesSent.sum() > 0 && a.peerNetwork.queuedMessages() == 0);
         nodes.remove(b);
         b.close();
         assertThat(inFlight.get(5, TimeUnit.SECONDS)).isIn("LOST", "NOT_SENT");
-        assertThat(a.askAndWait("b", "k")).isEqualTo("NOT_SENT");
-        await().atMost(Duration.ofMillis(3_500)).until(() -> !a.room.isUp(PeerCluster.storeIdOf("b")));
+        assertThat(a.requestAndWait("b", "k")).isEqualTo("NOT_SENT");
+        await().atMost(Duration.ofMillis(3_500)).until(() -> !a.peerNetwork.isUp(PeerCluster.storeIdOf("b")));
 
         GrpcNode back = new GrpcNode("b", "127.0.0.1", 2, directory.resolve("b2"));
         nodes.add(back);
         back.linkWith(a);
-        await().atMost(Duration.ofSeconds(2)).until(() -> a.room.isUp(PeerCluster.storeIdOf("b")));
-        assertThat(a.askAndWait("b", "again")).isEqualTo("again");
-        assertThat(back.askAndWait("a", "back")).isEqualTo("back");
+        await().atMost(Duration.ofSeconds(2)).until(() -> a.peerNetwork.isUp(PeerCluster.storeIdOf("b")));
+        assertThat(a.requestAndWait("b", "again")).isEqualTo("again");
+        assertThat(back.requestAndWait("a", "back")).isEqualTo("back");
     }
 
     @Test
@@ -159,7 +159,7 @@ class GrpcPeersIT {
         b.linkWith(a);
         await().until(() -> a.isLinkedWith("b"));
         assertThat(a.report("b").address()).isEqualTo("127.0.0.77");
-        assertThat(a.askAndWait("b", "k")).isEqualTo("k");
+        assertThat(a.requestAndWait("b", "k")).isEqualTo("k");
     }
 
     @Test
@@ -170,29 +170,29 @@ class GrpcPeersIT {
         a.linkWith(b);
         await().untilAsserted(() -> assertThat(a.report("b").linkError())
                 .contains("a belongs to cluster id cluster-1, but b belongs to cluster-2"));
-        assertThat(a.askAndWait("b", "k")).isEqualTo("NOT_SENT");
+        assertThat(a.requestAndWait("b", "k")).isEqualTo("NOT_SENT");
     }
 
     @Test
-    void nobodyAtTheAddressIsSaidInWords() throws Exception {
+    void anUnreachableAddressIsReportedInTheLinkError() throws Exception {
         GrpcNode a = node("a", "127.0.0.1", 1);
         GrpcNode b = node("b", "127.0.0.1", 1);
         PeerTarget target = b.target();
         nodes.remove(b);
         b.close();
-        a.room.setTargets(List.of(target));
+        a.peerNetwork.setTargets(List.of(target));
         await().untilAsserted(() -> assertThat(a.report("b").linkError())
                 .contains(target.addresses().getFirst())
                 .contains("UNAVAILABLE"));
-        a.room.setTargets(List.of(new PeerTarget(target.storeId(), "b", List.of("no-such-host.invalid"), 1)));
+        a.peerNetwork.setTargets(List.of(new PeerTarget(target.storeId(), "b", List.of("no-such-host.invalid"), 1)));
         await().untilAsserted(() -> assertThat(a.report("b").linkError()).contains("no-such-host.invalid"));
     }
 
     @Test
-    void addressesThatAreNoneAreSaidInWordsAndHurtNobody() throws Exception {
+    void invalidAddressesAreReportedAndDoNotAffectOtherLinks() throws Exception {
         GrpcNode a = node("a", "127.0.0.1", 1);
         for (String address : List.of("host:99999", "two words", "host:port", "a_b:1:2", "[::1", "-")) {
-            a.room.setTargets(List.of(new PeerTarget(PeerCluster.storeIdOf("b"), "b", List.of(address), 1)));
+            a.peerNetwork.setTargets(List.of(new PeerTarget(PeerCluster.storeIdOf("b"), "b", List.of(address), 1)));
             await().untilAsserted(() -> assertThat(a.report("b").linkError()).contains(address));
         }
         GrpcNode c = node("c", "127.0.0.1", 1);
@@ -201,12 +201,12 @@ class GrpcPeersIT {
     }
 
     @Test
-    void linksThatComeBeforeTheRoomIsReadyAreRefusedAndTriedAgain() throws Exception {
+    void linksAreRefusedUntilThePeerNetworkStarts() throws Exception {
         GrpcNode a = node("a", "127.0.0.1", 1);
         try (EventLoops loops = new EventLoops("early", 1, Throwable::printStackTrace);
                 GrpcTransport early = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), loops)) {
             early.start(List.of());
-            a.room.setTargets(
+            a.peerNetwork.setTargets(
                     List.of(new PeerTarget(PeerCluster.storeIdOf("b"), "b", List.of("127.0.0.1:" + early.port()), 1)));
             await().untilAsserted(() -> assertThat(a.report("b").linkError()).contains("still recovering"));
         }

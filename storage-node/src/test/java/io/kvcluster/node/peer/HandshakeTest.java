@@ -3,8 +3,8 @@ package io.kvcluster.node.peer;
 import static io.kvcluster.node.peer.PeerCluster.storeIdOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvcluster.node.peer.PeerCluster.Asked;
 import io.kvcluster.node.peer.PeerCluster.Node;
+import io.kvcluster.node.peer.PeerCluster.OutcomeRecorder;
 import io.kvcluster.node.seams.SimTransport;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.Hello;
@@ -25,17 +25,17 @@ class HandshakeTest {
     }
 
     @Test
-    void aStoreWithoutRingIsWelcomeUntilItsFirstRingSaysOtherwise() {
+    void aStoreWithoutARingIsAcceptedUntilItJoinsAnotherCluster() {
         cluster.startNode("a", "a", 1);
         Node b = cluster.startNode("b", "b", 1);
         b.clusterId = "";
         cluster.linkAll();
-        cluster.settled();
+        cluster.awaitLinked();
         b.clusterId = "cluster-2";
         cluster.linkAll();
         cluster.world.runForMillis(100);
         assertThat(cluster.get("a").report("b").linkError()).contains("cluster-2");
-        cluster.world.runUntil("no link is left but for a moment", 1_000, () -> cluster.network.open() == 0);
+        cluster.world.runUntil("no link is left but for a moment", 1_000, () -> cluster.network.openLinkEnds() == 0);
     }
 
     @Test
@@ -44,49 +44,49 @@ class HandshakeTest {
         Node b = cluster.startNode("b", "b", 1);
         b.clusterId = "";
         cluster.linkAll();
-        cluster.settled();
-        long closed = b.room.counters().linksClosed.sum();
+        cluster.awaitLinked();
+        long closed = b.peerNetwork.counters().linksClosed.sum();
         b.clusterId = "cluster-1";
         cluster.linkAll();
         cluster.world.runForMillis(3_000);
-        assertThat(b.room.counters().linksClosed.sum()).isEqualTo(closed);
+        assertThat(b.peerNetwork.counters().linksClosed.sum()).isEqualTo(closed);
         assertThat(cluster.get("a").isLinkedWith(b)).isTrue();
     }
 
     @Test
-    void anIncarnationThatWentBackIsRefused() {
+    void aDecreasedIncarnationIsRefused() {
         cluster.startNode("a", "a", 1);
         cluster.startNode("b", "b", 3);
         cluster.linkAll();
-        cluster.settled();
+        cluster.awaitLinked();
         cluster.kill("b");
         cluster.startNode("b", "b", 2);
         assertThat(refusal("a", "b")).contains("incarnation", "decreased from 3 to 2", "must become a new store");
     }
 
     @Test
-    void anIncarnationBelowTheRingsIsRefusedBeforeAnythingWasHeard() {
+    void anIncarnationBelowTheRingsIsRefusedOnFirstContact() {
         Node a = cluster.startNode("a", "a", 1);
         cluster.startNode("b", "b", 2);
-        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 5)));
+        a.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 5)));
         cluster.world.runForMillis(200);
         assertThat(a.report("b").linkError()).contains("decreased from 5 to 2");
     }
 
     @Test
-    void aDurableLsnThatWentBackIsRefusedEvenUnderAGreaterIncarnation() {
+    void aDecreasedDurableLsnIsRefusedEvenWithAHigherIncarnation() {
         cluster.startNode("a", "a", 1);
         cluster.startNode("b", "b", 1).durableLsn = 5_000;
         cluster.linkAll();
-        cluster.settled();
+        cluster.awaitLinked();
         cluster.kill("b");
         cluster.startNode("b", "b", 2).durableLsn = 4_999;
         assertThat(refusal("a", "b")).contains("durable LSN", "decreased from 5000 to 4999");
     }
 
     @Test
-    void aDurableLsnThatGoesBackOnALiveLinkEndsIt() {
-        cluster.start("a", "b").settled();
+    void aDecreasedDurableLsnClosesAnOpenLink() {
+        cluster.start("a", "b").awaitLinked();
         cluster.world.runForMillis(2 * cluster.config.helloTimeout().toMillis() + 1_000);
         cluster.get("b").durableLsn = 1;
         cluster.world.runForMillis(600);
@@ -99,25 +99,25 @@ class HandshakeTest {
      * first.
      */
     @Test
-    void whatWasQueuedBeforeAHelloIsNoStepBack() {
-        cluster.startNode("a", "a", 1).busy = true;
+    void aHeartbeatQueuedBeforeAHelloIsNotARegression() {
+        cluster.startNode("a", "a", 1).advanceLsnOnRead = true;
         Node b = cluster.startNode("b", "b", 1);
         b.clusterId = "";
         cluster.linkAll();
-        cluster.settled();
-        long closed = b.room.counters().linksClosed.sum();
+        cluster.awaitLinked();
+        long closed = b.peerNetwork.counters().linksClosed.sum();
         for (int i = 0; i < 20; i++) {
             cluster.linkAll();
             cluster.world.runForMillis(100);
         }
 
-        assertThat(b.room.counters().hellosRejected.sum()).isZero();
-        assertThat(b.room.counters().linksClosed.sum()).isEqualTo(closed);
+        assertThat(b.peerNetwork.counters().hellosRejected.sum()).isZero();
+        assertThat(b.peerNetwork.counters().linksClosed.sum()).isEqualTo(closed);
         assertThat(b.isLinkedWith(cluster.get("a"))).isTrue();
     }
 
     @Test
-    void whileALinkIsOpenAStoreIsJudgedByWhatItHadShownAGreetingAgo() {
+    void anOpenLinkIsCheckedAgainstProgressFromOneHelloTimeoutAgo() {
         StoreProgress progress = new StoreProgress(10, 0);
         progress.update(1, 100, 1);
         assertThat(progress.minimum(false, 2)).isEqualTo(new Handshake.Progress(1, 100));
@@ -130,111 +130,115 @@ class HandshakeTest {
     }
 
     @Test
-    void whoeverAnswersAtTheAddressOfAnotherStoreIsRefused() {
+    void anUnexpectedStoreAtTheDialledAddressIsRefused() {
         Node a = cluster.startNode("a", "a", 1);
         cluster.startNode("c", "b", 1);
-        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 1)));
+        a.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 1)));
         cluster.world.runForMillis(200);
         assertThat(a.report("b").linkError()).contains("at this address, but reached store " + storeIdOf("c"));
     }
 
     /** While the ring still lists the replaced store, peers dial it at the address that its successor now uses. */
     @Test
-    void aStoreThatTookAnothersPlaceKeepsItsLinkWhileTheOtherIsDialled() {
+    void aReplacementStoreKeepsItsLinkWhileItsPredecessorIsDialled() {
         Node a = cluster.startNode("a", "a", 1);
         Node successor = cluster.startNode("c", "b", 1);
-        a.room.setTargets(List.of(
+        a.peerNetwork.setTargets(List.of(
                 new PeerTarget(storeIdOf("c"), "c", List.of("b"), 1),
                 new PeerTarget(storeIdOf("b"), "b", List.of("b"), 1)));
         cluster.world.runUntil("they are linked", 1_000, () -> a.isLinkedWith(successor));
-        List<Asked> asked = new ArrayList<>();
+        List<OutcomeRecorder> asked = new ArrayList<>();
         for (int i = 0; i < 20_000; i++) {
-            asked.add(a.ask("c", "k" + i));
+            asked.add(a.request("c", "k" + i));
             cluster.world.runForMillis(1);
         }
         cluster.world.runForMillis(1_000);
 
         assertThat(a.report("b").linkError()).contains("at this address, but reached store " + storeIdOf("c"));
-        assertThat(asked).allSatisfy(one -> assertThat(one.heard).hasSize(1));
-        assertThat(asked.stream().flatMap(one -> one.heard.stream())).doesNotContain("LOST", "NOT_SENT", "TIMEOUT");
-        assertThat(a.room.counters().linksClosed.sum()).isZero();
+        assertThat(asked).allSatisfy(one -> assertThat(one.outcomes).hasSize(1));
+        assertThat(asked.stream().flatMap(one -> one.outcomes.stream())).doesNotContain("LOST", "NOT_SENT", "TIMEOUT");
+        assertThat(a.peerNetwork.counters().linksClosed.sum()).isZero();
     }
 
     @Test
     void aStoreThatDialsItselfIsRefused() {
         Node a = cluster.startNode("a", "a", 1);
-        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("a"), 1)));
+        a.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("a"), 1)));
         cluster.world.runForMillis(200);
         assertThat(a.report("b").linkError()).contains("dialled itself");
     }
 
     @Test
     void protocolsWithoutCommonVersionAreRefused() {
-        assertThat(strangerSays(hello().setProtocolMin(9).setProtocolMax(10))).contains("x supports 9..10", "1..8");
-        assertThat(strangerSays(hello().setProtocolMin(0).setProtocolMax(0))).contains("no common protocol version");
-        assertThat(strangerSays(hello().setProtocolMin(1).setProtocolMax(9))).isEqualTo("welcome");
+        assertThat(handshakeResult(hello().setProtocolMin(9).setProtocolMax(10)))
+                .contains("x supports 9..10", "1..8");
+        assertThat(handshakeResult(hello().setProtocolMin(0).setProtocolMax(0))).contains("no common protocol version");
+        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(9))).isEqualTo("welcome");
     }
 
     @Test
-    void brokenHellosAreRefusedInWords() {
-        assertThat(strangerSays(hello().setStoreId(""))).contains("storeId \"\" is not 16 lower-case hex digits");
-        assertThat(strangerSays(hello().setStoreId("ABCDEF0123456789"))).contains("not 16 lower-case hex");
-        assertThat(strangerSays(hello().setLane(Lane.LANE_UNSPECIFIED))).contains("does not specify a valid lane");
-        assertThat(strangerSays(PeerFrame.newBuilder().build())).contains("first frame has no Hello");
+    void malformedHellosAreRefusedWithAReason() {
+        assertThat(handshakeResult(hello().setStoreId(""))).contains("storeId \"\" is not 16 lower-case hex digits");
+        assertThat(handshakeResult(hello().setStoreId("ABCDEF0123456789"))).contains("not 16 lower-case hex");
+        assertThat(handshakeResult(hello().setLane(Lane.LANE_UNSPECIFIED))).contains("does not specify a valid lane");
+        assertThat(handshakeResult(PeerFrame.newBuilder().build())).contains("first frame has no Hello");
     }
 
     @Test
-    void aLinkThatNeverSaysHelloIsClosedInTime() {
+    void aLinkWithoutAHelloIsClosedAfterTheTimeout() {
         cluster.start("a");
-        Stranger silent = new Stranger(cluster.network.join("x"), null);
+        RawPeer silent = new RawPeer(cluster.network.join("x"), null);
         cluster.world.runForMillis(2_900);
-        assertThat(silent.ends).isEmpty();
+        assertThat(silent.closeReasons).isEmpty();
         cluster.world.runForMillis(300);
-        assertThat(silent.ends).singleElement().asString().contains("no Hello received within 3000 ms");
+        assertThat(silent.closeReasons).singleElement().asString().contains("no Hello received within 3000 ms");
     }
 
     @Test
-    void strangersAreBounded() {
+    void linksFromNonMembersAreBounded() {
         cluster.start("a");
-        List<Stranger> strangers = new ArrayList<>();
+        List<RawPeer> strangers = new ArrayList<>();
         for (int i = 0; i < 80; i++) {
             Hello hello = hello().setStoreId("%016x".formatted(0x1000 + i)).build();
-            strangers.add(new Stranger(cluster.network.join("x" + i), frame(hello)));
+            strangers.add(new RawPeer(cluster.network.join("x" + i), frame(hello)));
         }
         cluster.world.runForMillis(100);
-        assertThat(strangers.stream().filter(one -> one.welcome)).hasSize(LinkManager.MAX_NON_MEMBERS);
-        assertThat(cluster.get("a").room.reports()).hasSize(LinkManager.MAX_NON_MEMBERS);
+        assertThat(strangers.stream().filter(one -> one.accepted)).hasSize(PeerLinks.MAX_NON_MEMBERS);
+        assertThat(cluster.get("a").peerNetwork.reports()).hasSize(PeerLinks.MAX_NON_MEMBERS);
         strangers.forEach(one -> one.link.close("bye"));
         cluster.world.runForMillis(100);
-        assertThat(cluster.get("a").room.reports()).isEmpty();
+        assertThat(cluster.get("a").peerNetwork.reports()).isEmpty();
     }
 
     @Test
-    void linksThatSayNothingAreBounded() {
+    void pendingHandshakesAreBounded() {
         cluster.start("a");
-        List<Stranger> strangers = new ArrayList<>();
+        List<RawPeer> strangers = new ArrayList<>();
         for (int i = 0; i < PendingLinks.MAX_HANDSHAKES + 10; i++) {
-            strangers.add(new Stranger(cluster.network.join("x" + i), null));
+            strangers.add(new RawPeer(cluster.network.join("x" + i), null));
         }
         cluster.world.runForMillis(100);
-        assertThat(strangers.stream().filter(one -> !one.ends.isEmpty())).hasSize(10);
+        assertThat(strangers.stream().filter(one -> !one.closeReasons.isEmpty()))
+                .hasSize(10);
     }
 
     @Test
-    void ofTwoLinksDialledAtOnceTheSmallerStoresStays() {
+    void simultaneousDialsSettleOnOneLink() {
         for (int seed = 0; seed < 200; seed++) {
-            PeerCluster twins = new PeerCluster(seed).start("a", "b").settled();
+            PeerCluster twins = new PeerCluster(seed).start("a", "b").awaitLinked();
             twins.world.runForMillis(5_000);
-            assertThat(twins.network.open()).as("seed %d: one link", seed).isEqualTo(2);
+            assertThat(twins.network.openLinkEnds())
+                    .as("seed %d: one link", seed)
+                    .isEqualTo(2);
             assertThat(twins.get("a").tap.dialled)
                     .as("seed %d: both sides keep the same link without redialling", seed)
                     .containsExactly("b");
             assertThat(twins.get("b").tap.dialled).containsExactly("a");
-            Asked there = twins.get("a").ask("b", "there");
-            Asked back = twins.get("b").ask("a", "back");
+            OutcomeRecorder there = twins.get("a").request("b", "there");
+            OutcomeRecorder back = twins.get("b").request("a", "back");
             twins.world.runForMillis(50);
-            assertThat(there.heard).containsExactly("there");
-            assertThat(back.heard).containsExactly("back");
+            assertThat(there.outcomes).containsExactly("there");
+            assertThat(back.outcomes).containsExactly("back");
         }
     }
 
@@ -247,18 +251,22 @@ class HandshakeTest {
         assertThat(a.isLinkedWith(cluster.get("b"))).isFalse();
         assertThat(a.report("b").linkError()).contains("CLOCK_SKEW");
         cluster.get("b").clock.offsetMillis(1_500);
-        cluster.settled();
-        assertThat(a.room.isUp(storeIdOf("b"))).isTrue();
+        cluster.awaitLinked();
+        assertThat(a.peerNetwork.isUp(storeIdOf("b"))).isTrue();
     }
 
-    private String refusal(String asked, String of) {
+    private String refusal(String reporter, String peer) {
         cluster.linkAll();
         cluster.world.runForMillis(500);
-        assertThat(cluster.get(asked).isLinkedWith(cluster.get(of))).isFalse();
-        assertThat(cluster.get(asked).room.counters().hellosRejected.sum()
-                        + cluster.get(of).room.counters().hellosRejected.sum())
+        assertThat(cluster.get(reporter).isLinkedWith(cluster.get(peer))).isFalse();
+        assertThat(cluster.get(reporter).peerNetwork.counters().hellosRejected.sum()
+                        + cluster.get(peer)
+                                .peerNetwork
+                                .counters()
+                                .hellosRejected
+                                .sum())
                 .isPositive();
-        return cluster.get(asked).report(of).linkError();
+        return cluster.get(reporter).report(peer).linkError();
     }
 
     private static Hello.Builder hello() {
@@ -275,25 +283,25 @@ class HandshakeTest {
         return PeerFrame.newBuilder().setHello(hello).build();
     }
 
-    private static String strangerSays(Hello.Builder hello) {
-        return strangerSays(frame(hello.build()));
+    private static String handshakeResult(Hello.Builder hello) {
+        return handshakeResult(frame(hello.build()));
     }
 
-    private static String strangerSays(PeerFrame first) {
+    private static String handshakeResult(PeerFrame first) {
         PeerCluster cluster = new PeerCluster(1).start("a");
-        Stranger stranger = new Stranger(cluster.network.join("x"), first);
+        RawPeer stranger = new RawPeer(cluster.network.join("x"), first);
         cluster.world.runForMillis(100);
-        return stranger.welcome ? "welcome" : String.join("; ", stranger.ends);
+        return stranger.accepted ? "welcome" : String.join("; ", stranger.closeReasons);
     }
 
     /** A raw peer that sends one frame to node a and records the reaction. */
-    private static final class Stranger implements Transport.Listener<PeerFrame> {
+    private static final class RawPeer implements Transport.Listener<PeerFrame> {
         private final PeerFrame first;
-        final List<String> ends = new ArrayList<>();
+        final List<String> closeReasons = new ArrayList<>();
         final Transport.Link<PeerFrame> link;
-        boolean welcome;
+        boolean accepted;
 
-        Stranger(SimTransport<PeerFrame> transport, PeerFrame first) {
+        RawPeer(SimTransport<PeerFrame> transport, PeerFrame first) {
             this.first = first;
             this.link = transport.connect("a", false, this);
         }
@@ -307,7 +315,7 @@ class HandshakeTest {
 
         @Override
         public void received(PeerFrame frame) {
-            welcome |= frame.hasHello();
+            accepted |= frame.hasHello();
         }
 
         @Override
@@ -315,7 +323,7 @@ class HandshakeTest {
 
         @Override
         public void closed(String why) {
-            ends.add(why);
+            closeReasons.add(why);
         }
     }
 }

@@ -3,8 +3,8 @@ package io.kvcluster.node.peer;
 import static io.kvcluster.node.peer.PeerCluster.storeIdOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvcluster.node.peer.PeerCluster.Asked;
 import io.kvcluster.node.peer.PeerCluster.Node;
+import io.kvcluster.node.peer.PeerCluster.OutcomeRecorder;
 import io.kvcluster.node.seams.SimClock;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerStatus;
@@ -19,15 +19,15 @@ class LivenessTest {
     @Test
     void aStoreIsUpForItself() {
         cluster.start("a");
-        assertThat(cluster.get("a").room.isUp(storeIdOf("a"))).isTrue();
-        assertThat(cluster.get("a").room.isUp(storeIdOf("nobody"))).isFalse();
+        assertThat(cluster.get("a").peerNetwork.isUp(storeIdOf("a"))).isTrue();
+        assertThat(cluster.get("a").peerNetwork.isUp(storeIdOf("nobody"))).isFalse();
     }
 
     @Test
     void aPeerIsUpWithItsHelloAndDownWhenSilentForSuspectAfter() {
-        cluster.start("a", "b").settled();
+        cluster.start("a", "b").awaitLinked();
         Node a = cluster.get("a");
-        assertThat(a.room.isUp(storeIdOf("b"))).isTrue();
+        assertThat(a.peerNetwork.isUp(storeIdOf("b"))).isTrue();
         long upSince = a.report("b").sinceMillis();
         cluster.world.runForMillis(10_000);
         assertThat(a.report("b").sinceMillis())
@@ -36,9 +36,9 @@ class LivenessTest {
 
         cluster.network.partition("a", "b");
         cluster.world.runForMillis(1_450);
-        assertThat(a.room.isUp(storeIdOf("b"))).isTrue();
+        assertThat(a.peerNetwork.isUp(storeIdOf("b"))).isTrue();
         cluster.world.runForMillis(700);
-        assertThat(a.room.isUp(storeIdOf("b"))).isFalse();
+        assertThat(a.peerNetwork.isUp(storeIdOf("b"))).isFalse();
         long down = a.report("b").sinceMillis();
         assertThat(down).isGreaterThan(upSince).isLessThanOrEqualTo(a.clock.wallMillis());
         cluster.world.runForMillis(20_000);
@@ -49,11 +49,11 @@ class LivenessTest {
     }
 
     @Test
-    void aPeerThatWasNeverHeardIsDownSinceItWasNamed() {
+    void aPeerThatNeverConnectedIsDownSinceItBecameATarget() {
         cluster.start("a");
         Node a = cluster.get("a");
         cluster.world.runForMillis(1_000);
-        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("nowhere"), 1)));
+        a.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("nowhere"), 1)));
         cluster.world.runForMillis(1_000);
         PeerReport report = a.report("b");
         assertThat(report.up()).isFalse();
@@ -67,35 +67,35 @@ class LivenessTest {
      * still holds the old bulk link. The peer sends nothing on that link, so it never detects that the link is dead.
      */
     @Test
-    void theBulkLinkOfAFormerLifeMakesRoom() {
-        cluster.start("a", "b").settled();
+    void theBulkLinkOfAPreviousIncarnationIsReplaced() {
+        cluster.start("a", "b").awaitLinked();
         Node a = cluster.get("a");
         cluster.world.runUntil("a has a bulk link", 1_000, () -> {
-            Asked opening = inBulk(a, "b", "opens");
+            OutcomeRecorder opening = bulkRequest(a, "b", "opens");
             cluster.world.runForMillis(50);
-            return opening.heard.equals(List.of("opens"));
+            return opening.outcomes.equals(List.of("opens"));
         });
         cluster.losePower("b");
         Node again = cluster.startNode("b", "b", 2);
         cluster.linkAll();
-        cluster.settled();
+        cluster.awaitLinked();
         cluster.world.runForMillis(100);
-        assertThat(inBulk(again, "a", "first").heard).isEmpty();
+        assertThat(bulkRequest(again, "a", "first").outcomes).isEmpty();
         cluster.world.runUntil("b reaches a in bulk", 10_000, () -> {
-            Asked asked = inBulk(again, "a", "again");
+            OutcomeRecorder asked = bulkRequest(again, "a", "again");
             cluster.world.runForMillis(100);
-            return asked.heard.equals(List.of("again"));
+            return asked.outcomes.equals(List.of("again"));
         });
     }
 
-    private Asked inBulk(Node from, String to, String key) {
-        Asked asked = new Asked(from.askers.getFirst());
-        from.askers
+    private OutcomeRecorder bulkRequest(Node from, String to, String key) {
+        OutcomeRecorder asked = new OutcomeRecorder(from.coreLoops.getFirst());
+        from.coreLoops
                 .getFirst()
-                .post(() -> from.room.sendBulkRequest(
+                .post(() -> from.peerNetwork.sendBulkRequest(
                         storeIdOf(to),
                         PeerCluster.read(key),
-                        from.askers.getFirst(),
+                        from.coreLoops.getFirst(),
                         cluster.world.nanos() + 1_000_000_000L,
                         asked));
         return asked;
@@ -103,37 +103,38 @@ class LivenessTest {
 
     @Test
     void aHalfOpenLinkIsClosedAndReplacedAfterThePartition() {
-        cluster.start("a", "b").settled();
+        cluster.start("a", "b").awaitLinked();
         Node a = cluster.get("a");
         cluster.network.partition("a", "b");
         cluster.world.runForMillis(4_700);
         assertThat(a.report("b").linkError()).contains("silent for 4");
         cluster.network.heal("a", "b");
-        cluster.world.runUntil("UP again", 5_000, () -> a.room.isUp(storeIdOf("b")));
-        cluster.settled();
-        Asked asked = a.ask("b", "again");
+        cluster.world.runUntil("UP again", 5_000, () -> a.peerNetwork.isUp(storeIdOf("b")));
+        cluster.awaitLinked();
+        OutcomeRecorder asked = a.request("b", "again");
         cluster.world.runForMillis(50);
-        assertThat(asked.heard).containsExactly("again");
-        assertThat(cluster.network.open()).isEqualTo(2);
+        assertThat(asked.outcomes).containsExactly("again");
+        assertThat(cluster.network.openLinkEnds()).isEqualTo(2);
     }
 
     @Test
-    void aKilledPeerIsDownWithinSuspectAfterPlusOneLookAndUpWithinTwoSecondsOfItsReturn() {
-        cluster.start("a", "b", "c").settled();
+    void aKilledPeerIsDownWithinSuspectAfterPlusOneCheckAndUpWithinTwoSecondsOfRestart() {
+        cluster.start("a", "b", "c").awaitLinked();
         cluster.world.runForMillis(3_000);
         cluster.kill("b");
-        cluster.world.runUntil("DOWN", 2_200, () -> !cluster.get("a").room.isUp(storeIdOf("b")));
+        cluster.world.runUntil(
+                "DOWN", 2_200, () -> !cluster.get("a").peerNetwork.isUp(storeIdOf("b")));
         cluster.world.runForMillis(30_000);
         Node b = cluster.startNode("b", "b", 2);
-        b.room.setTargets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
-        cluster.world.runUntil("UP", 2_000, () -> cluster.get("a").room.isUp(storeIdOf("b")));
+        b.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
+        cluster.world.runUntil("UP", 2_000, () -> cluster.get("a").peerNetwork.isUp(storeIdOf("b")));
         cluster.world.runUntil(
-                "UP at c, who dials", 2_100, () -> cluster.get("c").room.isUp(storeIdOf("b")));
+                "UP at c, who dials", 2_100, () -> cluster.get("c").peerNetwork.isUp(storeIdOf("b")));
     }
 
     @Test
-    void heartbeatsTellReadinessEpochAndAreFewWhenNothingElseHappens() {
-        cluster.start("a", "b").settled();
+    void anIdleLinkCarriesOnlyHeartbeatsThatReportReadiness() {
+        cluster.start("a", "b").awaitLinked();
         Node a = cluster.get("a");
         a.tap.sent.clear();
         cluster.world.runForMillis(10_000);
@@ -143,48 +144,50 @@ class LivenessTest {
 
     /** A restarted store reports 0 until it has recomputed its drained epoch, but the drained data is still gone. */
     @Test
-    void upToWhichRingAPeerGaveUpWhatItLeftNeverGoesBack() {
-        cluster.start("a", "b").settled();
+    void aPeersDrainedEpochNeverDecreases() {
+        cluster.start("a", "b").awaitLinked();
         Node a = cluster.get("a");
-        assertThat(a.room.drainedEpoch(storeIdOf("b"))).isZero();
-        cluster.get("b").gaveUpTo = 7;
+        assertThat(a.peerNetwork.drainedEpoch(storeIdOf("b"))).isZero();
+        cluster.get("b").drainedEpoch = 7;
         cluster.world.runForMillis(1_000);
-        assertThat(a.room.drainedEpoch(storeIdOf("b"))).isEqualTo(7);
-        cluster.get("b").gaveUpTo = 0;
+        assertThat(a.peerNetwork.drainedEpoch(storeIdOf("b"))).isEqualTo(7);
+        cluster.get("b").drainedEpoch = 0;
         cluster.world.runForMillis(1_000);
-        assertThat(a.room.drainedEpoch(storeIdOf("b"))).isEqualTo(7);
-        assertThat(a.room.drainedEpoch("a stranger")).isZero();
+        assertThat(a.peerNetwork.drainedEpoch(storeIdOf("b"))).isEqualTo(7);
+        assertThat(a.peerNetwork.drainedEpoch("a stranger")).isZero();
     }
 
     @Test
-    void aFrameFromTheFutureIsRefusedWholeAndItsRequestsHearClockSkew() {
-        cluster.start("a", "b").settled();
+    void allRequestsInAFrameFromTheFutureFailWithClockSkew() {
+        cluster.start("a", "b").awaitLinked();
         Node a = cluster.get("a");
         Node b = cluster.get("b");
-        Asked fine = a.ask("b", "fine");
+        OutcomeRecorder fine = a.request("b", "fine");
         cluster.world.runForMillis(50);
         a.clock.offsetMillis(5_000);
         b.requests.clear();
-        Asked read = a.ask("b", "k");
-        Asked other = a.ask("b", PeerMessage.newBuilder().setWriteRequest(WriteRequest.newBuilder()), 0, 1_000);
-        Asked version = a.ask("b", PeerMessage.newBuilder().setVersionQuestion(VersionQuestion.newBuilder()), 0, 1_000);
+        OutcomeRecorder read = a.request("b", "k");
+        OutcomeRecorder other =
+                a.request("b", PeerMessage.newBuilder().setWriteRequest(WriteRequest.newBuilder()), 0, 1_000);
+        OutcomeRecorder version =
+                a.request("b", PeerMessage.newBuilder().setVersionQuestion(VersionQuestion.newBuilder()), 0, 1_000);
         cluster.world.runForMillis(50);
-        assertThat(fine.heard).containsExactly("fine");
-        assertThat(read.heard).containsExactly("CLOCK_SKEW");
-        assertThat(other.heard).containsExactly("CLOCK_SKEW");
-        assertThat(version.heard).containsExactly("CLOCK_SKEW");
+        assertThat(fine.outcomes).containsExactly("fine");
+        assertThat(read.outcomes).containsExactly("CLOCK_SKEW");
+        assertThat(other.outcomes).containsExactly("CLOCK_SKEW");
+        assertThat(version.outcomes).containsExactly("CLOCK_SKEW");
         assertThat(b.requests).isEmpty();
-        assertThat(b.room.counters().framesSkewed.sum()).isPositive();
+        assertThat(b.peerNetwork.counters().framesSkewed.sum()).isPositive();
         cluster.world.runForMillis(2_500);
-        assertThat(b.room.isUp(storeIdOf("a")))
+        assertThat(b.peerNetwork.isUp(storeIdOf("a")))
                 .as("rejected frames do not count for liveness")
                 .isFalse();
         a.clock.offsetMillis(0);
-        cluster.world.runUntil("UP again", 1_000, () -> b.room.isUp(storeIdOf("a")));
+        cluster.world.runUntil("UP again", 1_000, () -> b.peerNetwork.isUp(storeIdOf("a")));
     }
 
     @Test
-    void aForwardedOperationOfASkewedFrameHearsThatItWasNotApplied() {
+    void aForwardedOperationInASkewedFrameFailsAsNotApplied() {
         PeerMessage forward = PeerMessage.newBuilder()
                 .setId(5)
                 .setForwardRequest(io.kvcluster.proto.peer.ForwardRequest.newBuilder())

@@ -47,13 +47,13 @@ final class PeerBench {
 
     private void run(int seconds, int inFlight) {
         for (int i = 0; i < inFlight; i++) {
-            Loop loop = from.askers.get(i % from.askers.size());
-            loop.post(() -> askAgain(loop));
+            Loop loop = from.coreLoops.get(i % from.coreLoops.size());
+            loop.post(() -> sendNext(loop));
         }
         var process = (com.sun.management.OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         for (int second = 1; second <= seconds; second++) {
             long before = answered.sum();
-            long frames = from.room.counters().framesSent.sum();
+            long frames = from.peerNetwork.counters().framesSent.sum();
             long cpu = process.getProcessCpuTime();
             long until = System.nanoTime() + 1_000_000_000;
             while (System.nanoTime() < until) {
@@ -65,14 +65,16 @@ final class PeerBench {
                     "second %2d: %,7d asks/s, %5.1f messages a frame, %5.1f us CPU an ask (both nodes), %d failed%n",
                     second,
                     asks,
-                    asks / (double) Math.max(1, from.room.counters().framesSent.sum() - frames),
+                    asks
+                            / (double) Math.max(
+                                    1, from.peerNetwork.counters().framesSent.sum() - frames),
                     (process.getProcessCpuTime() - cpu) / 1e3 / Math.max(1, asks),
                     failed.sum());
         }
         running = false;
     }
 
-    private void askAgain(Loop loop) {
+    private void sendNext(Loop loop) {
         if (!running) {
             return;
         }
@@ -80,7 +82,7 @@ final class PeerBench {
                 .setWriteRequest(WriteRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("key-000000000001"))
                         .setRecord(ByteString.copyFrom(new byte[valueBytes])));
-        from.room.sendRequest(
+        from.peerNetwork.sendRequest(
                 PeerCluster.storeIdOf("b"),
                 write,
                 loop,
@@ -89,19 +91,19 @@ final class PeerBench {
                     @Override
                     public void onResponse(PeerMessage answer) {
                         answered.increment();
-                        askAgain(loop);
+                        sendNext(loop);
                     }
 
                     @Override
                     public void onFailure(PeerFailure why) {
                         failed.increment();
-                        loop.post(() -> askAgain(loop));
+                        loop.post(() -> sendNext(loop));
                     }
                 });
     }
 
     /** Returns a replica's acknowledgement of the write. */
-    static PeerMessage.Builder written(PeerMessage request) {
+    static PeerMessage.Builder writeResponse(PeerMessage request) {
         return PeerMessage.newBuilder()
                 .setId(request.getId())
                 .setWriteAnswer(WriteAnswer.newBuilder().setStatus(PeerStatus.OK));

@@ -51,10 +51,10 @@ public final class PeerCluster {
         List<PeerTarget> targets = nodes.values().stream()
                 .map(node -> new PeerTarget(node.storeId, node.name, List.of(node.address), 1))
                 .toList();
-        nodes.values().forEach(node -> node.room.setTargets(targets));
+        nodes.values().forEach(node -> node.peerNetwork.setTargets(targets));
     }
 
-    public PeerCluster settled() {
+    public PeerCluster awaitLinked() {
         world.runUntil(
                 "all are linked",
                 10_000,
@@ -73,7 +73,7 @@ public final class PeerCluster {
         Node node = nodes.remove(name);
         network.kill(node.address);
         node.peerLoop.kill();
-        node.askers.forEach(SimLoop::kill);
+        node.coreLoops.forEach(SimLoop::kill);
     }
 
     /** Stops the node without notifying its peers, so their links stay half-open. */
@@ -81,7 +81,7 @@ public final class PeerCluster {
         Node node = nodes.remove(name);
         network.vanish(node.address);
         node.peerLoop.kill();
-        node.askers.forEach(SimLoop::kill);
+        node.coreLoops.forEach(SimLoop::kill);
     }
 
     static PeerMessage.Builder read(String key) {
@@ -100,34 +100,34 @@ public final class PeerCluster {
         final String address;
         public final SimClock clock = new SimClock(world);
         final SimLoop peerLoop;
-        final List<SimLoop> askers;
+        final List<SimLoop> coreLoops;
         final SimLoop io;
         final SimTransport<PeerFrame> transport;
-        final Tap tap;
-        public final PeerNetwork room;
+        final RecordingTransport tap;
+        public final PeerNetwork peerNetwork;
         /**
          * The corrected time that a real node's HLC follows. In this fixture, {@link #current} uses the uncorrected
          * clock instead.
          */
-        public final CorrectedClock time = new CorrectedClock(clock);
+        public final CorrectedClock correctedClock = new CorrectedClock(clock);
 
-        long agreed;
+        long agreedHlc;
 
         int incarnation;
         long durableLsn = 100;
         /** If true, the durable LSN advances each time it is read. */
-        boolean busy;
+        boolean advanceLsnOnRead;
 
-        long gaveUpTo;
+        long drainedEpoch;
         String clusterId = "cluster-1";
         RingTable ring;
         final List<String> offeredRings = new ArrayList<>();
         final List<String> observedRings = new ArrayList<>();
         final List<PeerMessage> requests = new ArrayList<>();
         final List<Integer> requestBatches = new ArrayList<>();
-        boolean answering = true;
+        boolean responding = true;
         /** Delay before each response. */
-        long thinksMillis;
+        long responseDelayMillis;
 
         Node(String name, String address, int incarnation) {
             this.name = name;
@@ -135,12 +135,12 @@ public final class PeerCluster {
             this.address = address;
             this.incarnation = incarnation;
             this.peerLoop = new SimLoop(world, name + "-peers", 1_000);
-            this.askers =
+            this.coreLoops =
                     List.of(new SimLoop(world, name + "-core-0", 1_000), new SimLoop(world, name + "-core-1", 1_000));
             this.io = new SimLoop(world, name + "-io", 10_000);
             this.transport = network.join(address, io::post);
-            this.tap = new Tap(transport);
-            this.room = new PeerNetwork(
+            this.tap = new RecordingTransport(transport);
+            this.peerNetwork = new PeerNetwork(
                     config,
                     new PeerContext(
                             this,
@@ -148,11 +148,11 @@ public final class PeerCluster {
                             this,
                             tap,
                             clock,
-                            time,
+                            correctedClock,
                             world.newRandom(name + incarnation),
                             peerLoop,
-                            List.copyOf(askers)));
-            room.start(this);
+                            List.copyOf(coreLoops)));
+            peerNetwork.start(this);
         }
 
         /** Pauses the node as SIGSTOP does. No task runs, and incoming frames are queued. */
@@ -165,34 +165,35 @@ public final class PeerCluster {
         }
 
         private List<SimLoop> loops() {
-            return List.of(peerLoop, askers.get(0), askers.get(1), io);
+            return List.of(peerLoop, coreLoops.get(0), coreLoops.get(1), io);
         }
 
-        Asked ask(String peer, PeerMessage.Builder request, int loop, long withinMillis) {
-            Asked asked = new Asked(askers.get(loop));
-            askers.get(loop)
-                    .post(() -> room.sendRequest(
+        OutcomeRecorder request(String peer, PeerMessage.Builder request, int loop, long withinMillis) {
+            OutcomeRecorder asked = new OutcomeRecorder(coreLoops.get(loop));
+            coreLoops
+                    .get(loop)
+                    .post(() -> peerNetwork.sendRequest(
                             storeIdOf(peer),
                             request,
-                            askers.get(loop),
+                            coreLoops.get(loop),
                             world.nanos() + withinMillis * 1_000_000,
                             asked));
             return asked;
         }
 
-        Asked ask(String peer, String key) {
-            return ask(peer, read(key), 0, 1_000);
+        OutcomeRecorder request(String peer, String key) {
+            return request(peer, read(key), 0, 1_000);
         }
 
         PeerReport report(String peer) {
-            return room.reports().stream()
+            return peerNetwork.reports().stream()
                     .filter(report -> report.storeId().equals(storeIdOf(peer)))
                     .findFirst()
                     .orElseThrow(() -> new AssertionError(name + " does not know " + peer));
         }
 
         boolean isLinkedWith(Node other) {
-            return room.reports().stream()
+            return peerNetwork.reports().stream()
                     .anyMatch(report -> report.storeId().equals(other.storeId)
                             && !report.address().isEmpty());
         }
@@ -202,8 +203,10 @@ public final class PeerCluster {
             requests.addAll(batch);
             requestBatches.add(batch.size());
             for (PeerMessage request : batch) {
-                if (answering && request.getId() != 0) {
-                    askers.get(0).schedule(thinksMillis * 1_000_000, () -> responder.respond(answerTo(request)));
+                if (responding && request.getId() != 0) {
+                    coreLoops
+                            .get(0)
+                            .schedule(responseDelayMillis * 1_000_000, () -> responder.respond(responseTo(request)));
                 }
             }
         }
@@ -220,12 +223,12 @@ public final class PeerCluster {
 
         @Override
         public boolean accepts(long hlc) {
-            return (hlc >>> 16) <= Math.max(clock.wallMillis(), agreed >>> 16) + 2_000;
+            return (hlc >>> 16) <= Math.max(clock.wallMillis(), agreedHlc >>> 16) + 2_000;
         }
 
         @Override
         public void recordAgreed(long hlc) {
-            agreed = Math.max(agreed, hlc);
+            agreedHlc = Math.max(agreedHlc, hlc);
         }
 
         @Override
@@ -273,7 +276,7 @@ public final class PeerCluster {
 
         @Override
         public long durableLsn() {
-            durableLsn += busy ? 1 : 0;
+            durableLsn += advanceLsnOnRead ? 1 : 0;
             return durableLsn;
         }
 
@@ -284,11 +287,11 @@ public final class PeerCluster {
 
         @Override
         public long drainedEpoch() {
-            return gaveUpTo;
+            return drainedEpoch;
         }
     }
 
-    static PeerMessage.Builder answerTo(PeerMessage request) {
+    static PeerMessage.Builder responseTo(PeerMessage request) {
         return PeerMessage.newBuilder()
                 .setId(request.getId())
                 .setReadAnswer(ReadAnswer.newBuilder()
@@ -297,11 +300,11 @@ public final class PeerCluster {
     }
 
     /** Records every outcome of one request, so that tests can check that there is exactly one. */
-    static final class Asked implements PeerResponseListener {
+    static final class OutcomeRecorder implements PeerResponseListener {
         private final SimLoop loop;
-        final List<String> heard = new ArrayList<>();
+        final List<String> outcomes = new ArrayList<>();
 
-        Asked(SimLoop loop) {
+        OutcomeRecorder(SimLoop loop) {
             this.loop = loop;
         }
 
@@ -319,29 +322,29 @@ public final class PeerCluster {
             if (!loop.isCurrent()) {
                 throw new AssertionError("heard on another loop than the one that asked");
             }
-            heard.add(outcome);
+            outcomes.add(outcome);
         }
     }
 
     /** Wraps a node's transport to record the frames that it sends and the addresses that it dials. */
-    static final class Tap implements Transport<PeerFrame> {
+    static final class RecordingTransport implements Transport<PeerFrame> {
         private final Transport<PeerFrame> real;
         final List<PeerFrame> sent = new ArrayList<>();
         final List<String> dialled = new ArrayList<>();
 
-        Tap(Transport<PeerFrame> real) {
+        RecordingTransport(Transport<PeerFrame> real) {
             this.real = real;
         }
 
         @Override
         public Link<PeerFrame> connect(String address, boolean bulk, Listener<PeerFrame> listener) {
             dialled.add(address + (bulk ? "/bulk" : ""));
-            return real.connect(address, bulk, new Heard(listener));
+            return real.connect(address, bulk, new WrappingListener(listener));
         }
 
         @Override
         public void accept(Acceptor<PeerFrame> acceptor) {
-            real.accept(link -> new Heard(acceptor.accepted(new Sent(link))));
+            real.accept(link -> new WrappingListener(acceptor.accepted(new RecordingLink(link))));
         }
 
         /** Returns the sent frames that contain a message other than a heartbeat or ring update. */
@@ -352,16 +355,16 @@ public final class PeerCluster {
                     .toList();
         }
 
-        private final class Heard implements Listener<PeerFrame> {
+        private final class WrappingListener implements Listener<PeerFrame> {
             private final Listener<PeerFrame> owner;
 
-            Heard(Listener<PeerFrame> owner) {
+            WrappingListener(Listener<PeerFrame> owner) {
                 this.owner = owner;
             }
 
             @Override
             public void opened(Link<PeerFrame> link) {
-                owner.opened(new Sent(link));
+                owner.opened(new RecordingLink(link));
             }
 
             @Override
@@ -380,10 +383,10 @@ public final class PeerCluster {
             }
         }
 
-        private final class Sent implements Link<PeerFrame> {
+        private final class RecordingLink implements Link<PeerFrame> {
             private final Link<PeerFrame> link;
 
-            Sent(Link<PeerFrame> link) {
+            RecordingLink(Link<PeerFrame> link) {
                 this.link = link;
             }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class PeerConfigTest {
     @Test
-    void whatDependsOnTheTimeUntilAPeerIsDownFollowsIt() {
+    void dependentIntervalsScaleWithSuspectAfter() {
         assertThat(PeerConfig.withSuspectAfter(Duration.ofSeconds(2))).isEqualTo(PeerConfig.defaults());
         PeerConfig hasty = PeerConfig.withSuspectAfter(Duration.ofMillis(500));
         assertThat(hasty.heartbeat()).isEqualTo(Duration.ofMillis(125));

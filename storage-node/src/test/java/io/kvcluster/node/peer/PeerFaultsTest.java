@@ -2,8 +2,8 @@ package io.kvcluster.node.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvcluster.node.peer.PeerCluster.Asked;
 import io.kvcluster.node.peer.PeerCluster.Node;
+import io.kvcluster.node.peer.PeerCluster.OutcomeRecorder;
 import io.kvcluster.proto.peer.PeerMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ class PeerFaultsTest {
     private final Map<String, Integer> outcomes = new HashMap<>();
 
     @Test
-    void everyAskHearsOneOutcomeAndNotSentIsNeverALie() {
+    void everyRequestGetsOneOutcomeAndNotSentRequestsNeverArrive() {
         for (int seed = 0; seed < SEEDS; seed++) {
             run(seed);
         }
@@ -42,39 +42,40 @@ class PeerFaultsTest {
         cluster.network.window(1 + random.nextInt(8));
         cluster.network.delayMicros(50, 200 + random.nextInt(20_000));
         cluster.start("a", "b", "c");
-        Map<String, Asked> asked = new LinkedHashMap<>();
+        Map<String, OutcomeRecorder> asked = new LinkedHashMap<>();
         Map<String, Node> askers = new HashMap<>();
         Set<String> arrived = new HashSet<>();
         List<Node> all = new ArrayList<>(cluster.nodes.values());
         for (int step = 0; step < STEPS; step++) {
-            fault(cluster, random, all);
+            injectFault(cluster, random, all);
             for (int i = random.nextInt(20); i > 0; i--) {
                 List<Node> live = new ArrayList<>(cluster.nodes.values());
                 Node from = live.get(random.nextInt(live.size()));
                 String to = List.of("a", "b", "c").get(random.nextInt(3));
                 String key = seed + "/" + step + "/" + i;
                 askers.put(key, from);
-                asked.put(key, from.ask(to, PeerCluster.read(key), random.nextInt(2), 20 + random.nextInt(2_000)));
+                asked.put(key, from.request(to, PeerCluster.read(key), random.nextInt(2), 20 + random.nextInt(2_000)));
             }
             cluster.world.runForMillis(random.nextInt(120));
         }
-        all.forEach(node -> node.askers.forEach(loop -> loop.resume()));
+        all.forEach(node -> node.coreLoops.forEach(loop -> loop.resume()));
         cluster.world.runForMillis(5_000);
         all.forEach(node -> node.requests.forEach((PeerMessage request) ->
                 arrived.add(request.getReadRequest().getKey().toStringUtf8())));
-        asked.forEach((key, one) -> judge(seed, key, one, arrived, cluster.nodes.containsValue(askers.get(key))));
-        healed(cluster, seed);
+        asked.forEach(
+                (key, one) -> checkOutcome(seed, key, one, arrived, cluster.nodes.containsValue(askers.get(key))));
+        healAndVerify(cluster, seed);
     }
 
-    private void judge(int seed, String key, Asked one, Set<String> arrived, boolean askerLives) {
-        if (!askerLives) {
-            assertThat(one.heard)
+    private void checkOutcome(int seed, String key, OutcomeRecorder one, Set<String> arrived, boolean senderAlive) {
+        if (!senderAlive) {
+            assertThat(one.outcomes)
                     .as("seed %d: request %s from a killed node", seed, key)
                     .hasSizeLessThanOrEqualTo(1);
             return;
         }
-        assertThat(one.heard).as("seed %d: request %s", seed, key).hasSize(1);
-        String outcome = one.heard.getFirst();
+        assertThat(one.outcomes).as("seed %d: request %s", seed, key).hasSize(1);
+        String outcome = one.outcomes.getFirst();
         switch (outcome) {
             case "NOT_SENT" ->
                 assertThat(arrived).as("seed %d: %s was NOT_SENT", seed, key).doesNotContain(key);
@@ -88,7 +89,7 @@ class PeerFaultsTest {
         outcomes.merge(outcome, 1, Integer::sum);
     }
 
-    private static void fault(PeerCluster cluster, RandomGenerator random, List<Node> all) {
+    private static void injectFault(PeerCluster cluster, RandomGenerator random, List<Node> all) {
         String[] names = {"a", "b", "c"};
         int first = random.nextInt(3);
         String one = names[first];
@@ -111,8 +112,8 @@ class PeerFaultsTest {
                 }
             }
             case 8 -> pause(cluster, one);
-            case 9, 10 -> cluster.nodes.values().forEach(node -> node.askers.forEach(loop -> loop.resume()));
-            case 11 -> cluster.nodes.values().forEach(node -> node.answering = random.nextBoolean());
+            case 9, 10 -> cluster.nodes.values().forEach(node -> node.coreLoops.forEach(loop -> loop.resume()));
+            case 11 -> cluster.nodes.values().forEach(node -> node.responding = random.nextBoolean());
             default -> {}
         }
     }
@@ -120,12 +121,12 @@ class PeerFaultsTest {
     private static void pause(PeerCluster cluster, String name) {
         Node node = cluster.get(name);
         if (node != null) {
-            node.askers.getFirst().pause();
+            node.coreLoops.getFirst().pause();
         }
     }
 
     /** Ends all faults and asserts that the cluster recovers: each pair has one link, and every node responds. */
-    private static void healed(PeerCluster cluster, int seed) {
+    private static void healAndVerify(PeerCluster cluster, int seed) {
         for (String name : List.of("a", "b", "c")) {
             if (!cluster.nodes.containsKey(name)) {
                 cluster.startNode(name, name, 9);
@@ -136,19 +137,19 @@ class PeerFaultsTest {
         cluster.network.heal("a", "c");
         cluster.linkAll();
         cluster.world.runForMillis(10_000);
-        assertThat(cluster.network.open()).as("seed %d: links", seed).isEqualTo(6);
+        assertThat(cluster.network.openLinkEnds()).as("seed %d: links", seed).isEqualTo(6);
         for (Node node : cluster.nodes.values()) {
-            node.answering = true;
+            node.responding = true;
         }
         for (Node node : cluster.nodes.values()) {
             for (Node other : cluster.nodes.values()) {
                 if (node != other) {
-                    Asked asked = node.ask(other.name, "healed");
+                    OutcomeRecorder asked = node.request(other.name, "healed");
                     cluster.world.runForMillis(500);
-                    assertThat(asked.heard)
+                    assertThat(asked.outcomes)
                             .as("seed %d: request from %s to %s", seed, node.name, other.name)
                             .containsExactly("healed");
-                    assertThat(node.room.isUp(other.storeId)).isTrue();
+                    assertThat(node.peerNetwork.isUp(other.storeId)).isTrue();
                 }
             }
         }

@@ -5,8 +5,8 @@ import static io.kvcluster.node.peer.PeerCluster.storeIdOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Limits;
-import io.kvcluster.node.peer.PeerCluster.Asked;
 import io.kvcluster.node.peer.PeerCluster.Node;
+import io.kvcluster.node.peer.PeerCluster.OutcomeRecorder;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerMessage;
@@ -20,28 +20,28 @@ class PeerNetworkTest {
     private final PeerCluster cluster = new PeerCluster(7);
 
     @Test
-    void anAskIsAnsweredOnTheLoopThatAsked() {
-        cluster.start("a", "b").settled();
-        Asked first = cluster.get("a").ask("b", read("k0"), 0, 1_000);
-        Asked second = cluster.get("a").ask("b", read("k1"), 1, 1_000);
-        Asked back = cluster.get("b").ask("a", read("k2"), 1, 1_000);
+    void aResponseIsDeliveredOnTheRequestingLoop() {
+        cluster.start("a", "b").awaitLinked();
+        OutcomeRecorder first = cluster.get("a").request("b", read("k0"), 0, 1_000);
+        OutcomeRecorder second = cluster.get("a").request("b", read("k1"), 1, 1_000);
+        OutcomeRecorder back = cluster.get("b").request("a", read("k2"), 1, 1_000);
         cluster.world.runForMillis(50);
-        assertThat(first.heard).containsExactly("k0");
-        assertThat(second.heard).containsExactly("k1");
-        assertThat(back.heard).containsExactly("k2");
+        assertThat(first.outcomes).containsExactly("k0");
+        assertThat(second.outcomes).containsExactly("k1");
+        assertThat(back.outcomes).containsExactly("k2");
     }
 
     @Test
     void oneLinkServesBothDirections() {
-        cluster.start("a", "b", "c").settled();
+        cluster.start("a", "b", "c").awaitLinked();
         cluster.world.runForMillis(5_000);
-        assertThat(cluster.network.open()).as("two ends of three links").isEqualTo(6);
+        assertThat(cluster.network.openLinkEnds()).as("two ends of three links").isEqualTo(6);
         for (Node node : cluster.nodes.values()) {
             for (Node other : cluster.nodes.values()) {
                 if (other != node) {
-                    Asked asked = node.ask(other.name, "x");
+                    OutcomeRecorder asked = node.request(other.name, "x");
                     cluster.world.runForMillis(50);
-                    assertThat(asked.heard).containsExactly("x");
+                    assertThat(asked.outcomes).containsExactly("x");
                 }
             }
         }
@@ -49,23 +49,23 @@ class PeerNetworkTest {
 
     /** Both nodes dial simultaneously. Two links exist briefly, and the first one already carries requests. */
     @Test
-    void whatIsAskedWhileADuplicateIsSettledIsAnswered() {
+    void requestsAreNotLostWhileADuplicateLinkIsClosed() {
         int settled = 0;
         for (int seed = 1; seed <= 50; seed++) {
             PeerCluster fresh = new PeerCluster(seed);
             fresh.network.delayMicros(200, 20_000);
             fresh.start("a", "b");
-            List<Asked> asked = new ArrayList<>();
+            List<OutcomeRecorder> asked = new ArrayList<>();
             for (int i = 0; i < 200; i++) {
-                asked.add(fresh.get("a").ask("b", "k" + i));
-                asked.add(fresh.get("b").ask("a", "k" + i));
+                asked.add(fresh.get("a").request("b", "k" + i));
+                asked.add(fresh.get("b").request("a", "k" + i));
                 fresh.world.runForMillis(1);
             }
-            settled += fresh.network.open() > 2 ? 1 : 0;
+            settled += fresh.network.openLinkEnds() > 2 ? 1 : 0;
             fresh.world.runForMillis(5_000);
-            assertThat(fresh.network.open()).isEqualTo(2);
-            assertThat(asked).allSatisfy(one -> assertThat(one.heard).hasSize(1));
-            assertThat(asked.stream().flatMap(one -> one.heard.stream()))
+            assertThat(fresh.network.openLinkEnds()).isEqualTo(2);
+            assertThat(asked).allSatisfy(one -> assertThat(one.outcomes).hasSize(1));
+            assertThat(asked.stream().flatMap(one -> one.outcomes.stream()))
                     .as("seed %d", seed)
                     .doesNotContain("LOST", "TIMEOUT");
         }
@@ -77,25 +77,25 @@ class PeerNetworkTest {
      * too.
      */
     @Test
-    void whatIsAskedAfterAPauseIsAnsweredOrFailsSoon() {
+    void requestsAfterAPauseSucceedOrFailWithoutTimingOut() {
         for (int seed = 1; seed <= 200; seed++) {
             PeerCluster fresh = new PeerCluster(seed);
             fresh.network.delayMicros(200, 20_000);
-            fresh.start("a", "b", "c").settled();
+            fresh.start("a", "b", "c").awaitLinked();
             fresh.world.runForMillis(6_000);
             Node paused = fresh.get(seed % 2 == 0 ? "a" : "c");
             paused.pause();
             fresh.world.runForMillis(4_000 + seed * 3L);
             paused.resume();
-            List<Asked> asked = new ArrayList<>();
+            List<OutcomeRecorder> asked = new ArrayList<>();
             for (int i = 0; i < 500; i++) {
-                asked.add(paused.ask("b", PeerCluster.read("k" + i), 0, 3_000));
-                asked.add(fresh.get("b").ask(paused.name, PeerCluster.read("k" + i), 1, 3_000));
+                asked.add(paused.request("b", PeerCluster.read("k" + i), 0, 3_000));
+                asked.add(fresh.get("b").request(paused.name, PeerCluster.read("k" + i), 1, 3_000));
                 fresh.world.runForMillis(2);
             }
             fresh.world.runForMillis(5_000);
-            assertThat(asked).allSatisfy(one -> assertThat(one.heard).hasSize(1));
-            assertThat(asked.stream().flatMap(one -> one.heard.stream()))
+            assertThat(asked).allSatisfy(one -> assertThat(one.outcomes).hasSize(1));
+            assertThat(asked.stream().flatMap(one -> one.outcomes.stream()))
                     .as("seed %d", seed)
                     .doesNotContain("TIMEOUT");
         }
@@ -103,33 +103,33 @@ class PeerNetworkTest {
 
     /** After a pause, the network thread has a backlog and dequeues the request together with its own Hello. */
     @Test
-    void whatIsAskedOnALinkBeforeItsHelloHasLeftIsAnswered() {
+    void aRequestQueuedBeforeTheHelloIsSentSucceeds() {
         Node accepts = cluster.startNode("a", "a", 1);
         Node dials = cluster.startNode("b", "b", 1);
-        dials.room.setTargets(List.of(new PeerTarget(accepts.storeId, "a", List.of("a"), 1)));
+        dials.peerNetwork.setTargets(List.of(new PeerTarget(accepts.storeId, "a", List.of("a"), 1)));
         cluster.world.runUntil("it is accepted", 1_000, () -> accepts.isLinkedWith(dials));
         accepts.io.pause();
-        Asked asked = accepts.ask("b", read("k"), 0, 3_000);
+        OutcomeRecorder asked = accepts.request("b", read("k"), 0, 3_000);
         cluster.world.runForMillis(5);
         accepts.io.resume();
         cluster.world.runForMillis(50);
-        assertThat(asked.heard).containsExactly("k");
+        assertThat(asked.outcomes).containsExactly("k");
     }
 
     /** An older release sends other messages in the same frame as its Hello. */
     @Test
-    void whatComesWithAHelloIsHeard() {
-        assertThat(askedByAnEarlierRelease(read("k").setId(9)))
-                .contains(PeerCluster.answerTo(read("k").setId(9).build()).build());
+    void messagesInAHelloFrameAreHandled() {
+        assertThat(responsesToOlderRelease(read("k").setId(9)))
+                .contains(PeerCluster.responseTo(read("k").setId(9).build()).build());
     }
 
     /**
      * An oversized response would make the older release close the link and lose all requests that are pending on it.
      */
     @Test
-    void anEarlierReleaseIsRefusedWhatIsTooLargeForIt() {
+    void aResponseTooLargeForAnOlderReleaseBecomesAFailure() {
         String large = "k".repeat(Limits.PEER_FRAME_BYTES - 20);
-        assertThat(askedByAnEarlierRelease(read(large).setId(9)))
+        assertThat(responsesToOlderRelease(read(large).setId(9)))
                 .filteredOn(message -> message.getId() == 9)
                 .singleElement()
                 .satisfies(
@@ -138,13 +138,13 @@ class PeerNetworkTest {
 
     /** An older release reads the partition and deadline only from the request body. */
     @Test
-    void anEarlierReleaseIsAskedInItsOwnForm() {
-        List<PeerFrame> heard = new ArrayList<>();
-        Node asks = linkedWithAnEarlierRelease(heard);
-        heard.clear();
-        asks.ask("a", read("k").setPartition(5), 0, 1_000);
+    void requestsToAnOlderReleaseUseItsFormat() {
+        List<PeerFrame> received = new ArrayList<>();
+        Node asks = linkWithOlderRelease(received);
+        received.clear();
+        asks.request("a", read("k").setPartition(5), 0, 1_000);
         cluster.world.runForMillis(50);
-        assertThat(messages(heard))
+        assertThat(messages(received))
                 .filteredOn(PeerMessage::hasReadRequest)
                 .singleElement()
                 .satisfies(request -> {
@@ -154,9 +154,9 @@ class PeerNetworkTest {
     }
 
     @Test
-    void aRequestNamesPartitionAndDeadlineOnceInItsHead() {
-        cluster.start("a", "b").settled();
-        cluster.get("a").ask("b", read("k").setPartition(5), 0, 1_000);
+    void aRequestCarriesPartitionAndDeadlineOnlyInItsHeader() {
+        cluster.start("a", "b").awaitLinked();
+        cluster.get("a").request("b", read("k").setPartition(5), 0, 1_000);
         cluster.world.runForMillis(50);
         assertThat(cluster.get("b").requests).singleElement().satisfies(request -> {
             assertThat(request.getPartition()).isEqualTo(5);
@@ -165,10 +165,10 @@ class PeerNetworkTest {
         });
     }
 
-    private List<PeerMessage> askedByAnEarlierRelease(PeerMessage.Builder question) {
-        List<PeerFrame> heard = new ArrayList<>();
-        linkedWithAnEarlierRelease(heard, question);
-        return messages(heard);
+    private List<PeerMessage> responsesToOlderRelease(PeerMessage.Builder question) {
+        List<PeerFrame> received = new ArrayList<>();
+        linkWithOlderRelease(received, question);
+        return messages(received);
     }
 
     private static List<PeerMessage> messages(List<PeerFrame> frames) {
@@ -178,7 +178,7 @@ class PeerNetworkTest {
     }
 
     /** @param asked requests that the older release sends with its Hello */
-    private Node linkedWithAnEarlierRelease(List<PeerFrame> heard, PeerMessage.Builder... asked) {
+    private Node linkWithOlderRelease(List<PeerFrame> received, PeerMessage.Builder... asked) {
         Node dials = cluster.startNode("b", "b", 1);
         cluster.network.join("a").accept(link -> new Transport.Listener<>() {
             @Override
@@ -199,7 +199,7 @@ class PeerNetworkTest {
                                     .toList())
                             .build());
                 }
-                heard.add(frame);
+                received.add(frame);
             }
 
             @Override
@@ -208,40 +208,40 @@ class PeerNetworkTest {
             @Override
             public void closed(String why) {}
         });
-        dials.room.setTargets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
+        dials.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
         cluster.world.runForMillis(50);
         return dials;
     }
 
     @Test
-    void whatWaitsForAPeerLeavesInOneFrame() {
-        cluster.start("a", "b").settled();
+    void queuedMessagesAreBatchedIntoFewFrames() {
+        cluster.start("a", "b").awaitLinked();
         Node a = cluster.get("a");
         a.tap.sent.clear();
-        List<Asked> asked = new ArrayList<>();
+        List<OutcomeRecorder> asked = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
-            asked.add(a.ask("b", read("k" + i), i % 2, 1_000));
+            asked.add(a.request("b", read("k" + i), i % 2, 1_000));
         }
         cluster.world.runForMillis(100);
-        assertThat(asked).allSatisfy(one -> assertThat(one.heard).hasSize(1));
+        assertThat(asked).allSatisfy(one -> assertThat(one.outcomes).hasSize(1));
         assertThat(cluster.get("b").requestBatches).hasSizeLessThan(20);
         assertThat(a.tap.dataFrames()).hasSizeLessThan(20);
     }
 
     @Test
-    void aSlowLinkIsNeverGivenMoreThanItTakesAndNothingIsLost() {
+    void aSlowLinkAppliesBackpressureWithoutLosingMessages() {
         cluster.network.window(2);
         cluster.network.delayMicros(20_000, 30_000);
-        cluster.start("a", "b").settled();
+        cluster.start("a", "b").awaitLinked();
         Node a = cluster.get("a");
-        List<Asked> asked = new ArrayList<>();
+        List<OutcomeRecorder> asked = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
-            asked.add(a.ask("b", read("k" + i), 0, 5_000));
+            asked.add(a.request("b", read("k" + i), 0, 5_000));
             cluster.world.runForMillis(1);
         }
         cluster.world.runForMillis(1_000);
         for (int i = 0; i < 300; i++) {
-            assertThat(asked.get(i).heard).containsExactly("k" + i);
+            assertThat(asked.get(i).outcomes).containsExactly("k" + i);
         }
         assertThat(a.tap.dataFrames())
                 .as("frames get larger, not more numerous")
@@ -251,15 +251,15 @@ class PeerNetworkTest {
     @Test
     void framesStayBelowTheirSizeUnlessOneMessageIsLarger() {
         cluster.config = small(16_384, 1_000, 1_000_000);
-        cluster.start("a", "b").settled();
+        cluster.start("a", "b").awaitLinked();
         Node a = cluster.get("a");
         a.tap.sent.clear();
-        List<Asked> asked = new ArrayList<>();
+        List<OutcomeRecorder> asked = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            asked.add(a.ask("b", read("k".repeat(i == 50 ? 20_000 : 1_000)), 0, 1_000));
+            asked.add(a.request("b", read("k".repeat(i == 50 ? 20_000 : 1_000)), 0, 1_000));
         }
         cluster.world.runForMillis(200);
-        assertThat(asked).allSatisfy(one -> assertThat(one.heard).hasSize(1).doesNotContain("NOT_SENT"));
+        assertThat(asked).allSatisfy(one -> assertThat(one.outcomes).hasSize(1).doesNotContain("NOT_SENT"));
         assertThat(a.tap.dataFrames())
                 .hasSizeGreaterThanOrEqualTo(7)
                 .allMatch(frame -> frame.getSerializedSize() <= 16_384 + 64 || frame.getMessagesCount() == 1)
@@ -267,25 +267,25 @@ class PeerNetworkTest {
     }
 
     @Test
-    void aFullQueueRefusesAtOnceAsNotSent() {
+    void aFullQueueFailsImmediatelyAsNotSent() {
         cluster.config = small(1_024 * 1_024, 10, 1_000_000);
-        cluster.start("a", "b").settled();
+        cluster.start("a", "b").awaitLinked();
         cluster.network.partition("a", "b");
         Node a = cluster.get("a");
-        List<Asked> asked = new ArrayList<>();
+        List<OutcomeRecorder> asked = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
-            asked.add(a.ask("b", "k" + i));
+            asked.add(a.request("b", "k" + i));
             cluster.world.runFor(1_000);
         }
         cluster.world.runForMillis(1);
         long refused =
-                asked.stream().filter(one -> one.heard.contains("NOT_SENT")).count();
+                asked.stream().filter(one -> one.outcomes.contains("NOT_SENT")).count();
         // 16 single-message frames fill the link's window, and 10 messages are queued.
         assertThat(refused).isEqualTo(60 - 26);
-        assertThat(a.room.counters().requestsNotSent.sum()).isEqualTo(refused);
-        assertThat(a.room.queuedMessages()).isEqualTo(10);
+        assertThat(a.peerNetwork.counters().requestsNotSent.sum()).isEqualTo(refused);
+        assertThat(a.peerNetwork.queuedMessages()).isEqualTo(10);
         cluster.world.runForMillis(1_100);
-        assertThat(asked.stream().filter(one -> one.heard.equals(List.of("TIMEOUT"))))
+        assertThat(asked.stream().filter(one -> one.outcomes.equals(List.of("TIMEOUT"))))
                 .hasSize(26);
         cluster.network.heal("a", "b");
         cluster.world.runForMillis(1_000);
@@ -295,94 +295,94 @@ class PeerNetworkTest {
     }
 
     @Test
-    void aMessageLargerThanAFrameMayBeIsRefusedAsNotSent() {
-        cluster.start("a", "b").settled();
-        Asked asked = cluster.get("a").ask("b", "k".repeat(Limits.PEER_MESSAGE_BYTES));
+    void anOversizedMessageFailsAsNotSent() {
+        cluster.start("a", "b").awaitLinked();
+        OutcomeRecorder asked = cluster.get("a").request("b", "k".repeat(Limits.PEER_MESSAGE_BYTES));
         cluster.world.runForMillis(50);
-        assertThat(asked.heard).containsExactly("NOT_SENT");
+        assertThat(asked.outcomes).containsExactly("NOT_SENT");
     }
 
     @Test
-    void anAskThatNobodyAnswersTimesOutOnceAndALateAnswerIsNotHeard() {
-        cluster.start("a", "b").settled();
+    void anUnansweredRequestTimesOutOnceAndALateResponseIsIgnored() {
+        cluster.start("a", "b").awaitLinked();
         Node b = cluster.get("b");
-        b.answering = false;
-        Asked asked = cluster.get("a").ask("b", read("k"), 0, 200);
+        b.responding = false;
+        OutcomeRecorder asked = cluster.get("a").request("b", read("k"), 0, 200);
         cluster.world.runForMillis(199);
-        assertThat(asked.heard).isEmpty();
+        assertThat(asked.outcomes).isEmpty();
         cluster.world.runForMillis(21);
-        assertThat(asked.heard).containsExactly("TIMEOUT");
+        assertThat(asked.outcomes).containsExactly("TIMEOUT");
 
-        b.answering = true;
-        Asked next = cluster.get("a").ask("b", read("next"), 0, 200);
+        b.responding = true;
+        OutcomeRecorder next = cluster.get("a").request("b", read("next"), 0, 200);
         b.handle(storeIdOf("a"), List.of(), answer -> {});
         PeerMessage stale = b.requests.getFirst();
-        b.room.sendOneWay(storeIdOf("a"), PeerCluster.answerTo(stale));
+        b.peerNetwork.sendOneWay(storeIdOf("a"), PeerCluster.responseTo(stale));
         cluster.world.runForMillis(50);
-        assertThat(asked.heard).containsExactly("TIMEOUT");
-        assertThat(next.heard).containsExactly("next");
+        assertThat(asked.outcomes).containsExactly("TIMEOUT");
+        assertThat(next.outcomes).containsExactly("next");
     }
 
     @Test
-    void deadlinesBeyondOneTurnOfTheWheelHold() {
-        cluster.start("a", "b").settled();
-        cluster.get("b").answering = false;
-        Asked far = cluster.get("a").ask("b", read("far"), 0, 25_000);
-        Asked near = cluster.get("a").ask("b", read("near"), 0, 15);
+    void deadlinesBeyondOneWheelRevolutionExpireOnTime() {
+        cluster.start("a", "b").awaitLinked();
+        cluster.get("b").responding = false;
+        OutcomeRecorder far = cluster.get("a").request("b", read("far"), 0, 25_000);
+        OutcomeRecorder near = cluster.get("a").request("b", read("near"), 0, 15);
         cluster.world.runForMillis(40);
-        assertThat(near.heard).containsExactly("TIMEOUT");
+        assertThat(near.outcomes).containsExactly("TIMEOUT");
         cluster.world.runForMillis(24_950);
-        assertThat(far.heard).isEmpty();
+        assertThat(far.outcomes).isEmpty();
         cluster.world.runForMillis(40);
-        assertThat(far.heard).containsExactly("TIMEOUT");
+        assertThat(far.outcomes).containsExactly("TIMEOUT");
     }
 
     @Test
-    void withoutALinkAnAskFailsAtOnceAsNotSent() {
+    void withoutALinkARequestFailsImmediatelyAsNotSent() {
         cluster.start("a");
-        Asked asked = cluster.get("a").ask("b", "k");
+        OutcomeRecorder asked = cluster.get("a").request("b", "k");
         cluster.world.runForMillis(1);
-        assertThat(asked.heard).containsExactly("NOT_SENT");
+        assertThat(asked.outcomes).containsExactly("NOT_SENT");
     }
 
     @Test
-    void aLinkThatBreaksFailsWhatMayHaveLeftAsLostAndTheRestAsNotSent() {
+    void aBrokenLinkFailsSentRequestsAsLostAndQueuedOnesAsNotSent() {
         cluster.network.window(1);
-        cluster.start("a", "b").settled();
+        cluster.start("a", "b").awaitLinked();
         Node a = cluster.get("a");
         cluster.network.partition("a", "b");
-        Asked left = a.ask("b", "left");
+        OutcomeRecorder left = a.request("b", "left");
         cluster.world.runForMillis(1);
-        Asked waiting = a.ask("b", "waiting");
+        OutcomeRecorder waiting = a.request("b", "waiting");
         cluster.world.runForMillis(1);
         cluster.network.breakLinks("a", "b");
         cluster.world.runForMillis(1);
-        assertThat(left.heard).containsExactly("LOST");
-        assertThat(waiting.heard).containsExactly("NOT_SENT");
+        assertThat(left.outcomes).containsExactly("LOST");
+        assertThat(waiting.outcomes).containsExactly("NOT_SENT");
     }
 
     @Test
     void aBrokenLinkIsDialledAgainAndServes() {
-        cluster.start("a", "b").settled();
+        cluster.start("a", "b").awaitLinked();
         cluster.network.breakLinks("a", "b");
         cluster.world.runForMillis(1);
-        assertThat(cluster.get("a").room.isUp(storeIdOf("b")))
+        assertThat(cluster.get("a").peerNetwork.isUp(storeIdOf("b")))
                 .as("a lost link alone is not DOWN")
                 .isTrue();
-        cluster.settled();
-        Asked asked = cluster.get("a").ask("b", "again");
+        cluster.awaitLinked();
+        OutcomeRecorder asked = cluster.get("a").request("b", "again");
         cluster.world.runForMillis(50);
-        assertThat(asked.heard).containsExactly("again");
-        assertThat(cluster.network.open()).isEqualTo(2);
+        assertThat(asked.outcomes).containsExactly("again");
+        assertThat(cluster.network.openLinkEnds()).isEqualTo(2);
     }
 
     @Test
     void theSideThatDialledDialsAgainEachTimeItsLinkBreaks() {
         cluster.startNode("b", "b", 1);
         Node a = cluster.startNode("a", "a", 1);
-        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 1)));
+        a.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 1)));
         for (int i = 1; i <= 5; i++) {
-            cluster.settled();
+            cluster.awaitLinked();
             assertThat(a.tap.dialled).hasSize(i);
             cluster.network.breakLinks("a", "b");
             cluster.world.runForMillis(1);
@@ -391,10 +391,10 @@ class PeerNetworkTest {
     }
 
     @Test
-    void waitsBetweenDialsGrowAndStayBounded() {
+    void dialBackoffGrowsAndIsBounded() {
         cluster.start("a");
         Node a = cluster.get("a");
-        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("nowhere"), 1)));
+        a.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("nowhere"), 1)));
         cluster.world.runForMillis(2_000);
         int early = a.tap.dialled.size();
         assertThat(early).isBetween(4, 10);
@@ -408,7 +408,7 @@ class PeerNetworkTest {
         cluster.start("a");
         cluster.startNode("b", "b-now", 1);
         Node a = cluster.get("a");
-        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b-hint", "b-ring", "b-now"), 1)));
+        a.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b-hint", "b-ring", "b-now"), 1)));
         cluster.world.runUntil("linked", 2_000, () -> a.isLinkedWith(cluster.get("b")));
         assertThat(a.tap.dialled).containsExactly("b-hint", "b-ring", "b-now");
         assertThat(a.report("b").address()).isEqualTo("b-now");
@@ -416,107 +416,115 @@ class PeerNetworkTest {
 
     @Test
     void aRestartedPeerWithANewAddressLinksItselfAndTheOldLinkIsForgotten() {
-        cluster.start("a", "b").settled();
+        cluster.start("a", "b").awaitLinked();
         cluster.network.partition("a", "b");
-        Asked before = cluster.get("a").ask("b", read("k"), 0, 60_000);
+        OutcomeRecorder before = cluster.get("a").request("b", read("k"), 0, 60_000);
         cluster.world.runForMillis(10);
         cluster.nodes.remove("b");
         Node b = cluster.startNode("b", "b-new", 2);
-        b.room.setTargets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
+        b.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
         cluster.world.runUntil(
                 "the new link",
                 2_000,
                 () -> cluster.get("a").report("b").address().equals("b-new"));
         cluster.world.runForMillis(10);
-        assertThat(before.heard).containsExactly("LOST");
-        Asked asked = cluster.get("a").ask("b", "k");
+        assertThat(before.outcomes).containsExactly("LOST");
+        OutcomeRecorder asked = cluster.get("a").request("b", "k");
         cluster.world.runForMillis(50);
-        assertThat(asked.heard).containsExactly("k");
+        assertThat(asked.outcomes).containsExactly("k");
     }
 
     @Test
-    void theBulkLaneOpensByTheFirstNeedAndBoundsItsMessages() {
-        cluster.start("a", "b").settled();
+    void theBulkLaneOpensOnFirstUseAndLimitsMessageSize() {
+        cluster.start("a", "b").awaitLinked();
         Node a = cluster.get("a");
         assertThat(a.tap.dialled).noneMatch(address -> address.endsWith("/bulk"));
-        Asked first = askInBulk(a, "k");
+        OutcomeRecorder first = bulkRequest(a, "k");
         cluster.world.runForMillis(50);
-        assertThat(first.heard).containsExactly("NOT_SENT");
-        Asked second = askInBulk(a, "k");
-        Asked large = askInBulk(a, "k".repeat(64 * 1024));
+        assertThat(first.outcomes).containsExactly("NOT_SENT");
+        OutcomeRecorder second = bulkRequest(a, "k");
+        OutcomeRecorder large = bulkRequest(a, "k".repeat(64 * 1024));
         cluster.world.runForMillis(50);
-        assertThat(second.heard).containsExactly("k");
-        assertThat(large.heard).containsExactly("NOT_SENT");
+        assertThat(second.outcomes).containsExactly("k");
+        assertThat(large.outcomes).containsExactly("NOT_SENT");
         assertThat(a.tap.dialled).containsOnlyOnce("b/bulk");
-        assertThat(askInBulk(cluster.get("b"), "back")).satisfies(asked -> {
+        assertThat(bulkRequest(cluster.get("b"), "back")).satisfies(asked -> {
             cluster.world.runForMillis(50);
-            assertThat(asked.heard).as("the accepting side uses the same link").containsExactly("back");
+            assertThat(asked.outcomes)
+                    .as("the accepting side uses the same link")
+                    .containsExactly("back");
         });
     }
 
-    private Asked askInBulk(Node node, String key) {
-        Asked asked = new Asked(node.askers.get(0));
+    private OutcomeRecorder bulkRequest(Node node, String key) {
+        OutcomeRecorder asked = new OutcomeRecorder(node.coreLoops.get(0));
         String peer = node.name.equals("a") ? "b" : "a";
-        node.askers
+        node.coreLoops
                 .get(0)
-                .post(() -> node.room.sendBulkRequest(
-                        storeIdOf(peer), read(key), node.askers.get(0), cluster.world.nanos() + 1_000_000_000L, asked));
+                .post(() -> node.peerNetwork.sendBulkRequest(
+                        storeIdOf(peer),
+                        read(key),
+                        node.coreLoops.get(0),
+                        cluster.world.nanos() + 1_000_000_000L,
+                        asked));
         return asked;
     }
 
     @Test
-    void tellsAreCarriedWithoutAnAnswer() {
-        cluster.start("a", "b").settled();
-        assertThat(cluster.get("a").room.sendOneWay(storeIdOf("b"), read("note").setId(99)))
+    void oneWayMessagesAreDeliveredWithoutARequestId() {
+        cluster.start("a", "b").awaitLinked();
+        assertThat(cluster.get("a")
+                        .peerNetwork
+                        .sendOneWay(storeIdOf("b"), read("note").setId(99)))
                 .isTrue();
         cluster.world.runForMillis(50);
         assertThat(cluster.get("b").requests)
                 .singleElement()
                 .satisfies(message -> assertThat(message.getId()).isZero());
-        assertThat(cluster.get("a").room.sendOneWay(storeIdOf("z"), read("note")))
+        assertThat(cluster.get("a").peerNetwork.sendOneWay(storeIdOf("z"), read("note")))
                 .isFalse();
     }
 
     @Test
-    void whoLeavesAnswersWhatIsOnItsWayAndIsSentNothingMore() {
-        cluster.start("a", "b", "c").settled();
+    void gracefulShutdownCompletesInFlightRequestsAndStopsNewOnes() {
+        cluster.start("a", "b", "c").awaitLinked();
         Node b = cluster.get("b");
-        b.thinksMillis = 300;
-        Asked before = cluster.get("a").ask("b", "before");
+        b.responseDelayMillis = 300;
+        OutcomeRecorder before = cluster.get("a").request("b", "before");
         cluster.world.runForMillis(20);
         List<String> left = new ArrayList<>();
-        b.room.beginGracefulShutdown(() -> left.add("alone"));
+        b.peerNetwork.beginGracefulShutdown(() -> left.add("alone"));
         cluster.world.runForMillis(20);
-        Asked after = cluster.get("a").ask("b", "after");
+        OutcomeRecorder after = cluster.get("a").request("b", "after");
         cluster.world.runForMillis(50);
-        assertThat(after.heard).containsExactly("NOT_SENT");
+        assertThat(after.outcomes).containsExactly("NOT_SENT");
         assertThat(left).isEmpty();
         cluster.world.runForMillis(400);
-        assertThat(before.heard).containsExactly("before");
+        assertThat(before.outcomes).containsExactly("before");
         assertThat(left).containsExactly("alone");
     }
 
     @Test
-    void whoLeavesWaitsForNobodyWhoDoesNotAnswer() {
-        cluster.start("a", "b").settled();
+    void gracefulShutdownTimesOutOnAnUnresponsivePeer() {
+        cluster.start("a", "b").awaitLinked();
         cluster.get("a").pause();
         List<String> left = new ArrayList<>();
-        cluster.get("b").room.beginGracefulShutdown(() -> left.add("alone"));
+        cluster.get("b").peerNetwork.beginGracefulShutdown(() -> left.add("alone"));
         cluster.world.runForMillis(1_100);
         assertThat(left).containsExactly("alone");
     }
 
     @Test
-    void aStoppedRoomClosesItsLinksAndStaysAway() {
-        cluster.start("a", "b").settled();
-        cluster.get("b").room.stop();
+    void aStoppedNetworkClosesItsLinksAndDoesNotReconnect() {
+        cluster.start("a", "b").awaitLinked();
+        cluster.get("b").peerNetwork.stop();
         cluster.world.runForMillis(5_000);
-        assertThat(cluster.network.open()).isZero();
-        assertThat(cluster.get("a").room.isUp(storeIdOf("b"))).isFalse();
+        assertThat(cluster.network.openLinkEnds()).isZero();
+        assertThat(cluster.get("a").peerNetwork.isUp(storeIdOf("b"))).isFalse();
     }
 
     @Test
-    void twoRunsOfOneSeedAreTheSameRun() {
+    void runsAreDeterministicForASeed() {
         assertThat(transcript(3)).isEqualTo(transcript(3));
         assertThat(transcript(3)).isNotEqualTo(transcript(4));
     }
@@ -528,9 +536,9 @@ class PeerNetworkTest {
             if (i % 10 == 5) {
                 cluster.network.breakLinks("a", "b");
             }
-            Asked asked = cluster.get("a").ask("b", "k" + i);
+            OutcomeRecorder asked = cluster.get("a").request("b", "k" + i);
             cluster.world.runForMillis(37);
-            lines.add(cluster.world.executed() + " " + asked.heard + " "
+            lines.add(cluster.world.executedEvents() + " " + asked.outcomes + " "
                     + cluster.get("a").tap.sent.size());
         }
         return lines;
@@ -538,7 +546,7 @@ class PeerNetworkTest {
 
     @Test
     void everyFrameCarriesTheSendersClock() {
-        cluster.start("a", "b").settled();
+        cluster.start("a", "b").awaitLinked();
         cluster.world.runForMillis(2_000);
         assertThat(cluster.get("a").tap.sent).isNotEmpty().allMatch(frame -> frame.getHlc() != 0);
         assertThat(cluster.get("a").tap.sent.getFirst())

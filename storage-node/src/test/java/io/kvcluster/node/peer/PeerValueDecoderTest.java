@@ -31,7 +31,7 @@ class PeerValueDecoderTest {
     }
 
     @Test
-    void aRecordIsReadWhereverItLies() throws MalformedMessageException {
+    void aRecordIsDecodedAtAnyOffsetAndFromFragments() throws MalformedMessageException {
         byte[] encoded = RecordCodec.encode(RECORD);
         ByteString padding = ByteString.copyFrom(new byte[200]);
         ByteString amid = padding.concat(ByteString.copyFrom(encoded)).concat(padding);
@@ -49,7 +49,7 @@ class PeerValueDecoderTest {
     }
 
     @Test
-    void anErrorCountsFromTheStartOfTheRecord() {
+    void errorOffsetsAreRelativeToTheRecord() {
         byte[] cut = RecordCodec.encode(RECORD);
         ByteString amid = ByteString.copyFrom(cut).concat(ByteString.copyFrom(new byte[1]));
 

@@ -27,16 +27,20 @@ class RequestTableTest {
     private final SimWorld world = cluster.world;
     private final List<SimLoop> loops = List.of(new SimLoop(world, "core-0", 3), new SimLoop(world, "core-1", 3));
     private final List<String> served = new ArrayList<>();
-    private final List<PeerMessage> answers = new ArrayList<>();
+    private final List<PeerMessage> responses = new ArrayList<>();
     private Ring ring = firstRing();
     private int overloaded;
     private RequestTable table;
 
     @BeforeEach
-    void fill() {
+    void registerServices() {
         table = new RequestTable(new RequestTable.Setup(
                 new NodeContext(
-                        "a", new SimClock(world), () -> ring, List.copyOf(loops), cluster.startNode("a", "a", 1).room),
+                        "a",
+                        new SimClock(world),
+                        () -> ring,
+                        List.copyOf(loops),
+                        cluster.startNode("a", "a", 1).peerNetwork),
                 PARTITIONS,
                 () -> overloaded++));
         table.registerPartitionService(BodyCase.READ_REQUEST, this::serve);
@@ -74,20 +78,20 @@ class RequestTableTest {
                 .setReadRequest(ReadRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")));
     }
 
-    private void hear(PeerMessage.Builder... requests) {
+    private void receive(PeerMessage.Builder... requests) {
         table.handle(
                 "b",
                 List.of(requests).stream().map(PeerMessage.Builder::build).toList(),
-                answer -> answers.add(answer.build()));
+                answer -> responses.add(answer.build()));
     }
 
     private PeerStatus refusal() {
-        return answers.getLast().getRefusal();
+        return responses.getLast().getRefusal();
     }
 
     @Test
-    void eachRequestIsServedWhereItsPartitionIs() {
-        hear(read(0), read(3), read(4), read(7));
+    void eachRequestRunsOnTheLoopOfItsPartition() {
+        receive(read(0), read(3), read(4), read(7));
         assertThat(loops)
                 .as("one task each")
                 .allSatisfy(loop -> assertThat(loop.depth()).isEqualTo(1));
@@ -96,14 +100,14 @@ class RequestTableTest {
     }
 
     @Test
-    void whatIsOfNoPartitionIsServedAtOnce() {
-        hear(PeerMessage.newBuilder().setId(7).setKeysQuestion(KeysQuestion.newBuilder()));
+    void aNodeLevelRequestIsServedInline() {
+        receive(PeerMessage.newBuilder().setId(7).setKeysQuestion(KeysQuestion.newBuilder()));
         assertThat(served).containsExactly("0 at once");
     }
 
     @Test
-    void anEarlierReleaseNamesPartitionAndDeadlineInTheBody() {
-        hear(read(0).clearPartition()
+    void readsPartitionAndDeadlineFromTheBodyForAnOlderRelease() {
+        receive(read(0).clearPartition()
                 .clearDeadlineMillis()
                 .setReadRequest(ReadRequest.newBuilder().setPartition(5).setDeadlineMillis(10)));
         world.runForMillis(1);
@@ -111,9 +115,9 @@ class RequestTableTest {
     }
 
     @Test
-    void aPartitionThatIsNoneIsRefused() {
-        hear(read(PARTITIONS), read(-1));
-        assertThat(answers).hasSize(2);
+    void anOutOfRangePartitionIsRefused() {
+        receive(read(PARTITIONS), read(-1));
+        assertThat(responses).hasSize(2);
         assertThat(refusal()).isEqualTo(PeerStatus.PEER_NOT_A_REPLICA);
     }
 
@@ -121,7 +125,7 @@ class RequestTableTest {
     void aRequestOfANewerRingWaitsForThatRing() {
         Ring first = ring;
         ring = null;
-        hear(read(0));
+        receive(read(0));
         world.runForMillis(500);
         assertThat(served).isEmpty();
         ring = first;
@@ -130,45 +134,45 @@ class RequestTableTest {
     }
 
     @Test
-    void nobodyWaitsLongerThanTheSenderDoes() {
-        hear(read(0).setEpoch(2));
+    void aRequestWaitingForARingExpiresAtItsDeadline() {
+        receive(read(0).setEpoch(2));
         world.runForMillis(900);
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
         world.runForMillis(200);
         assertThat(refusal()).isEqualTo(PeerStatus.PEER_EXPIRED);
         world.runForMillis(2_000);
-        assertThat(answers).hasSize(1);
+        assertThat(responses).hasSize(1);
         assertThat(served).isEmpty();
     }
 
     @Test
-    void aFullMailboxRefusesAtOnce() {
+    void aFullMailboxRefusesImmediately() {
         loops.getFirst().pause();
-        hear(read(0));
-        hear(read(0));
-        hear(read(0));
-        hear(read(0), read(2));
-        assertThat(answers).hasSize(2);
+        receive(read(0));
+        receive(read(0));
+        receive(read(0));
+        receive(read(0), read(2));
+        assertThat(responses).hasSize(2);
         assertThat(refusal()).isEqualTo(PeerStatus.PEER_OVERLOADED);
         assertThat(overloaded).isEqualTo(1);
     }
 
     @Test
-    void whatMakesNoSenseIsRefused() {
-        hear(read(0).setReadRequest(ReadRequest.newBuilder().setKey(ByteString.copyFromUtf8("none"))));
+    void aMalformedRequestIsRefused() {
+        receive(read(0).setReadRequest(ReadRequest.newBuilder().setKey(ByteString.copyFromUtf8("none"))));
         world.runForMillis(1);
         assertThat(refusal()).isEqualTo(PeerStatus.PEER_FAILED);
     }
 
     @Test
-    void whatNobodyServesIsRefused() {
-        hear(read(0).setWriteRequest(WriteRequest.newBuilder()));
+    void aRequestWithoutARegisteredServiceIsRefused() {
+        receive(read(0).setWriteRequest(WriteRequest.newBuilder()));
         world.runForMillis(1);
         assertThat(refusal()).isEqualTo(PeerStatus.PEER_FAILED);
     }
 
     @Test
-    void aRefusalBringsTheNewerRing() {
+    void aRefusalCarriesTheNewerRing() {
         PeerMessage refusal = PeerRejections.of(read(0).build(), PeerStatus.PEER_WRONG_EPOCH, ring.table())
                 .build();
         assertThat(refusal.getId()).isEqualTo(7);
@@ -178,7 +182,7 @@ class RequestTableTest {
 
     /** An older release reads the status and the ring from the response body that matches its request. */
     @Test
-    void anEarlierReleaseIsRefusedInItsOwnForm() {
+    void refusalsToAnOlderReleaseUseItsFormat() {
         PeerMessage earlier = read(0).clearDeadlineMillis().build();
         PeerMessage refusal = PeerRejections.of(earlier, PeerStatus.PEER_WRONG_EPOCH, ring.table())
                 .build();
@@ -190,7 +194,7 @@ class RequestTableTest {
 
     /** Nodes use this rule to distinguish responses from requests. */
     @Test
-    void aRequestHasAnOddNumberAndItsAnswerTheNextOne() {
+    void requestsHaveOddFieldNumbersAndResponsesEvenOnes() {
         for (BodyCase kind : BodyCase.values()) {
             if (kind != BodyCase.BODY_NOT_SET && kind != BodyCase.RING_UPDATE) {
                 assertThat(kind.getNumber() % 2 == 0)

@@ -17,7 +17,7 @@ class RingGossipTest {
 
     @Test
     void aPeerWithAnOlderRingIsSentOursOnce() {
-        cluster.start("a", "b").settled();
+        cluster.start("a", "b").awaitLinked();
         Node a = cluster.get("a");
         Node b = cluster.get("b");
         a.ring = ring(7, "seven");
@@ -31,8 +31,8 @@ class RingGossipTest {
     }
 
     @Test
-    void aNewRingIsEverywhereAFewRoundTripsAfterOneNodeUsesIt() {
-        cluster.start("a", "b", "c").settled();
+    void aNewRingReachesAllNodesWithinAFewRoundTrips() {
+        cluster.start("a", "b", "c").awaitLinked();
         cluster.get("a").ring = ring(7, "seven");
         cluster.linkAll();
         cluster.world.runForMillis(20);
@@ -47,8 +47,8 @@ class RingGossipTest {
     }
 
     @Test
-    void aPeerThatRefusesOurRingIsNotSentItAgainAndAgain() {
-        cluster.start("a", "b").settled();
+    void aRefusedRingIsNotResent() {
+        cluster.start("a", "b").awaitLinked();
         Node b = cluster.get("b");
         b.ring = ring(5, "five");
         cluster.get("a").ring = ring(7, "seven");
@@ -62,7 +62,7 @@ class RingGossipTest {
     }
 
     @Test
-    void aNewLinkSpreadsTheNewerRingAtOnce() {
+    void aNewLinkPropagatesTheNewerRingImmediately() {
         cluster.startNode("a", "a", 1).ring = ring(3, "three");
         Node b = cluster.startNode("b", "b", 1);
         cluster.linkAll();
@@ -74,16 +74,16 @@ class RingGossipTest {
     }
 
     @Test
-    void whoDialsAPeerWithANewerRingGetsItAtOnce() {
+    void aDiallerReceivesThePeersNewerRingImmediately() {
         cluster.startNode("a", "a", 1).ring = ring(3, "three");
         Node b = cluster.startNode("b", "b", 1);
-        b.room.setTargets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
+        b.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
         cluster.world.runForMillis(50);
         assertThat(b.offeredRings).containsExactly(storeIdOf("a") + "@3");
     }
 
     @Test
-    void whatPeersNameIsObservedSoThatForksAreSeen() {
+    void peerRingHashesAreReportedForForkDetection() {
         cluster.startNode("a", "a", 1).ring = ring(3, "three");
         cluster.startNode("b", "b", 1).ring = ring(3, "another");
         cluster.linkAll();

@@ -57,7 +57,7 @@ final class RepairCluster {
     final Counts counts = new Counts();
     RepairConfig config = RepairConfigs.QUICK;
     HintBounds hints = HintBounds.DEFAULT;
-    NodeComponents rules = NodeComponents.PRODUCTION;
+    NodeComponents components = NodeComponents.PRODUCTION;
     long cacheBytes = 4 << 20;
     private @Nullable Ring ring;
 
@@ -107,7 +107,7 @@ final class RepairCluster {
         final String name;
         final SimClock clock = new SimClock(world);
         SimulatedDisk disk;
-        private int lives;
+        private int boots;
         private List<SimLoop> loops = List.of();
         private String storeId = "";
 
@@ -119,10 +119,10 @@ final class RepairCluster {
         }
 
         void boot() {
-            lives++;
+            boots++;
             List<SimLoop> mine = new ArrayList<>();
             loops = mine;
-            Environment environment = new MachineEnvironment(this, name + "#" + lives, mine);
+            Environment environment = new MachineEnvironment(this, name + "#" + boots, mine);
             try {
                 NodeCore made = new NodeCore(
                         new NodeCore.Dependencies(environment, IndexFactory.heap(), network.join(name)),
@@ -147,11 +147,11 @@ final class RepairCluster {
                                 OperationSettings.DEFAULT,
                                 config,
                                 GroupSettings.DEFAULT),
-                        rules,
+                        components,
                         new NodeCore.Listeners(
                                 StoreListener.NONE,
-                                new Quiet(),
-                                new Quiet(),
+                                new NoOpEvents(),
+                                new NoOpEvents(),
                                 counts,
                                 GroupEvents.NONE,
                                 membership -> {}),
@@ -181,7 +181,7 @@ final class RepairCluster {
             core = null;
             loops.forEach(SimLoop::kill);
             network.kill(name);
-            disk.processEnded();
+            disk.onProcessExit();
         }
 
         List<Long> roots() {
@@ -201,7 +201,7 @@ final class RepairCluster {
         /**
          * Reads the key at level local. Returns empty if the key is absent, or the outcome as text if the read fails.
          */
-        Optional<String> local(String key) {
+        Optional<String> readLocal(String key) {
             Outcome outcome =
                     run(this, new Command.Get(Key.of(key), RequestContexts.of(ConsistencyLevel.LOCAL, deadline())));
             return outcome instanceof Outcome.Read read
@@ -275,7 +275,7 @@ final class RepairCluster {
     /** Flips a bit in the oldest sealed segment and deletes that segment's index file. The process must be down. */
     void damage(Machine machine) {
         String sealed = segments(machine).getFirst();
-        machine.disk.flip(sealed, 20_000, 3);
+        machine.disk.flipBit(sealed, 20_000, 3);
         try {
             machine.disk.delete(sealed.replace(".seg", ".hints"));
         } catch (IOException absent) {
@@ -292,14 +292,14 @@ final class RepairCluster {
                 .toList();
     }
 
-    boolean equal() {
+    boolean replicasEqual() {
         List<Long> first = machines.getFirst().roots();
         return !first.contains(-1L)
                 && machines.stream().allMatch(machine -> machine.roots().equals(first));
     }
 
-    void untilEqual(long withinMillis) {
-        world.runUntil("replicas are equal", withinMillis, this::equal);
+    void runUntilReplicasEqual(long withinMillis) {
+        world.runUntil("replicas are equal", withinMillis, this::replicasEqual);
     }
 
     // --- simulated environment and listeners ---
@@ -369,7 +369,7 @@ final class RepairCluster {
 
     /** Counts repair events across all nodes and restarts. */
     static final class Counts implements RepairEvents {
-        final Map<SessionOutcome, Integer> exchanges = new TreeMap<>();
+        final Map<SessionOutcome, Integer> sessions = new TreeMap<>();
         int hintsStored;
         int hintsReplayed;
         int hintsDropped;
@@ -399,7 +399,7 @@ final class RepairCluster {
 
         @Override
         public void sessionEnded(SessionOutcome end) {
-            exchanges.merge(end, 1, Integer::sum);
+            sessions.merge(end, 1, Integer::sum);
         }
 
         @Override
@@ -439,7 +439,7 @@ final class RepairCluster {
         }
     }
 
-    private static final class Quiet implements OperationEvents, ReplicaEvents {
+    private static final class NoOpEvents implements OperationEvents, ReplicaEvents {
         @Override
         public void finished(ConsistencyLevel level, Kind kind, Outcome outcome, long nanos) {}
 

@@ -22,11 +22,11 @@ class RepairSimTest {
     private static final HintBounds NO_HINTS = new HintBounds(1, 1, 1, 1);
 
     @Test
-    void aNodeThatWasDownIsEqualAgainByHints() {
+    void restartedNodeConvergesThroughHints() {
         RepairCluster cluster = new RepairCluster(1, 3).start();
         Machine away = cluster.machine(2);
         cluster.load(cluster.machine(0), "before-", 0, 100, 256);
-        cluster.untilEqual(20_000);
+        cluster.runUntilReplicasEqual(20_000);
         // Lets acknowledged writes reach the node, so that it misses only the writes below.
         cluster.world.runForMillis(1_000);
         away.kill();
@@ -35,36 +35,36 @@ class RepairSimTest {
         assertThat(cluster.counts.hintsStored).isEqualTo(100);
         away.boot();
         cluster.world.runUntil("no hint is left", 20_000, () -> hints(cluster) == 0);
-        cluster.untilEqual(10_000);
+        cluster.runUntilReplicasEqual(10_000);
         assertThat(cluster.counts.hintsReplayed).isEqualTo(100);
         assertThat(away.keys()).isEqualTo(200);
     }
 
     @Test
-    void withoutHintsAnExchangeMovesLittleMoreThanWhatWasMissed() {
+    void repairWithoutHintsTransfersLittleMoreThanMissedData() {
         RepairCluster cluster = new RepairCluster(2, 3);
         cluster.hints = NO_HINTS;
         cluster.start();
         Machine first = cluster.machine(0);
         Machine away = cluster.machine(2);
         cluster.load(first, "key-", 0, 600, 1_024);
-        cluster.untilEqual(30_000);
+        cluster.runUntilReplicasEqual(30_000);
         away.kill();
         long missed = cluster.load(first, "key-", 100, 200, 1_024) + cluster.load(first, "new-", 0, 100, 1_024);
         cluster.world.runForMillis(3_000);
         long bytesBefore = cluster.counts.bytes;
         int keysBefore = cluster.counts.keysRepaired;
         away.boot();
-        cluster.untilEqual(60_000);
+        cluster.runUntilReplicasEqual(60_000);
         cluster.world.runForMillis(2_000);
         assertThat(cluster.counts.bytes - bytesBefore).isLessThanOrEqualTo(missed * 3 / 2);
         assertThat(cluster.counts.keysRepaired - keysBefore).isEqualTo(200);
-        assertThat(cluster.counts.exchanges).containsKey(SessionOutcome.REPAIRED);
+        assertThat(cluster.counts.sessions).containsKey(SessionOutcome.REPAIRED);
     }
 
     /** Writes at level strong wait for this state transfer. */
     @Test
-    void theExchangeThatAGroupWaitsForComesFirst() {
+    void prioritizesRaftStateTransferOverOtherRepairs() {
         assertThat(nanosUntilTheLastPartitionIsEqual(true)).isLessThan(nanosUntilTheLastPartitionIsEqual(false) / 2);
     }
 
@@ -95,14 +95,14 @@ class RepairSimTest {
      * carry the same records.
      */
     @Test
-    void hintsAndExchangesThatRunSideBySideMoveLittleTwice() {
+    void concurrentHintsAndRepairTransferLittleDuplicateData() {
         RepairCluster cluster = new RepairCluster(16, 3);
         cluster.hints = new HintBounds(400, 16 << 20, 400, 16 << 20);
         cluster.config = RepairConfigs.slow(256 << 10);
         cluster.start();
         Machine away = cluster.machine(2);
         cluster.load(cluster.machine(0), "key-", 0, 200, 1_024);
-        cluster.untilEqual(30_000);
+        cluster.runUntilReplicasEqual(30_000);
         away.kill();
         long missed = cluster.load(cluster.machine(0), "key-", 100, 700, 1_024)
                 + cluster.load(cluster.machine(1), "new-", 0, 600, 1_024);
@@ -111,7 +111,7 @@ class RepairSimTest {
         assertThat(cluster.counts.hintsDropped).isBetween(400, 420);
         long bytesBefore = cluster.counts.bytes;
         away.boot();
-        cluster.untilEqual(120_000);
+        cluster.runUntilReplicasEqual(120_000);
         cluster.world.runUntil("no hint is left", 60_000, () -> hints(cluster) == 0);
         assertThat(cluster.counts.hintsReplayed).isEqualTo(800);
         assertThat((double) (cluster.counts.bytes - bytesBefore) / missed)
@@ -120,7 +120,7 @@ class RepairSimTest {
     }
 
     @Test
-    void hintsThatGrewTooOldAreGivenUpForAnExchange() {
+    void discardsExpiredHintsAndConvergesThroughRepair() {
         RepairCluster cluster = new RepairCluster(3, 3);
         cluster.config = RepairConfigs.with(Duration.ofMinutes(10), Duration.ofSeconds(10));
         cluster.start();
@@ -129,14 +129,14 @@ class RepairSimTest {
         cluster.load(cluster.machine(0), "missed-", 0, 50, 100);
         cluster.world.runUntil("hints expire", 40_000, () -> cluster.counts.hintsDropped == 50);
         away.boot();
-        cluster.untilEqual(20_000);
+        cluster.runUntilReplicasEqual(20_000);
         assertThat(cluster.counts.hintsReplayed).isZero();
         assertThat(away.keys()).isEqualTo(50);
     }
 
     /** No node restarts, so the hints are the only record of the missed writes. */
     @Test
-    void aHintThatIsDroppedIsNoticed() {
+    void detectsInjectedLossOfHints() {
         assertThat(equalAfterAPartition(NodeComponents.PRODUCTION)).isTrue();
         assertThat(PlantedFault.DROP_HINTS.apply(() -> equalAfterAPartition(NodeComponents.PRODUCTION)))
                 .isFalse();
@@ -144,7 +144,7 @@ class RepairSimTest {
 
     private static boolean equalAfterAPartition(NodeComponents rules) {
         RepairCluster cluster = new RepairCluster(4, 3);
-        cluster.rules = rules;
+        cluster.components = rules;
         cluster.start();
         cluster.world.runForMillis(5_000);
         cluster.network.partition("node-2", "node-0");
@@ -154,11 +154,11 @@ class RepairSimTest {
         cluster.network.heal("node-2", "node-0");
         cluster.network.heal("node-2", "node-1");
         cluster.world.runForMillis(30_000);
-        return cluster.equal();
+        return cluster.replicasEqual();
     }
 
     @Test
-    void tombstonesGoWhenAllReplicasHaveExchangedThem() {
+    void collectsTombstonesAfterAllReplicasAreRepaired() {
         RepairCluster cluster = new RepairCluster(5, 3);
         cluster.config = RepairConfigs.with(Duration.ofSeconds(5), Duration.ofHours(3));
         cluster.start();
@@ -170,31 +170,33 @@ class RepairSimTest {
         cluster.world.runForMillis(2_000);
         assertThat(cluster.machines)
                 .allSatisfy(machine -> assertThat(machine.keys()).isZero());
-        assertThat(cluster.equal()).isTrue();
+        assertThat(cluster.replicasEqual()).isTrue();
     }
 
     @Test
-    void aReplicaThatIsDownHoldsTombstonesBackAndBringsNothingBack() {
-        RepairCluster cluster = deletedWhileAway(NodeComponents.PRODUCTION);
+    void downReplicaDelaysTombstoneCollectionAndResurrectsNothing() {
+        RepairCluster cluster = deleteWhileReplicaIsDown(NodeComponents.PRODUCTION);
         assertThat(cluster.counts.collected).isZero();
         cluster.machine(2).boot();
         cluster.world.runUntil("tombstones go", 120_000, () -> cluster.counts.collected == 3);
         assertThat(cluster.machines)
-                .allSatisfy(machine -> assertThat(machine.local("ghost")).isEmpty());
+                .allSatisfy(machine -> assertThat(machine.readLocal("ghost")).isEmpty());
     }
 
     @Test
-    void tombstonesThatGoByTimerAreNoticed() {
-        RepairCluster cluster = deletedWhileAway(ForgetsByTimer.RULES);
+    void timerBasedTombstoneCollectionResurrectsDeletedValue() {
+        RepairCluster cluster = deleteWhileReplicaIsDown(TimerTombstoneCollection.COMPONENTS);
         cluster.machine(2).boot();
         cluster.world.runForMillis(20_000);
-        assertThat(cluster.machine(2).local("ghost")).as("the delete is undone").contains("alive");
+        assertThat(cluster.machine(2).readLocal("ghost"))
+                .as("the delete is undone")
+                .contains("alive");
     }
 
     /** Writes a key to all replicas, then deletes it while one replica is down for a minute. */
-    private static RepairCluster deletedWhileAway(NodeComponents rules) {
+    private static RepairCluster deleteWhileReplicaIsDown(NodeComponents rules) {
         RepairCluster cluster = new RepairCluster(6, 3);
-        cluster.rules = rules;
+        cluster.components = rules;
         cluster.config = RepairConfigs.with(Duration.ofSeconds(5), Duration.ofSeconds(20));
         cluster.start();
         Machine first = cluster.machine(0);
@@ -208,10 +210,10 @@ class RepairSimTest {
     }
 
     @Test
-    void aDamagedReplicaAnswersAgainAfterExchangesWithTheOthers() {
+    void damagedReplicaIsTrustedAgainAfterRepair() {
         RepairCluster cluster = new RepairCluster(7, 3).start();
         cluster.load(cluster.machine(0), "key-", 0, 300, 512);
-        cluster.untilEqual(20_000);
+        cluster.runUntilReplicasEqual(20_000);
         Machine damaged = cluster.machine(2);
         damaged.kill();
         cluster.damage(damaged);
@@ -224,16 +226,16 @@ class RepairSimTest {
                 "it is trusted again",
                 60_000,
                 () -> damaged.core().store().report().suspectPartitions() == 0);
-        cluster.untilEqual(10_000);
+        cluster.runUntilReplicasEqual(10_000);
         assertThat(cluster.counts.losses).isZero();
         assertThat(damaged.keys()).isEqualTo(300);
     }
 
     @Test
-    void replicasThatAreAllDamagedExchangeAllTheyHaveAndReportPossibleLoss() {
+    void convergesAndReportsPossibleLossWhenAllReplicasAreDamaged() {
         RepairCluster cluster = new RepairCluster(8, 3).start();
         cluster.load(cluster.machine(0), "key-", 0, 300, 512);
-        cluster.untilEqual(20_000);
+        cluster.runUntilReplicasEqual(20_000);
         cluster.machines.forEach(Machine::kill);
         cluster.machines.forEach(cluster::damage);
         cluster.machines.forEach(Machine::boot);
@@ -247,12 +249,12 @@ class RepairSimTest {
                 120_000,
                 () -> cluster.machines.stream()
                         .allMatch(machine -> machine.core().store().report().suspectPartitions() == 0));
-        cluster.untilEqual(30_000);
+        cluster.runUntilReplicasEqual(30_000);
         assertThat(cluster.counts.losses).isPositive();
     }
 
     @Test
-    void aRecordWhoseBytesWentBadIsFetchedFromAnotherReplica() {
+    void fetchesCorruptRecordFromAnotherReplica() {
         RepairCluster cluster = new RepairCluster(9, 3);
         cluster.cacheBytes = 0;
         cluster.start();
@@ -266,7 +268,7 @@ class RepairSimTest {
                         new Command.Get(Key.of("key"), RequestContexts.of(ConsistencyLevel.LOCAL, cluster.deadline()))))
                 .isInstanceOf(Outcome.NotApplied.class);
         cluster.world.runUntil("it is written again", 10_000, () -> cluster.counts.corruptRepaired == 1);
-        assertThat(damaged.local("key")).contains("x".repeat(9_000));
+        assertThat(damaged.readLocal("key")).contains("x".repeat(9_000));
     }
 
     /** Corrupts the long value of x characters in every segment of the machine that contains it. */
@@ -274,7 +276,7 @@ class RepairSimTest {
         for (String segment : cluster.segments(machine)) {
             int at = new String(machine.disk.content(segment), StandardCharsets.ISO_8859_1).indexOf("x".repeat(100));
             if (at >= 0) {
-                machine.disk.flip(segment, at + 5_000, 1);
+                machine.disk.flipBit(segment, at + 5_000, 1);
             }
         }
     }
@@ -284,7 +286,7 @@ class RepairSimTest {
      * as lost instead of waiting for it indefinitely.
      */
     @Test
-    void aDamagedRecordThatNobodyElseHasIsGivenUpAndToldAsAPossibleLoss() {
+    void reportsLossOfDamagedRecordThatNoOtherReplicaHas() {
         RepairCluster cluster = new RepairCluster(17, 3);
         cluster.hints = NO_HINTS;
         cluster.cacheBytes = 0;
@@ -295,7 +297,7 @@ class RepairSimTest {
         cluster.put(damaged, "key", "x".repeat(9_000).getBytes(StandardCharsets.UTF_8), ConsistencyLevel.LOCAL);
         cluster.world.runForMillis(2_000);
         damageLongValue(cluster, damaged);
-        assertThat(damaged.local("key").orElseThrow()).startsWith("NotApplied");
+        assertThat(damaged.readLocal("key").orElseThrow()).startsWith("NotApplied");
         cluster.world.runForMillis(20_000);
         assertThat(cluster.counts.damagedLost)
                 .as("a node that is down may have the record")
@@ -304,25 +306,25 @@ class RepairSimTest {
         cluster.machine(0).boot();
         cluster.machine(1).boot();
         cluster.world.runUntil("the loss is told", 60_000, () -> cluster.counts.damagedLost == 1);
-        cluster.untilEqual(30_000);
+        cluster.runUntilReplicasEqual(30_000);
         assertThat(cluster.counts.corruptRepaired).isZero();
-        assertThat(damaged.local("key")).isEmpty();
+        assertThat(damaged.readLocal("key")).isEmpty();
         assertThat(cluster.put(damaged, "key", new byte[] {'y'}, ConsistencyLevel.ALL))
                 .isInstanceOf(Outcome.Applied.class);
         cluster.world.runForMillis(2_000);
-        assertThat(cluster.machine(0).local("key")).contains("y");
+        assertThat(cluster.machine(0).readLocal("key")).contains("y");
     }
 
     /** The cache can hold an intact record while the disk does not. */
     @Test
-    void aFullRepairReadsEverythingBackAndHasFetchedWhatIsDamaged() {
+    void fullRepairScrubsAllRecordsAndRestoresDamagedOnes() {
         RepairCluster cluster = new RepairCluster(12, 3).start();
         cluster.load(cluster.machine(0), "key-", 0, 300, 600);
-        cluster.untilEqual(20_000);
+        cluster.runUntilReplicasEqual(20_000);
         Machine damaged = cluster.machine(2);
         String segment = cluster.segments(damaged).getFirst();
-        damaged.disk.flip(segment, 20_000, 3);
-        damaged.disk.flip(segment, 30_000, 3);
+        damaged.disk.flipBit(segment, 20_000, 3);
+        damaged.disk.flipBit(segment, 30_000, 3);
         cluster.world.runForMillis(5_000);
         assertThat(cluster.counts.corruptRepaired)
                 .as("no read has found the damage yet")
@@ -331,7 +333,7 @@ class RepairSimTest {
         damaged.core().repair().repairNow(partition -> true, true);
         cluster.world.runUntil("it is written again", 20_000, () -> cluster.counts.corruptRepaired == 2);
         cluster.world.runUntil("the scrub ends", 20_000, () -> scrub(damaged).endedMillis() > 0);
-        cluster.untilEqual(10_000);
+        cluster.runUntilReplicasEqual(10_000);
         assertThat(cluster.counts.scrubbed).isEqualTo(300);
         assertThat(cluster.counts.scrubbedDamaged).isEqualTo(2);
         assertThat(scrub(damaged).done()).isEqualTo(RepairCluster.PARTITIONS);
@@ -349,21 +351,21 @@ class RepairSimTest {
      * are fetched when the peers return.
      */
     @Test
-    void aFullRepairFindsNoMoreThanItCanRemember() {
+    void fullRepairBoundsNumberOfTrackedDamagedKeys() {
         RepairCluster cluster = new RepairCluster(13, 3).start();
         cluster.load(cluster.machine(0), "key-", 0, 12_000, 20);
-        cluster.untilEqual(60_000);
+        cluster.runUntilReplicasEqual(60_000);
         Machine damaged = cluster.machine(2);
         for (String segment : cluster.segments(damaged)) {
             byte[] content = damaged.disk.content(segment);
             for (int at = 4_096; at < content.length; at += 80) {
-                damaged.disk.flip(segment, at, 1);
+                damaged.disk.flipBit(segment, at, 1);
             }
         }
         cluster.machine(0).kill();
         cluster.machine(1).kill();
         cluster.world.runForMillis(5_000);
-        assertThat(described(cluster, damaged).getFirst().keys()).isGreaterThan(1_300);
+        assertThat(partitionReports(cluster, damaged).getFirst().keys()).isGreaterThan(1_300);
         damaged.core().repair().repairNow(partition -> partition == 0, true);
         cluster.world.runForMillis(30_000);
         int found = cluster.counts.scrubbedDamaged;
@@ -375,12 +377,12 @@ class RepairSimTest {
     }
 
     @Test
-    void aFullRepairThatIsCancelledEndsAndCanBeAskedForAgain() {
+    void cancelledFullRepairStopsAndCanBeRestarted() {
         RepairCluster cluster = new RepairCluster(14, 3);
         cluster.config = RepairConfigs.scrubbing(64 << 10);
         cluster.start();
         cluster.load(cluster.machine(0), "key-", 0, 400, 1_000);
-        cluster.untilEqual(20_000);
+        cluster.runUntilReplicasEqual(20_000);
         Machine machine = cluster.machine(1);
         long began = cluster.world.nanos();
         machine.core().repair().repairNow(partition -> true, true);
@@ -397,16 +399,16 @@ class RepairSimTest {
     }
 
     @Test
-    void whatIsAskedForIsToldAtOnce() {
+    void requestedRepairAppearsInReportImmediately() {
         RepairCluster cluster = new RepairCluster(15, 3).start();
         cluster.load(cluster.machine(0), "key-", 0, 50, 100);
-        cluster.untilEqual(20_000);
+        cluster.runUntilReplicasEqual(20_000);
         Machine machine = cluster.machine(1);
         cluster.world.runUntil("nothing is due", 60_000, () -> dirty(cluster, machine) == 0);
         machine.core().repair().repairNow(partition -> partition < 3, false);
         assertThat(dirty(cluster, machine)).isEqualTo(3 * 2);
         cluster.world.runUntil("all are exchanged", 20_000, () -> dirty(cluster, machine) == 0);
-        assertThat(described(cluster, machine))
+        assertThat(partitionReports(cluster, machine))
                 .hasSize(RepairCluster.PARTITIONS)
                 .allSatisfy(partition -> {
                     assertThat(partition.treeReady()).isTrue();
@@ -416,7 +418,7 @@ class RepairSimTest {
                 });
     }
 
-    private static java.util.List<PartitionReport> described(RepairCluster cluster, Machine machine) {
+    private static java.util.List<PartitionReport> partitionReports(RepairCluster cluster, Machine machine) {
         java.util.List<PartitionReport> told = new java.util.ArrayList<>();
         machine.core().repair().describe(told::addAll);
         cluster.world.runUntil("it is told", 1_000, () -> !told.isEmpty());
@@ -424,7 +426,7 @@ class RepairSimTest {
     }
 
     private static long dirty(RepairCluster cluster, Machine machine) {
-        return described(cluster, machine).stream()
+        return partitionReports(cluster, machine).stream()
                 .flatMap(partition -> partition.pairs().stream())
                 .filter(pair -> pair.dirty() || pair.running())
                 .count();
@@ -435,12 +437,12 @@ class RepairSimTest {
     }
 
     @Test
-    void aReplicaWhoseWatermarkWasPassedIsEmptiedAndCopied() {
+    void replicaBehindPeersWatermarkIsDroppedAndCopiedAgain() {
         RepairCluster cluster = new RepairCluster(10, 3).start();
         Machine away = cluster.machine(2);
         cluster.put(cluster.machine(0), "ghost", "alive".getBytes(StandardCharsets.UTF_8), ConsistencyLevel.ALL);
         cluster.load(cluster.machine(0), "key-", 0, 50, 100);
-        cluster.untilEqual(20_000);
+        cluster.runUntilReplicasEqual(20_000);
         away.kill();
         cluster.world.runForMillis(10_000);
         cluster.delete(cluster.machine(0), "ghost", ConsistencyLevel.QUORUM);
@@ -465,8 +467,8 @@ class RepairSimTest {
                 "it is trusted again",
                 60_000,
                 () -> away.core().store().report().suspectPartitions() == 0);
-        cluster.untilEqual(10_000);
-        assertThat(away.local("ghost")).isEmpty();
+        cluster.runUntilReplicasEqual(10_000);
+        assertThat(away.readLocal("ghost")).isEmpty();
         assertThat(away.keys()).isEqualTo(50);
     }
 
@@ -482,12 +484,12 @@ class RepairSimTest {
         cluster.machine(2).kill();
         cluster.load(cluster.machine(0), "key-", 0, 50, 100);
         cluster.machine(2).boot();
-        cluster.untilEqual(30_000);
-        return cluster.world.executed();
+        cluster.runUntilReplicasEqual(30_000);
+        return cluster.world.executedEvents();
     }
 
     @Test
-    void settingsOutOfBoundsAreNamed() {
+    void invalidSettingIsNamedInError() {
         assertThatThrownBy(() -> RepairConfigs.with(Duration.ZERO, Duration.ofHours(3)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("repair.interval PT0S: must be positive");

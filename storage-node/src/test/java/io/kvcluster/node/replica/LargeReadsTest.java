@@ -14,7 +14,7 @@ class LargeReadsTest {
     private final List<Integer> started = new ArrayList<>();
 
     @Test
-    void fewLargeOnesAreUnderWayAndTheOthersFollowInTheirOrder() {
+    void limitsConcurrentLargeReadsAndStartsQueuedOnesInOrder() {
         IntStream.range(0, 10).forEach(i -> reads.start(MIB, () -> started.add(i)));
         assertThat(started).containsExactly(0, 1, 2, 3);
         reads.ended(MIB);
@@ -23,7 +23,7 @@ class LargeReadsTest {
     }
 
     @Test
-    void smallOnesNeverWaitAndOneMayBeLargerThanAll() {
+    void smallReadsNeverWaitAndSingleReadMayExceedLimit() {
         reads.start(9 * MIB, () -> started.add(0));
         reads.start(MIB, () -> started.add(1));
         reads.start(100, () -> started.add(2));
@@ -31,7 +31,7 @@ class LargeReadsTest {
     }
 
     @Test
-    void thousandsThatEndAtOnceNeedNoDeepStack() {
+    void synchronousCompletionsDoNotOverflowStack() {
         IntStream.range(0, 100_000)
                 .forEach(i -> reads.start(MIB, () -> {
                     started.add(i);

@@ -21,7 +21,7 @@ class MerkleTreeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 64, 256, 4_096, 32_768})
-    void everyOrderOfChangesGivesTheSumOfWhatIsHeld(int leaves) {
+    void hashesDependOnContentsNotOnUpdateOrder(int leaves) {
         Random random = new Random(leaves);
         MerkleTree changed = new MerkleTree(leaves);
         Map<Integer, Long> held = new HashMap<>();
@@ -43,7 +43,7 @@ class MerkleTreeTest {
     }
 
     @Test
-    void aNodeIsTheSumOfItsChildrenAndADifferenceShowsOnThePathOfItsKeyAlone() {
+    void nodeIsSumOfChildrenAndChangeAffectsOnlyPathOfKey() {
         MerkleTree one = new MerkleTree(4_096);
         MerkleTree other = new MerkleTree(4_096);
         for (int i = 0; i < 5_000; i++) {

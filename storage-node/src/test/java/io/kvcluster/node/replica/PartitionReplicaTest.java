@@ -76,14 +76,14 @@ class PartitionReplicaTest {
         }
     }
 
-    private static final class Told implements ReadListener, CoordinatedWriteListener {
-        final List<String> heard = new ArrayList<>();
-        KeyRecord stamped = KeyRecord.EMPTY;
+    private static final class RecordingListener implements ReadListener, CoordinatedWriteListener {
+        final List<String> events = new ArrayList<>();
+        KeyRecord assigned = KeyRecord.EMPTY;
 
         @Override
         public void onRecord(RecordView held) {
             byte[] encoded = held.encoded();
-            heard.add(
+            events.add(
                     encoded == null
                             ? held.meta() == null ? "nothing" : "digest"
                             : "values " + values(RecordCodec.decode(encoded)));
@@ -91,18 +91,18 @@ class PartitionReplicaTest {
 
         @Override
         public void versionAssigned(KeyRecord record, byte[] encoded) {
-            stamped = record;
-            heard.add("stamped");
+            assigned = record;
+            events.add("stamped");
         }
 
         @Override
         public void durable() {
-            heard.add("durable");
+            events.add("durable");
         }
 
         @Override
         public void refused(Refusal why) {
-            heard.add(why.name());
+            events.add(why.name());
         }
     }
 
@@ -111,12 +111,12 @@ class PartitionReplicaTest {
     private final List<Integer> discards = new ArrayList<>();
     private int reused;
     private int belowWatermark;
-    private long nextStamp = 1_000;
+    private long lastTimestamp = 1_000;
     private long nowHlc;
-    private int stampsLeft = Integer.MAX_VALUE;
-    private final List<Runnable> stampWaiting = new ArrayList<>();
-    private final List<Long> pastWanted = new ArrayList<>();
-    private final List<Runnable> pastWaiting = new ArrayList<>();
+    private int timestampsLeft = Integer.MAX_VALUE;
+    private final List<Runnable> timestampWaiters = new ArrayList<>();
+    private final List<Long> whenPastRequests = new ArrayList<>();
+    private final List<Runnable> whenPastWaiters = new ArrayList<>();
     private ConflictPolicy policy = ConflictPolicy.LAST_WRITER_WINS;
     private Ring ring = ring(1);
     private final PartitionReplica replica = replica();
@@ -125,32 +125,32 @@ class PartitionReplicaTest {
         TimestampSource stamps = new TimestampSource() {
             @Override
             public void whenReady(long floor, Runnable then) {
-                if (stampsLeft > 0) {
+                if (timestampsLeft > 0) {
                     then.run();
                 } else {
-                    stampWaiting.add(then);
+                    timestampWaiters.add(then);
                 }
             }
 
             @Override
             public Optional<Dot> next(long floor) {
-                if (stampsLeft == 0) {
+                if (timestampsLeft == 0) {
                     return Optional.empty();
                 }
-                stampsLeft--;
-                nextStamp = Math.max(nextStamp, floor) + 1;
-                return Optional.of(new Dot(nextStamp, SELF));
+                timestampsLeft--;
+                lastTimestamp = Math.max(lastTimestamp, floor) + 1;
+                return Optional.of(new Dot(lastTimestamp, SELF));
             }
 
             @Override
             public long now() {
-                return Math.max(nextStamp, nowHlc);
+                return Math.max(lastTimestamp, nowHlc);
             }
 
             @Override
             public void whenPast(long stamp, Runnable then) {
-                pastWanted.add(stamp);
-                pastWaiting.add(then);
+                whenPastRequests.add(stamp);
+                whenPastWaiters.add(then);
             }
         };
         ReplicaEvents events = new ReplicaEvents() {
@@ -235,160 +235,160 @@ class PartitionReplicaTest {
                         .toList());
     }
 
-    private Told write(KeyRecord record, long epoch) {
-        Told told = new Told();
+    private RecordingListener write(KeyRecord record, long epoch) {
+        RecordingListener told = new RecordingListener();
         replica.write(KEY, record, RecordCodec.encode(record), epoch, told);
         return told;
     }
 
-    private Told put(String value, Context context) {
-        Told told = new Told();
+    private RecordingListener put(String value, Context context) {
+        RecordingListener told = new RecordingListener();
         replica.coordinateWrite(KEY, new ClientWrite(bytes(value), context, Expiry.NEVER, Context.EMPTY), 1, told);
         return told;
     }
 
-    private Told read() {
-        Told told = new Told();
+    private RecordingListener read() {
+        RecordingListener told = new RecordingListener();
         replica.read(KEY, 1, Integer.MAX_VALUE, told);
         return told;
     }
 
-    private Told putExpiring(String value, long ttlMillis) {
-        Told told = new Told();
+    private RecordingListener putExpiring(String value, long ttlMillis) {
+        RecordingListener told = new RecordingListener();
         replica.coordinateWrite(
                 KEY, new ClientWrite(bytes(value), Context.EMPTY, new Expiry(ttlMillis, 0), Context.EMPTY), 1, told);
         return told;
     }
 
-    private Told putAbove(String value, Context found) {
-        Told told = new Told();
+    private RecordingListener putAbove(String value, Context found) {
+        RecordingListener told = new RecordingListener();
         replica.coordinateWrite(KEY, new ClientWrite(bytes(value), Context.EMPTY, Expiry.NEVER, found), 1, told);
         return told;
     }
 
     @Test
-    void underLastWriterWinsAWriteCoversWhatTheVersionQuestionFound() {
+    void lastWriterWinsWriteCoversVersionQueryResult() {
         Dot elsewhere = new Dot(7_000, OTHER);
-        Told told = putAbove("a", Context.of(elsewhere));
-        assertThat(told.stamped.greatest().orElseThrow().hlc()).isGreaterThan(7_000);
-        assertThat(told.stamped.context().covers(elsewhere)).isTrue();
+        RecordingListener told = putAbove("a", Context.of(elsewhere));
+        assertThat(told.assigned.greatest().orElseThrow().hlc()).isGreaterThan(7_000);
+        assertThat(told.assigned.context().covers(elsewhere)).isTrue();
     }
 
     @Test
     void underSiblingsAWriteCoversOnlyWhatItsClientSaw() {
         policy = ConflictPolicy.SIBLINGS;
         Dot elsewhere = new Dot(7_000, OTHER);
-        Told told = putAbove("a", Context.of(elsewhere));
-        assertThat(told.stamped.greatest().orElseThrow().hlc()).isGreaterThan(7_000);
-        assertThat(told.stamped.context().covers(elsewhere)).isFalse();
+        RecordingListener told = putAbove("a", Context.of(elsewhere));
+        assertThat(told.assigned.greatest().orElseThrow().hlc()).isGreaterThan(7_000);
+        assertThat(told.assigned.context().covers(elsewhere)).isFalse();
     }
 
     @Test
-    void aReservationThatRanOutWhileValuesWereReadIsWaitedFor() {
+    void waitsForReservationExhaustedWhileReadingSiblings() {
         policy = ConflictPolicy.SIBLINGS;
         put("a", Context.EMPTY);
         loop.runAll();
         store.delayReads = true;
-        Told told = put("b", Context.EMPTY);
-        stampsLeft = 0;
+        RecordingListener told = put("b", Context.EMPTY);
+        timestampsLeft = 0;
         loop.runAll();
-        assertThat(told.heard).isEmpty();
-        stampsLeft = 1;
-        stampWaiting.forEach(Runnable::run);
+        assertThat(told.events).isEmpty();
+        timestampsLeft = 1;
+        timestampWaiters.forEach(Runnable::run);
         loop.runAll();
-        assertThat(told.heard).containsExactly("stamped", "durable");
-        assertThat(values(told.stamped)).isEqualTo("b,a");
+        assertThat(told.events).containsExactly("stamped", "durable");
+        assertThat(values(told.assigned)).isEqualTo("b,a");
     }
 
     @Test
-    void aContextMayNameAStoreThatLeftTheRingWhereTheRecordKnowsItsWrites() {
+    void acceptsContextOfFormerMemberOnlyIfRecordCoversIt() {
         write(record(500, "a"), 1);
         loop.runAll();
-        Told known = new Told();
+        RecordingListener known = new RecordingListener();
         Context seen = Context.of(new Dot(500, OTHER));
         replica.coordinateWrite(KEY, new ClientWrite(bytes("b"), seen, Expiry.NEVER, Context.EMPTY, seen), 1, known);
         loop.runAll();
-        assertThat(known.heard).containsExactly("stamped", "durable");
-        Told unknown = new Told();
+        assertThat(known.events).containsExactly("stamped", "durable");
+        RecordingListener unknown = new RecordingListener();
         Context more = Context.of(new Dot(501, OTHER));
         replica.coordinateWrite(KEY, new ClientWrite(bytes("c"), more, Expiry.NEVER, Context.EMPTY, more), 1, unknown);
-        assertThat(unknown.heard).containsExactly("BAD_CONTEXT");
+        assertThat(unknown.events).containsExactly("BAD_CONTEXT");
     }
 
     @Test
-    void anExpiryIsCountedFromTheStamp() {
-        nextStamp = Hlc.of(50_000, 0);
-        Told told = putExpiring("a", 1_000);
-        assertThat(told.stamped.siblings().getFirst().expiryMillis()).isEqualTo(51_000);
+    void expiryIsRelativeToWriteTimestamp() {
+        lastTimestamp = Hlc.of(50_000, 0);
+        RecordingListener told = putExpiring("a", 1_000);
+        assertThat(told.assigned.siblings().getFirst().expiryMillis()).isEqualTo(51_000);
     }
 
     @Test
-    void anExpiryIsCountedFromTheClockWhenTheStampLagsBehindIt() {
-        nextStamp = Hlc.of(50_000, 0);
+    void expiryIsRelativeToClockWhenTimestampLags() {
+        lastTimestamp = Hlc.of(50_000, 0);
         nowHlc = Hlc.of(53_000, 0);
-        Told told = putExpiring("a", 1_000);
-        assertThat(told.stamped.siblings().getFirst().expiryMillis()).isEqualTo(54_000);
+        RecordingListener told = putExpiring("a", 1_000);
+        assertThat(told.assigned.siblings().getFirst().expiryMillis()).isEqualTo(54_000);
     }
 
     @Test
-    void anExpiryBeyondTheEndOfTimeIsBroughtToIt() {
-        nextStamp = Hlc.of(Hlc.MAX_MILLIS - 10, 0);
-        Told told = putExpiring("a", 1_000);
-        assertThat(told.stamped.siblings().getFirst().expiryMillis()).isEqualTo(Hlc.MAX_MILLIS);
+    void clampsExpiryToMaximumHlcTime() {
+        lastTimestamp = Hlc.of(Hlc.MAX_MILLIS - 10, 0);
+        RecordingListener told = putExpiring("a", 1_000);
+        assertThat(told.assigned.siblings().getFirst().expiryMillis()).isEqualTo(Hlc.MAX_MILLIS);
     }
 
     @Test
-    void whatHasNotExpiredIsReadAtOnce() {
-        nextStamp = Hlc.of(50_000, 0);
+    void readsUnexpiredValueImmediately() {
+        lastTimestamp = Hlc.of(50_000, 0);
         putExpiring("a", 1_000);
         loop.runAll();
         nowHlc = Hlc.of(50_999, 7);
-        assertThat(read().heard).containsExactly("values a");
-        assertThat(pastWanted).isEmpty();
+        assertThat(read().events).containsExactly("values a");
+        assertThat(whenPastRequests).isEmpty();
     }
 
     @Test
-    void whatHasExpiredIsReadOnlyWhenTheClockStaysPastThat() {
-        nextStamp = Hlc.of(50_000, 0);
+    void readOfExpiredValueWaitsUntilClockIsDurablyPastExpiry() {
+        lastTimestamp = Hlc.of(50_000, 0);
         putExpiring("a", 1_000);
         loop.runAll();
         nowHlc = Hlc.of(51_000, 0);
-        Told read = read();
-        assertThat(read.heard).isEmpty();
-        assertThat(pastWanted).containsExactly(Hlc.of(51_000, 0));
-        pastWaiting.forEach(Runnable::run);
-        assertThat(read.heard).containsExactly("values a");
+        RecordingListener read = read();
+        assertThat(read.events).isEmpty();
+        assertThat(whenPastRequests).containsExactly(Hlc.of(51_000, 0));
+        whenPastWaiters.forEach(Runnable::run);
+        assertThat(read.events).containsExactly("values a");
     }
 
     @Test
-    void aWriteBackOfWhatHasExpiredIsAcknowledgedOnlyWhenTheClockStaysPastThat() {
+    void writeBackOfExpiredValueWaitsUntilClockIsDurablyPastExpiry() {
         Dot dot = new Dot(Hlc.of(50_000, 0), OTHER);
         KeyRecord record = new KeyRecord(
                 KeyOwnership.LEADERLESS, List.of(Sibling.expiring(dot, bytes("a"), 51_000)), Context.of(dot));
         nowHlc = Hlc.of(60_000, 0);
-        Told plain = write(record, 1);
-        Told writtenBack = new Told();
+        RecordingListener plain = write(record, 1);
+        RecordingListener writtenBack = new RecordingListener();
         replica.writeBack(KEY, record, RecordCodec.encode(record), 1, true, writtenBack);
         loop.runAll();
-        assertThat(plain.heard).containsExactly("durable");
-        assertThat(writtenBack.heard).isEmpty();
-        pastWaiting.forEach(Runnable::run);
-        assertThat(writtenBack.heard).containsExactly("durable");
+        assertThat(plain.events).containsExactly("durable");
+        assertThat(writtenBack.events).isEmpty();
+        whenPastWaiters.forEach(Runnable::run);
+        assertThat(writtenBack.events).containsExactly("durable");
     }
 
     @Test
-    void aVersionIsShownOnlyWhenItIsDurable() {
-        Told written = write(record(5, "a"), 1);
-        Told read = read();
-        assertThat(written.heard).isEmpty();
-        assertThat(read.heard).isEmpty();
+    void versionIsVisibleOnlyOnceDurable() {
+        RecordingListener written = write(record(5, "a"), 1);
+        RecordingListener read = read();
+        assertThat(written.events).isEmpty();
+        assertThat(read.events).isEmpty();
         loop.runAll();
-        assertThat(written.heard).containsExactly("durable");
-        assertThat(read.heard).containsExactly("values a");
+        assertThat(written.events).containsExactly("durable");
+        assertThat(read.events).containsExactly("values a");
     }
 
     @Test
-    void aQuestionWaitsForTheVersionThatWasNewestWhenItCame() {
+    void versionQueryWaitsForNewestVersionAtArrival() {
         write(record(5, "a"), 1);
         List<Long> answers = new ArrayList<>();
         replica.queryVersion(KEY, 1, dot -> answers.add(dot == null ? 0 : dot.hlc()), why -> answers.add(-1L));
@@ -402,47 +402,47 @@ class PartitionReplicaTest {
 
     @Test
     void anOlderVersionIsAcknowledgedOnlyWithThePendingOneThatCoversIt() {
-        Told newer = write(record(9, "b"), 1);
-        Told older = write(recordOf(new Actor(3, 1), 5, "a"), 1);
-        assertThat(older.heard).isEmpty();
+        RecordingListener newer = write(record(9, "b"), 1);
+        RecordingListener older = write(recordOf(new Actor(3, 1), 5, "a"), 1);
+        assertThat(older.events).isEmpty();
         loop.runAll();
-        assertThat(newer.heard).containsExactly("durable");
-        assertThat(older.heard).containsExactly("durable");
-        assertThat(read().heard).containsExactly("values b");
+        assertThat(newer.events).containsExactly("durable");
+        assertThat(older.events).containsExactly("durable");
+        assertThat(read().events).containsExactly("values b");
         assertThat(discards).containsExactly(1);
     }
 
     @Test
-    void aDurableNewerVersionCoversAnOlderOneAtOnce() {
+    void acknowledgesOlderVersionImmediatelyIfNewerIsDurable() {
         write(record(9, "b"), 1);
         loop.runAll();
-        assertThat(write(record(5, "a"), 1).heard).containsExactly("durable");
+        assertThat(write(record(5, "a"), 1).events).containsExactly("durable");
         assertThat(loop.tasks).isEmpty();
     }
 
     @Test
-    void clientWritesSupersedeWhatIsHeldAndAreStampedAboveIt() {
+    void clientWriteSupersedesStoredRecordWithHigherTimestamp() {
         write(record(5_000, "a"), 1);
         loop.runAll();
-        Told put = put("b", Context.EMPTY);
-        assertThat(put.heard).containsExactly("stamped");
+        RecordingListener put = put("b", Context.EMPTY);
+        assertThat(put.events).containsExactly("stamped");
         loop.runAll();
-        assertThat(put.heard).containsExactly("stamped", "durable");
-        assertThat(put.stamped.greatest().orElseThrow().hlc()).isGreaterThan(5_000);
-        assertThat(read().heard).containsExactly("values b");
+        assertThat(put.events).containsExactly("stamped", "durable");
+        assertThat(put.assigned.greatest().orElseThrow().hlc()).isGreaterThan(5_000);
+        assertThat(read().events).containsExactly("values b");
         assertThat(discards).isEmpty();
     }
 
     @Test
     void siblingsThatSurviveAreLoadedAndWrittenWithTheNewOne() {
         policy = ConflictPolicy.SIBLINGS;
-        Told first = put("a", Context.EMPTY);
+        RecordingListener first = put("a", Context.EMPTY);
         loop.runAll();
         put("b", Context.EMPTY);
-        Told third = put("c", first.stamped.context());
+        RecordingListener third = put("c", first.assigned.context());
         loop.runAll();
-        assertThat(third.stamped.siblings()).hasSize(2);
-        assertThat(read().heard).containsExactly("values c,b");
+        assertThat(third.assigned.siblings()).hasSize(2);
+        assertThat(read().events).containsExactly("values c,b");
     }
 
     @Test
@@ -452,7 +452,7 @@ class PartitionReplicaTest {
             put("v" + i, Context.EMPTY);
             loop.runAll();
         }
-        assertThat(put("one more", Context.EMPTY).heard).containsExactly("TOO_MANY_SIBLINGS");
+        assertThat(put("one more", Context.EMPTY).events).containsExactly("TOO_MANY_SIBLINGS");
         assertThat(loop.tasks).isEmpty();
     }
 
@@ -460,14 +460,14 @@ class PartitionReplicaTest {
     void aRefusedAppendLeavesTheKeyAsItWas() {
         write(record(5, "a"), 1);
         loop.runAll();
-        store.refusing = Optional.of(Refusal.DISK_FULL);
-        Told refused = put("b", Context.EMPTY);
-        assertThat(refused.heard).containsExactly("DISK_FULL");
-        assertThat(read().heard).containsExactly("values a");
-        store.refusing = Optional.empty();
+        store.immediateRefusal = Optional.of(Refusal.DISK_FULL);
+        RecordingListener refused = put("b", Context.EMPTY);
+        assertThat(refused.events).containsExactly("DISK_FULL");
+        assertThat(read().events).containsExactly("values a");
+        store.immediateRefusal = Optional.empty();
         put("c", Context.EMPTY);
         loop.runAll();
-        assertThat(read().heard).containsExactly("values c");
+        assertThat(read().events).containsExactly("values c");
     }
 
     /**
@@ -475,55 +475,56 @@ class PartitionReplicaTest {
      * its earlier timestamps, so that write must include the refused value.
      */
     @Test
-    void aStampedVersionThatTheDiskRefusedComesWithTheNextOne() {
+    void nextWriteIncludesVersionThatDiskRefused() {
         policy = ConflictPolicy.SIBLINGS;
-        store.refusingLater = Optional.of(Refusal.DISK_FULL);
-        Told first = put("sent, not kept", Context.EMPTY);
+        store.delayedRefusal = Optional.of(Refusal.DISK_FULL);
+        RecordingListener first = put("sent, not kept", Context.EMPTY);
         loop.runAll();
-        assertThat(first.heard).containsExactly("stamped", "DISK_FULL");
-        assertThat(read().heard).containsExactly("nothing");
+        assertThat(first.events).containsExactly("stamped", "DISK_FULL");
+        assertThat(read().events).containsExactly("nothing");
 
-        Told refusedToo = put("sent as well", Context.EMPTY);
+        RecordingListener refusedToo = put("sent as well", Context.EMPTY);
         loop.runAll();
-        assertThat(refusedToo.heard).containsExactly("stamped", "DISK_FULL");
-        store.refusingLater = Optional.empty();
-        Told second = put("kept", Context.EMPTY);
+        assertThat(refusedToo.events).containsExactly("stamped", "DISK_FULL");
+        store.delayedRefusal = Optional.empty();
+        RecordingListener second = put("kept", Context.EMPTY);
         loop.runAll();
 
-        assertThat(second.heard).containsExactly("stamped", "durable");
-        assertThat(values(second.stamped)).contains("sent, not kept", "sent as well", "kept");
-        assertThat(policy.merge(second.stamped, first.stamped).record()).isEqualTo(second.stamped);
-        assertThat(values(policy.merge(first.stamped, second.stamped).record())).contains("sent, not kept");
+        assertThat(second.events).containsExactly("stamped", "durable");
+        assertThat(values(second.assigned)).contains("sent, not kept", "sent as well", "kept");
+        assertThat(policy.merge(second.assigned, first.assigned).record()).isEqualTo(second.assigned);
+        assertThat(values(policy.merge(first.assigned, second.assigned).record()))
+                .contains("sent, not kept");
     }
 
     @Test
-    void aStampedVersionThatTheDiskRefusedIsAcknowledgedToAnotherReplicaOnlyWhenItIsDurable() {
+    void acknowledgesPreviouslyRefusedVersionOnlyOnceDurable() {
         policy = ConflictPolicy.SIBLINGS;
-        store.refusingLater = Optional.of(Refusal.DISK_FULL);
-        Told first = put("sent, not kept", Context.EMPTY);
+        store.delayedRefusal = Optional.of(Refusal.DISK_FULL);
+        RecordingListener first = put("sent, not kept", Context.EMPTY);
         loop.runAll();
-        store.refusingLater = Optional.empty();
+        store.delayedRefusal = Optional.empty();
 
-        Told back = write(first.stamped, 1);
-        assertThat(back.heard).isEmpty();
+        RecordingListener back = write(first.assigned, 1);
+        assertThat(back.events).isEmpty();
         loop.runAll();
-        assertThat(back.heard).containsExactly("durable");
-        assertThat(read().heard).containsExactly("values " + values(first.stamped));
+        assertThat(back.events).containsExactly("durable");
+        assertThat(read().events).containsExactly("values " + values(first.assigned));
     }
 
     @Test
-    void clientsAreRefusedWhenTheDiskRefusedTooManyStampedVersions() {
-        store.refusingLater = Optional.of(Refusal.DISK_FULL);
+    void refusesClientWritesAfterTooManyFailedAppends() {
+        store.delayedRefusal = Optional.of(Refusal.DISK_FULL);
         for (int i = 0; i < KeyChanges.MAX_FAILED_WRITES; i++) {
             replica.coordinateWrite(
                     Key.of("key " + i),
                     new ClientWrite(bytes("v"), Context.EMPTY, Expiry.NEVER, Context.EMPTY),
                     1,
-                    new Told());
+                    new RecordingListener());
         }
         loop.runAll();
-        store.refusingLater = Optional.empty();
-        assertThat(put("one too many", Context.EMPTY).heard).containsExactly("DISK_FULL");
+        store.delayedRefusal = Optional.empty();
+        assertThat(put("one too many", Context.EMPTY).events).containsExactly("DISK_FULL");
     }
 
     /** Returns a ring in which store 1 joins partition 0 through a move that began in the given epoch. */
@@ -544,11 +545,11 @@ class PartitionReplicaTest {
     }
 
     @Test
-    void aJoiningStoreTakesNothingBeforeItsOlderCopyIsGone() {
+    void joiningReplicaRefusesWritesUntilOldDataIsDropped() {
         write(record(5, "older copy"), 1);
         loop.runAll();
         ring = joining(2);
-        assertThat(write(record(6, "b"), 2).heard).containsExactly("CANNOT_SAY");
+        assertThat(write(record(6, "b"), 2).events).containsExactly("CANNOT_SAY");
 
         List<Boolean> begun = new ArrayList<>();
         replica.repair().beginCopy(2, begun::add);
@@ -557,45 +558,45 @@ class PartitionReplicaTest {
         assertThat(replica.repair().keys()).isZero();
         assertThat(replica.repair().copyEpoch()).isEqualTo(2);
 
-        Told taken = write(record(6, "b"), 2);
+        RecordingListener taken = write(record(6, "b"), 2);
         loop.runAll();
-        assertThat(taken.heard).containsExactly("durable");
-        Told read = new Told();
+        assertThat(taken.events).containsExactly("durable");
+        RecordingListener read = new RecordingListener();
         replica.read(KEY, 2, Integer.MAX_VALUE, read);
         loop.runAll();
-        assertThat(read.heard)
+        assertThat(read.events)
                 .as("a joining replica accepts writes but serves no reads")
                 .containsExactly("CANNOT_SAY");
     }
 
     @Test
-    void theCopyOfAnotherMoveIsNoneForThisOne() {
+    void copyBegunForEarlierMoveDoesNotCountForCurrentMove() {
         ring = joining(2);
         replica.repair().beginCopy(2, begun -> {});
         loop.runAll();
         ring = joining(3);
 
-        assertThat(write(record(6, "b"), 3).heard).containsExactly("CANNOT_SAY");
+        assertThat(write(record(6, "b"), 3).events).containsExactly("CANNOT_SAY");
     }
 
     @Test
-    void aMessageOfAnOlderRingIsRefusedOnArrivalAndOnceMoreWhenItsWriteIsDurable() {
-        Told before = write(record(5, "a"), 1);
+    void checksEpochOnArrivalAndAgainWhenWriteIsDurable() {
+        RecordingListener before = write(record(5, "a"), 1);
         ring = ring(2);
-        Told after = write(record(6, "b"), 1);
-        assertThat(after.heard).containsExactly("WRONG_EPOCH");
+        RecordingListener after = write(record(6, "b"), 1);
+        assertThat(after.events).containsExactly("WRONG_EPOCH");
         loop.runAll();
-        assertThat(before.heard).containsExactly("WRONG_EPOCH");
-        assertThat(write(record(7, "c"), 2).heard).isEmpty();
+        assertThat(before.events).containsExactly("WRONG_EPOCH");
+        assertThat(write(record(7, "c"), 2).events).isEmpty();
     }
 
     @Test
-    void aSuspectPartitionTakesWritesButCannotSayWhatItHolds() {
-        store.suspectAll(0);
-        Told written = write(record(5, "a"), 1);
+    void suspectPartitionAcceptsWritesButRefusesReads() {
+        store.markSuspectNow(0);
+        RecordingListener written = write(record(5, "a"), 1);
         loop.runAll();
-        assertThat(written.heard).containsExactly("durable");
-        assertThat(read().heard).containsExactly("CANNOT_SAY");
+        assertThat(written.events).containsExactly("durable");
+        assertThat(read().events).containsExactly("CANNOT_SAY");
         List<Refusal> refusals = new ArrayList<>();
         replica.queryVersion(KEY, 1, dot -> {}, refusals::add);
         assertThat(refusals).containsExactly(Refusal.CANNOT_SAY);
@@ -610,23 +611,23 @@ class PartitionReplicaTest {
     }
 
     @Test
-    void largeRecordsAreAnsweredByDigestWhenOnlySmallOnesAreWanted() {
+    void returnsDigestForRecordAboveSizeLimit() {
         write(record(5, "x".repeat(5_000)), 1);
         loop.runAll();
-        Told told = new Told();
+        RecordingListener told = new RecordingListener();
         replica.read(KEY, 1, 4_096, told);
-        assertThat(told.heard).containsExactly("digest");
+        assertThat(told.events).containsExactly("digest");
     }
 
     @Test
-    void whatTheAskerHoldsIsAnsweredByDigest() {
+    void returnsDigestWhenCallerHasSameRecord() {
         KeyRecord held = record(5, "a");
         write(held, 1);
         loop.runAll();
-        Told told = new Told();
+        RecordingListener told = new RecordingListener();
         replica.read(KEY, 1, 4_096, held.digest(), told);
         replica.read(KEY, 1, 4_096, record(4, "b").digest(), told);
-        assertThat(told.heard).containsExactly("digest", "values a");
+        assertThat(told.events).containsExactly("digest", "values a");
     }
 
     // --- repair ---
@@ -637,38 +638,38 @@ class PartitionReplicaTest {
         assertThat(promises)
                 .as("a promise is made only when it would survive a restart")
                 .isEmpty();
-        pastWaiting.forEach(Runnable::run);
-        pastWaiting.clear();
+        whenPastWaiters.forEach(Runnable::run);
+        whenPastWaiters.clear();
         assertThat(promises).containsExactly(upTo);
     }
 
-    private Told merge(KeyRecord record) {
-        Told told = new Told();
+    private RecordingListener merge(KeyRecord record) {
+        RecordingListener told = new RecordingListener();
         replica.repair().merge(KEY, record, RecordCodec.encode(record), 1, told);
         loop.runAll();
         return told;
     }
 
-    private void repaired(long upTo) {
+    private void raiseWatermark(long upTo) {
         replica.repair().raiseRepairedUpTo(upTo, () -> {});
         loop.runAll();
     }
 
     @Test
-    void aClientsWriteAtOrBelowAPromiseIsRefusedUnlessItIsHeld() {
+    void refusesClientWriteAtOrBelowPromiseUnlessAlreadyStored() {
         KeyRecord held = record(5, "a");
         write(held, 1);
         loop.runAll();
         promise(10);
-        assertThat(write(held, 1).heard).containsExactly("durable");
-        assertThat(write(record(10, "late"), 1).heard).containsExactly("BELOW_WATERMARK");
+        assertThat(write(held, 1).events).containsExactly("durable");
+        assertThat(write(record(10, "late"), 1).events).containsExactly("BELOW_WATERMARK");
         assertThat(belowWatermark).as("a promise alone is no watermark").isZero();
-        repaired(10);
-        assertThat(write(record(9, "late"), 1).heard).containsExactly("BELOW_WATERMARK");
+        raiseWatermark(10);
+        assertThat(write(record(9, "late"), 1).events).containsExactly("BELOW_WATERMARK");
         assertThat(belowWatermark).isEqualTo(1);
-        Told above = write(record(11, "b"), 1);
+        RecordingListener above = write(record(11, "b"), 1);
         loop.runAll();
-        assertThat(above.heard).containsExactly("durable");
+        assertThat(above.events).containsExactly("durable");
     }
 
     @Test
@@ -678,40 +679,40 @@ class PartitionReplicaTest {
         replica.repair().promise(10, promises::add);
         loop.runAll();
         replica.repair().promise(10, promises::add);
-        pastWaiting.forEach(Runnable::run);
+        whenPastWaiters.forEach(Runnable::run);
         assertThat(promises).containsExactly(4L, 10L);
     }
 
     @Test
-    void whatAnotherReplicaHoldsIsTakenBelowAPromiseButNotBelowTheWatermark() {
+    void repairMergesBelowPromiseButNotBelowWatermark() {
         promise(10);
         merge(record(8, "a"));
-        assertThat(read().heard).containsExactly("values a");
-        repaired(10);
-        assertThat(merge(record(9, "late")).heard).containsExactly("durable");
-        assertThat(read().heard)
+        assertThat(read().events).containsExactly("values a");
+        raiseWatermark(10);
+        assertThat(merge(record(9, "late")).events).containsExactly("durable");
+        assertThat(read().events)
                 .as("a collected tombstone may have covered the record")
                 .containsExactly("values a");
-        assertThat(merge(record(11, "b")).heard).containsExactly("durable");
-        assertThat(read().heard).containsExactly("values b");
+        assertThat(merge(record(11, "b")).events).containsExactly("durable");
+        assertThat(read().events).containsExactly("values b");
     }
 
-    private Told mergeGivenUp(KeyRecord record) {
-        Told told = new Told();
+    private RecordingListener mergeFromReplacedMember(KeyRecord record) {
+        RecordingListener told = new RecordingListener();
         replica.mergeFromReplacedMember(KEY, record, RecordCodec.encode(record), 1, told);
         loop.runAll();
         return told;
     }
 
     @Test
-    void ofAStoreThatWasGivenUpOnlyWhatLiesAboveEveryPromiseIsTaken() {
+    void mergesFromReplacedMemberOnlyAbovePromise() {
         promise(10);
-        assertThat(mergeGivenUp(record(10, "late")).heard).containsExactly("durable");
-        assertThat(read().heard)
+        assertThat(mergeFromReplacedMember(record(10, "late")).events).containsExactly("durable");
+        assertThat(read().events)
                 .as("another replica's watermark may already cover the record")
                 .containsExactly("nothing");
-        assertThat(mergeGivenUp(record(11, "a")).heard).containsExactly("durable");
-        assertThat(read().heard).containsExactly("values a");
+        assertThat(mergeFromReplacedMember(record(11, "a")).events).containsExactly("durable");
+        assertThat(read().events).containsExactly("values a");
     }
 
     /**
@@ -719,18 +720,18 @@ class PartitionReplicaTest {
      * superseded on every replica.
      */
     @Test
-    void ofTwoSiblingsOfAStoreThatWasGivenUpNeitherIsTakenWhenOneCountsAsDeleted() {
+    void ignoresRecordOfReplacedMemberIfAnySiblingIsBelowPromise() {
         policy = ConflictPolicy.SIBLINGS;
         promise(10);
         KeyRecord two = policy.merge(record(9, "late"), recordOf(new Actor(3, 1), 12, "b"))
                 .record();
-        assertThat(mergeGivenUp(two).heard).containsExactly("durable");
-        assertThat(read().heard).containsExactly("nothing");
+        assertThat(mergeFromReplacedMember(two).events).containsExactly("durable");
+        assertThat(read().events).containsExactly("nothing");
     }
 
     /** The superseded value may be the only version of the key that the other replicas have. */
     @Test
-    void whatAStoreThatWasGivenUpReplacedStaysWhenItsOwnCountsAsDeleted() {
+    void keepsValueSupersededByReplacedMemberBelowPromise() {
         KeyRecord held = record(5, "kept");
         write(held, 1);
         loop.runAll();
@@ -740,8 +741,8 @@ class PartitionReplicaTest {
                 KeyOwnership.LEADERLESS,
                 List.of(Sibling.tombstone(later)),
                 held.context().merge(Context.of(later)));
-        assertThat(mergeGivenUp(replaces).heard).containsExactly("durable");
-        assertThat(read().heard).containsExactly("values kept");
+        assertThat(mergeFromReplacedMember(replaces).events).containsExactly("durable");
+        assertThat(read().events).containsExactly("values kept");
     }
 
     /**
@@ -749,25 +750,25 @@ class PartitionReplicaTest {
      * earlier timestamps of its actor.
      */
     @Test
-    void whatAGroupDecidedOnceIsNotTakenFromAStoreThatWasGivenUp() {
+    void ignoresOldRaftOwnedRecordFromReplacedMember() {
         write(record(12, "later"), 1);
         loop.runAll();
         promise(10);
-        assertThat(mergeGivenUp(record(9, "old").withOwnership(KeyOwnership.OWNED)).heard)
+        assertThat(mergeFromReplacedMember(record(9, "old").withOwnership(KeyOwnership.OWNED)).events)
                 .containsExactly("durable");
-        assertThat(read().heard).containsExactly("values later");
+        assertThat(read().events).containsExactly("values later");
     }
 
     @Test
-    void aSuspectPartitionRestoresAlsoWhatAStoreThatWasGivenUpHas() {
+    void suspectPartitionMergesFromReplacedMemberBelowPromise() {
         promise(10);
-        store.suspectAll(0);
-        mergeGivenUp(record(9, "a"));
+        store.markSuspectNow(0);
+        mergeFromReplacedMember(record(9, "a"));
         assertThat(replica.repair().digest(KEY)).isEqualTo(record(9, "a").digest());
     }
 
     @Test
-    void aPartitionIsNotEmptyWhileAWriteIsOnItsWay() {
+    void partitionIsNotEmptyWhileWriteIsPending() {
         assertThat(replica.repair().isEmpty()).isTrue();
         write(record(5, "a"), 1);
         assertThat(replica.repair().isEmpty()).isFalse();
@@ -776,21 +777,21 @@ class PartitionReplicaTest {
     }
 
     @Test
-    void aStampThatWaitedForTheDiskIsNotGivenUnderARingThatChangedMeanwhile() {
-        stampsLeft = 0;
-        Told told = put("a", Context.EMPTY);
+    void refusesWriteIfEpochChangesWhileWaitingForReservation() {
+        timestampsLeft = 0;
+        RecordingListener told = put("a", Context.EMPTY);
         ring = ring(2);
-        stampsLeft = 1;
-        stampWaiting.forEach(Runnable::run);
+        timestampsLeft = 1;
+        timestampWaiters.forEach(Runnable::run);
         loop.runAll();
-        assertThat(told.heard).containsExactly("WRONG_EPOCH");
+        assertThat(told.events).containsExactly("WRONG_EPOCH");
         assertThat(replica.repair().isEmpty()).as("nothing was appended").isTrue();
     }
 
     @Test
-    void aSuspectPartitionRestoresWhatLiesBelowTheWatermark() {
-        repaired(10);
-        store.suspectAll(0);
+    void suspectPartitionMergesRecordsBelowWatermark() {
+        raiseWatermark(10);
+        store.markSuspectNow(0);
         merge(record(9, "a"));
         assertThat(replica.repair().digest(KEY)).isEqualTo(record(9, "a").digest());
     }
@@ -798,16 +799,16 @@ class PartitionReplicaTest {
     @Test
     void siblingsBelowTheWatermarkAreDroppedOneByOne() {
         policy = ConflictPolicy.SIBLINGS;
-        repaired(10);
+        raiseWatermark(10);
         KeyRecord two = policy.merge(record(9, "late"), recordOf(new Actor(3, 1), 12, "b"))
                 .record();
         assertThat(two.siblings()).hasSize(2);
         merge(two);
-        assertThat(read().heard).containsExactly("values b");
+        assertThat(read().events).containsExactly("values b");
     }
 
     @Test
-    void theTreeFollowsWhatIsDurable() {
+    void merkleTreeReflectsOnlyDurableRecords() {
         write(record(5, "a"), 1);
         loop.runAll();
         assertThat(replica.repair().buildTree(1_000)).isTrue();
@@ -829,13 +830,13 @@ class PartitionReplicaTest {
         loop.runAll();
         replica.repair().buildTree(1_000);
         assertThat(replica.repair().tombstones()).isEqualTo(1);
-        repaired(19);
+        raiseWatermark(19);
         assertThat(replica.repair().collect(Optional.empty(), 100).keys()).isZero();
-        repaired(20);
+        raiseWatermark(20);
         assertThat(replica.repair().collect(Optional.empty(), 100).keys()).isEqualTo(1);
         assertThat(replica.repair().tree().root()).isZero();
         assertThat(replica.repair().digest(KEY)).isZero();
-        assertThat(merge(record(15, "ghost")).heard).containsExactly("durable");
+        assertThat(merge(record(15, "ghost")).events).containsExactly("durable");
         assertThat(replica.repair().digest(KEY)).as("no resurrection").isZero();
     }
 
@@ -864,7 +865,7 @@ class PartitionReplicaTest {
     }
 
     @Test
-    void aRecordWhoseBytesAreBadIsWrittenAgainAlthoughItsDotsAreHeld() {
+    void rewritesDamagedRecordAlthoughItsDotsAreKnown() {
         KeyRecord held = record(5, "a");
         write(held, 1);
         loop.runAll();
@@ -892,46 +893,48 @@ class PartitionReplicaTest {
         loop.runAll();
         assertThat(restore(one, 0)).containsExactly("CANNOT_SAY");
         assertThat(restore(replica.repair().mergeRecords(one, other), 0)).containsExactly("restored");
-        Told read = read();
+        RecordingListener read = read();
         loop.runAll();
-        assertThat(read.heard).containsExactly("values b,a");
+        assertThat(read.events).containsExactly("values b,a");
     }
 
     /** ADR 18: a hint may still hold the lost dot, and the context of a later write by this store would cover it. */
     @Test
-    void whoGaveUpItsOwnDotStampsNothingOnTheKeyUntilItIsGivenBack() {
+    void storeThatLostItsOwnDotRefusesClientWritesUntilDotIsRecovered() {
         policy = ConflictPolicy.SIBLINGS;
-        Told first = put("a", Context.EMPTY);
+        RecordingListener first = put("a", Context.EMPTY);
         loop.runAll();
-        assertThat(restore(KeyRecord.EMPTY, first.stamped.greatestHlc())).containsExactly("lost");
+        assertThat(restore(KeyRecord.EMPTY, first.assigned.greatestHlc())).containsExactly("lost");
         assertThat(replica.repair().digest(KEY)).as("the key is absent").isZero();
-        assertThat(store.stampsForgotten()).isTrue();
-        Told refused = put("b", Context.EMPTY);
+        assertThat(store.writesDiscarded()).isTrue();
+        RecordingListener refused = put("b", Context.EMPTY);
         loop.runAll();
-        assertThat(refused.heard).containsExactly("CANNOT_SAY");
+        assertThat(refused.events).containsExactly("CANNOT_SAY");
 
-        assertThat(merge(first.stamped).heard).containsExactly("durable");
-        Told again = put("b", Context.EMPTY);
+        assertThat(merge(first.assigned).events).containsExactly("durable");
+        RecordingListener again = put("b", Context.EMPTY);
         loop.runAll();
-        assertThat(again.stamped.siblings()).as("the recovered sibling is kept").hasSize(2);
+        assertThat(again.assigned.siblings())
+                .as("the recovered sibling is kept")
+                .hasSize(2);
     }
 
     @Test
-    void whatOthersHoldTakesThePlaceOfALostRecord() {
+    void replacesLostRecordWithOlderVersionFromPeers() {
         write(record(9, "new"), 1);
         loop.runAll();
         assertThat(restore(record(5, "old"), 9)).containsExactly("lost");
-        Told read = read();
+        RecordingListener read = read();
         loop.runAll();
-        assertThat(read.heard).containsExactly("values old");
-        assertThat(store.stampsForgotten())
+        assertThat(read.events).containsExactly("values old");
+        assertThat(store.writesDiscarded())
                 .as("the lost dot belonged to another store")
                 .isFalse();
-        assertThat(put("own", Context.EMPTY).heard).contains("stamped");
+        assertThat(put("own", Context.EMPTY).events).contains("stamped");
     }
 
     @Test
-    void anIndexThatShowsNoMetadataIsBuiltAnewAndThePartitionCannotSayMeanwhile() {
+    void malformedIndexMetadataRefusesRequestsUntilRebuilt() {
         KeyRecord record = new KeyRecord(
                 KeyOwnership.LEADERLESS,
                 List.of(Sibling.value(new Dot(5, OTHER), new byte[1])),
@@ -939,22 +942,22 @@ class PartitionReplicaTest {
         byte[] encoded = RecordCodec.encode(record);
         store.append(0, KEY, new byte[] {1, 2, 3}, encoded, 5, result -> {});
         loop.runAll();
-        Told told = new Told();
+        RecordingListener told = new RecordingListener();
         replica.read(KEY, 1, Integer.MAX_VALUE, told);
-        replica.queryVersion(KEY, 1, dot -> told.heard.add("dot"), told::refused);
+        replica.queryVersion(KEY, 1, dot -> told.events.add("dot"), told::refused);
         replica.write(KEY, record, encoded, 1, told);
         assertThat(replica.repair().buildTree(10)).isFalse();
-        assertThat(told.heard).containsExactly("RECOVERING", "RECOVERING", "RECOVERING");
+        assertThat(told.events).containsExactly("RECOVERING", "RECOVERING", "RECOVERING");
 
         store.append(0, KEY, RecordCodec.encode(record.meta()), encoded, 5, result -> {});
         loop.runAll();
-        store.rebuilt(0);
-        replica.queryVersion(KEY, 1, dot -> told.heard.add("dot"), told::refused);
-        assertThat(told.heard).endsWith("dot");
+        store.finishRebuild(0);
+        replica.queryVersion(KEY, 1, dot -> told.events.add("dot"), told::refused);
+        assertThat(told.events).endsWith("dot");
     }
 
     @Test
-    void aPageOfKeysThatMeetsNoMetadataIsRefusedAndTheIndexBuiltAnew() {
+    void refusesKeyScanOverMalformedIndexMetadata() {
         store.append(0, KEY, new byte[] {1, 2, 3}, new byte[1], 5, result -> {});
         loop.runAll();
         assertThat(replica.find(Optional.empty(), 10, 1)).isEqualTo(new FoundKeys.Refused(Refusal.RECOVERING));
@@ -962,7 +965,7 @@ class PartitionReplicaTest {
     }
 
     @Test
-    void aStoredRecordThatIsNoneIsKnownAsDamagedAndFetchedFromOthers() {
+    void queuesMalformedStoredRecordForRepair() {
         KeyRecord record = new KeyRecord(
                 KeyOwnership.LEADERLESS,
                 List.of(Sibling.value(new Dot(5, OTHER), new byte[1])),
@@ -974,10 +977,10 @@ class PartitionReplicaTest {
                 KeyOwnership.LEADERLESS,
                 List.of(Sibling.value(new Dot(6, THIRD), new byte[1])),
                 Context.of(new Dot(6, THIRD)));
-        Told told = new Told();
+        RecordingListener told = new RecordingListener();
         replica.write(KEY, beside, RecordCodec.encode(beside), 1, told);
         loop.runAll();
-        assertThat(told.heard).containsExactly("CANNOT_SAY");
+        assertThat(told.events).containsExactly("CANNOT_SAY");
         assertThat(replica.repair().corrupt().take()).isEqualTo(KEY);
     }
 
@@ -1004,14 +1007,14 @@ class PartitionReplicaTest {
 
     @Test
     void aFencedKeyRefusesTheWriteBackOfARead() {
-        replica.stateMachine().fence(KEY, 1, new Told());
+        replica.stateMachine().fence(KEY, 1, new RecordingListener());
         loop.runAll();
         KeyRecord record = record(5_000, "a");
-        Told writtenBack = new Told();
+        RecordingListener writtenBack = new RecordingListener();
 
         replica.writeBack(KEY, record, RecordCodec.encode(record), 1, true, writtenBack);
         loop.runAll();
 
-        assertThat(writtenBack.heard).containsExactly("OWNED");
+        assertThat(writtenBack.events).containsExactly("OWNED");
     }
 }

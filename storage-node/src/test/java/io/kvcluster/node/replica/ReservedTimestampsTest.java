@@ -19,14 +19,14 @@ class ReservedTimestampsTest {
     private static final long FLOOR = Hlc.of(1_000, 0);
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
     private final Loop loop = new QueueLoop();
     private final MemoryRecordStore store = new MemoryRecordStore(loop, FLOOR);
     private long wallMillis = 1_000;
     private long observed = FLOOR;
-    private long given = FLOOR;
+    private long lastIssued = FLOOR;
     private @Nullable Ring ring = Ring.require(TestRings.first("a", "b", "c"));
-    private final ReservedTimestamps stamps = new ReservedTimestamps(
+    private final ReservedTimestamps timestamps = new ReservedTimestamps(
             new HlcClock(() -> wallMillis, FLOOR),
             new Actor(1, 1),
             store,
@@ -42,12 +42,12 @@ class ReservedTimestampsTest {
 
         @Override
         public long greatest() {
-            return Math.max(observed, given);
+            return Math.max(observed, lastIssued);
         }
 
         @Override
         public void recordIssued(long stamp) {
-            given = Math.max(given, stamp);
+            lastIssued = Math.max(lastIssued, stamp);
         }
 
         @Override
@@ -91,63 +91,63 @@ class ReservedTimestampsTest {
     }
 
     @Test
-    void aStampWaitsForTheFirstReservation() {
-        stamps.whenReady(0, () -> heard.add("ready"));
-        assertThat(heard).isEmpty();
+    void timestampWaitsForFirstReservation() {
+        timestamps.whenReady(0, () -> events.add("ready"));
+        assertThat(events).isEmpty();
         runAll();
-        assertThat(heard).containsExactly("ready");
-        assertThat(stamps.next(0).orElseThrow().hlc()).isGreaterThan(FLOOR).isLessThanOrEqualTo(store.reservedHlc);
+        assertThat(events).containsExactly("ready");
+        assertThat(timestamps.next(0).orElseThrow().hlc()).isGreaterThan(FLOOR).isLessThanOrEqualTo(store.reservedHlc);
     }
 
     @Test
-    void whatLiesBelowTheReservationOfAnEarlierLifeIsPastForGood() {
-        stamps.whenPast(FLOOR, () -> heard.add("past"));
-        assertThat(heard).containsExactly("past");
+    void whenPastCompletesImmediatelyUpToRecoveredFloor() {
+        timestamps.whenPast(FLOOR, () -> events.add("past"));
+        assertThat(events).containsExactly("past");
     }
 
     @Test
-    void theClockIsPastForGoodOnlyWhenAReservationAboveIsDurable() {
+    void whenPastWaitsForDurableHigherReservation() {
         long expiry = Hlc.of(9_000, 0);
-        stamps.whenPast(expiry, () -> heard.add("past with " + (store.reservedHlc > expiry)));
-        assertThat(heard).isEmpty();
+        timestamps.whenPast(expiry, () -> events.add("past with " + (store.reservedHlc > expiry)));
+        assertThat(events).isEmpty();
         assertThat(observed)
                 .as("the clock advances immediately, so no later frame carries a lower timestamp")
                 .isEqualTo(expiry);
         runAll();
-        assertThat(heard).containsExactly("past with true");
-        assertThat(stamps.now()).isGreaterThanOrEqualTo(expiry);
+        assertThat(events).containsExactly("past with true");
+        assertThat(timestamps.now()).isGreaterThanOrEqualTo(expiry);
     }
 
     @Test
-    void aClockThatIsPastForGoodNeedsNoSecondReservation() {
+    void repeatedWhenPastNeedsNoSecondReservation() {
         long expiry = Hlc.of(9_000, 0);
-        stamps.whenPast(expiry, () -> heard.add("first"));
+        timestamps.whenPast(expiry, () -> events.add("first"));
         runAll();
-        stamps.whenPast(expiry, () -> heard.add("second"));
-        assertThat(heard).containsExactly("first", "second");
+        timestamps.whenPast(expiry, () -> events.add("second"));
+        assertThat(events).containsExactly("first", "second");
         assertThat(tasks).isEmpty();
     }
 
     @Test
-    void stampsEndWithTheIndexOfTheMemberAndThereIsNoneWithoutOne() {
-        stamps.whenReady(0, () -> heard.add("ready"));
+    void timestampSuffixIsMemberIndexAndNonMemberGetsNoTimestamp() {
+        timestamps.whenReady(0, () -> events.add("ready"));
         runAll();
-        assertThat(stamps.next(0).orElseThrow().hlc() % Hlc.SUFFIXES).isEqualTo(2);
+        assertThat(timestamps.next(0).orElseThrow().hlc() % Hlc.SUFFIXES).isEqualTo(2);
         ring = Ring.require(TestRings.first("a", "b"));
-        assertThat(stamps.next(0)).isEmpty();
+        assertThat(timestamps.next(0)).isEmpty();
     }
 
     @Test
-    void theStampsOfAnotherLoopNeedNotBeExceeded() {
-        stamps.whenReady(0, () -> heard.add("ready"));
+    void timestampsNeedNotExceedThoseOfOtherLoops() {
+        timestamps.whenReady(0, () -> events.add("ready"));
         runAll();
         long ofTheOther = Hlc.of(1_200, 0);
-        given = ofTheOther;
-        assertThat(stamps.next(0).orElseThrow().hlc()).isLessThan(ofTheOther);
-        assertThat(stamps.now())
+        lastIssued = ofTheOther;
+        assertThat(timestamps.next(0).orElseThrow().hlc()).isLessThan(ofTheOther);
+        assertThat(timestamps.now())
                 .as("the current time includes other loops' timestamps")
                 .isEqualTo(ofTheOther);
         observed = ofTheOther;
-        assertThat(stamps.next(0).orElseThrow().hlc()).isGreaterThan(ofTheOther);
+        assertThat(timestamps.next(0).orElseThrow().hlc()).isGreaterThan(ofTheOther);
     }
 }

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 
 class TimestampSuffixTest {
     private @Nullable Ring ring;
-    private final TimestampSuffix ending = new TimestampSuffix(() -> ring, TestRings.storeId("b"));
+    private final TimestampSuffix suffix = new TimestampSuffix(() -> ring, TestRings.storeId("b"));
 
     private static Ring withIndex(int index) {
         RingTable first = TestRings.first("a", "b");
-        RingTable.Builder table = TestRings.follow(first);
+        RingTable.Builder table = TestRings.nextBuilder(first);
         table.setMembers(1, first.getMembers(1).toBuilder().setIndex(index));
         for (int p = 0; p < table.getPartitionsCount(); p++) {
             table.setPartitions(
@@ -26,30 +26,30 @@ class TimestampSuffixTest {
                             .addReplicas(0)
                             .addReplicas(index));
         }
-        return Ring.require(TestRings.sealed(table));
+        return Ring.require(TestRings.withHash(table));
     }
 
     @Test
-    void isTheIndexAmongTheMembersOfTheRingInUse() {
-        assertThat(ending.current()).isEmpty();
+    void suffixFollowsMemberIndexInCurrentRing() {
+        assertThat(suffix.current()).isEmpty();
         ring = withIndex(1);
-        assertThat(ending.current()).hasValue(1);
+        assertThat(suffix.current()).hasValue(1);
         ring = withIndex(1_023);
-        assertThat(ending.current())
+        assertThat(suffix.current())
                 .as("replaced and rejoined with a new index")
                 .hasValue(1_023);
         ring = withIndex(3 * 1_024 + 7);
-        assertThat(ending.current()).hasValue(7);
+        assertThat(suffix.current()).hasValue(7);
     }
 
     @Test
-    void thereIsNoneForAStoreThatTheRingDoesNotName() {
+    void storeOutsideRingHasNoSuffix() {
         ring = Ring.require(TestRings.first("a", "c"));
-        assertThat(ending.current()).isEmpty();
+        assertThat(suffix.current()).isEmpty();
     }
 
     @Test
-    void ringAndStampsCountEndingsAlike() {
+    void ringAndHlcAgreeOnNumberOfSuffixes() {
         assertThat(MemberIndexes.TIMESTAMP_SUFFIXES).isEqualTo(Hlc.SUFFIXES);
     }
 }

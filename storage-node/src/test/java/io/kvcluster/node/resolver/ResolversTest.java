@@ -23,8 +23,8 @@ class ResolversTest {
     private final List<Runnable> timers = new ArrayList<>();
     private final ArrayDeque<Runnable> work = new ArrayDeque<>();
     private int queue = 100;
-    private final List<String> heard = new ArrayList<>();
-    private final List<String> told = new ArrayList<>();
+    private final List<String> results = new ArrayList<>();
+    private final List<String> recordedEvents = new ArrayList<>();
     private Merge merge = (left, right) -> left + right;
 
     private interface Merge {
@@ -89,12 +89,12 @@ class ResolversTest {
     private final ResolverEvents events = new ResolverEvents() {
         @Override
         public void resolved(int values) {
-            told.add("resolved " + values);
+            recordedEvents.add("resolved " + values);
         }
 
         @Override
         public void failed(Failure why) {
-            told.add(why.name());
+            recordedEvents.add(why.name());
         }
     };
 
@@ -109,7 +109,7 @@ class ResolversTest {
         for (String value : values) {
             given.add(value.getBytes(StandardCharsets.UTF_8));
         }
-        resolvers.resolve(name, KEY, given, loop, result -> heard.add(result == null ? "none" : text(result)));
+        resolvers.resolve(name, KEY, given, loop, result -> results.add(result == null ? "none" : text(result)));
         assertThat(given.stream().map(ResolversTest::text)).containsExactly(values);
         assertThat(text(KEY.bytes())).isEqualTo("k");
     }
@@ -127,85 +127,85 @@ class ResolversTest {
     }
 
     @Test
-    void allValuesAreMergedOnTheWorkerAndToldOnTheLoop() {
+    void valuesAreMergedOnTheWorkerAndDeliveredOnTheLoop() {
         resolve("test", "a", "b", "c");
-        assertThat(heard).isEmpty();
+        assertThat(results).isEmpty();
         runWork();
-        assertThat(heard).isEmpty();
+        assertThat(results).isEmpty();
         runPosted();
-        assertThat(heard).containsExactly("abc");
-        assertThat(told).containsExactly("resolved 3");
+        assertThat(results).containsExactly("abc");
+        assertThat(recordedEvents).containsExactly("resolved 3");
         assertThat(timers).isEmpty();
     }
 
     @Test
-    void whatTheResolverDoesToItsArgumentsHarmsNobody() {
+    void aResolverThatMutatesItsArgumentsDoesNotAffectTheCaller() {
         resolve("test", "a", "b");
         runWork();
         runPosted();
         resolve("test", "a", "b");
         runWork();
         runPosted();
-        assertThat(heard).containsExactly("ab", "ab");
+        assertThat(results).containsExactly("ab", "ab");
     }
 
     @Test
-    void oneThatIsNotThereGivesNone() {
+    void aMissingResolverYieldsNoResult() {
         resolve("other", "a", "b");
-        assertThat(heard).containsExactly("none");
-        assertThat(told).containsExactly("MISSING");
+        assertThat(results).containsExactly("none");
+        assertThat(recordedEvents).containsExactly("MISSING");
     }
 
     @Test
-    void oneThatThrowsGivesNone() {
+    void aThrowingResolverYieldsNoResult() {
         merge = (_, _) -> {
             throw new StackOverflowError();
         };
         resolve("test", "a", "b");
         runWork();
         runPosted();
-        assertThat(heard).containsExactly("none");
-        assertThat(told).containsExactly("THREW");
+        assertThat(results).containsExactly("none");
+        assertThat(recordedEvents).containsExactly("THREW");
     }
 
     @Test
-    void aResultLargerThanAValueGivesNone() {
+    void anOversizedMergeYieldsNoResult() {
         merge = (_, _) -> "x".repeat(Limits.VALUE_BYTES + 1);
         resolve("test", "a", "b");
         runWork();
         runPosted();
-        assertThat(told).containsExactly("TOO_LARGE");
-        assertThat(heard).containsExactly("none");
+        assertThat(recordedEvents).containsExactly("TOO_LARGE");
+        assertThat(results).containsExactly("none");
     }
 
     @Test
-    void oneThatIsTooSlowGivesNoneAtTheLimitAndItsLateResultIsNotHeard() {
+    void aSlowResolverTimesOutAndItsLateResultIsIgnored() {
         resolve("test", "a", "b");
         timers.removeFirst().run();
-        assertThat(heard).containsExactly("none");
+        assertThat(results).containsExactly("none");
         runWork();
         runPosted();
-        assertThat(heard).containsExactly("none");
-        assertThat(told).containsExactly("TOO_SLOW");
+        assertThat(results).containsExactly("none");
+        assertThat(recordedEvents).containsExactly("TOO_SLOW");
     }
 
     @Test
-    void aFullQueueGivesNoneAtOnce() {
+    void aFullQueueYieldsNoResultImmediately() {
         queue = 1;
         resolve("test", "a", "b");
         resolve("test", "c", "d");
-        assertThat(heard).containsExactly("none");
-        assertThat(told).containsExactly("BUSY");
+        assertThat(results).containsExactly("none");
+        assertThat(recordedEvents).containsExactly("BUSY");
     }
 
     @Test
-    void whenEveryThreadIsHeldByACallThatDoesNotEndNobodyWaitsForTheLimit() {
-        List<Integer> heardInside = new ArrayList<>();
+    void callsFailImmediatelyWhenAllThreadsAreStuck() {
+        List<Integer> nestedCalls = new ArrayList<>();
         merge = (left, right) -> {
             // The time limit expires while this call runs.
             timers.removeFirst().run();
-            if (heardInside.size() < Resolvers.THREADS - 1) {
-                heardInside.add(1);
+            if (nestedCalls.size() < Resolvers.THREADS - 1) {
+                nestedCalls.add(1);
                 resolve("test", "c", "d");
                 work.poll().run();
             } else {
@@ -215,12 +215,12 @@ class ResolversTest {
         };
         resolve("test", "a", "b");
         work.poll().run();
-        assertThat(told).containsExactly("TOO_SLOW", "TOO_SLOW", "BUSY");
-        assertThat(heard).containsExactly("none", "none", "none");
+        assertThat(recordedEvents).containsExactly("TOO_SLOW", "TOO_SLOW", "BUSY");
+        assertThat(results).containsExactly("none", "none", "none");
         merge = (left, right) -> left + right;
         resolve("test", "g", "h");
         runWork();
         runPosted();
-        assertThat(heard).last().isEqualTo("gh");
+        assertThat(results).last().isEqualTo("gh");
     }
 }

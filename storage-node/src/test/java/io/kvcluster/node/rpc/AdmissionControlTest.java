@@ -22,7 +22,7 @@ class AdmissionControlTest {
     }
 
     @Test
-    void bytesBeyondTheLimitAreRefusedAndThoseOfARequestComeBackWithIt() {
+    void bytesBeyondTheLimitAreRefusedUntilARequestReleasesItsBytes() {
         admission.tryAdmit();
         assertThat(admission.tryReserveBytes(RpcLimits.BODY_BYTES)).isTrue();
         assertThat(admission.tryReserveBytes(1)).isFalse();
@@ -33,7 +33,7 @@ class AdmissionControlTest {
     }
 
     @Test
-    void closingEndsWhenTheLastRequestLeaves() throws InterruptedException {
+    void closingCompletesWhenTheLastRequestIsReleased() throws InterruptedException {
         admission.tryAdmit();
         admission.close();
         assertThat(admission.tryAdmit()).isEqualTo(AdmissionControl.Decision.CLOSED);
@@ -44,7 +44,7 @@ class AdmissionControlTest {
     }
 
     @Test
-    void closingAnIdleOneEndsAtOnce() throws InterruptedException {
+    void closingCompletesImmediatelyWhenIdle() throws InterruptedException {
         admission.close();
         assertThat(admission.awaitIdle(Duration.ZERO)).isTrue();
     }

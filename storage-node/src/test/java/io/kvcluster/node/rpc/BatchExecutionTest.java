@@ -23,20 +23,20 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 class BatchExecutionTest {
-    private final AtomicReference<List<Outcome>> heard = new AtomicReference<>();
+    private final AtomicReference<List<Outcome>> result = new AtomicReference<>();
 
     @Test
-    void outcomesAreInTheOrderOfTheCommandsWhateverOrderTheyCameIn() {
+    void outcomesFollowCommandOrderRegardlessOfCompletionOrder() {
         List<Runnable> answers = new ArrayList<>();
         BatchExecution.start(
-                (command, done) -> answers.add(() -> done.accept(outcomeOf(command))), gets(5), heard::set);
+                (command, done) -> answers.add(() -> done.accept(outcomeOf(command))), gets(5), result::set);
         assertThat(answers).hasSize(5);
         answers.reversed().forEach(Runnable::run);
         assertThat(versions()).containsExactly(0L, 1L, 2L, 3L, 4L);
     }
 
     @Test
-    void noMoreThanAWindowIsUnderWayAtOnce() {
+    void atMostOneWindowOfCommandsIsInFlight() {
         Queue<Runnable> answers = new ArrayDeque<>();
         AtomicInteger started = new AtomicInteger();
         BatchExecution.start(
@@ -45,7 +45,7 @@ class BatchExecutionTest {
                     answers.add(() -> done.accept(outcomeOf(command)));
                 },
                 gets(200),
-                heard::set);
+                result::set);
         assertThat(started).hasValue(RpcLimits.BATCH_WINDOW);
         for (int i = 1; i <= 200; i++) {
             answers.remove().run();
@@ -55,40 +55,40 @@ class BatchExecutionTest {
     }
 
     @Test
-    void answersThatComeBeforeHandleReturnsDoNotDeepenTheStack() {
-        BatchExecution.start((command, done) -> done.accept(outcomeOf(command)), gets(100_000), heard::set);
+    void synchronousCompletionsDoNotGrowTheStack() {
+        BatchExecution.start((command, done) -> done.accept(outcomeOf(command)), gets(100_000), result::set);
         assertThat(versions()).hasSize(100_000).isSorted();
     }
 
     @RepeatedTest(20)
-    void answersMayComeOnManyThreadsAtOnce() {
+    void commandsMayCompleteConcurrently() {
         try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
             AtomicInteger times = new AtomicInteger();
             Consumer<List<Outcome>> once = outcomes -> {
                 times.incrementAndGet();
-                heard.set(outcomes);
+                result.set(outcomes);
             };
             BatchExecution.start(
                     (command, done) -> threads.execute(() -> done.accept(outcomeOf(command))), gets(1_000), once);
-            await().until(() -> heard.get() != null);
+            await().until(() -> result.get() != null);
             assertThat(versions()).hasSize(1_000).isSorted();
             assertThat(times).hasValue(1);
         }
     }
 
     @Test
-    void whatTheReadsReturnTogetherIsBounded() {
+    void theTotalSizeOfReadResultsIsBounded() {
         AtomicInteger asked = new AtomicInteger();
         var value = new Outcome.Version(1, new byte[Limits.VALUE_BYTES], false);
         BatchExecution.start(
                 (command, done) -> {
                     asked.incrementAndGet();
-                    done.accept(new Outcome.Read(List.of(value), new byte[0], MapHandler.SERVICE));
+                    done.accept(new Outcome.Read(List.of(value), new byte[0], MapHandler.SERVING_INFO));
                 },
                 gets(Limits.BATCH_OPERATIONS),
-                heard::set);
-        assertThat(heard.get().subList(0, 4)).allMatch(Outcome.Read.class::isInstance);
-        assertThat(heard.get().subList(4, 1_000))
+                result::set);
+        assertThat(result.get().subList(0, 4)).allMatch(Outcome.Read.class::isInstance);
+        assertThat(result.get().subList(4, 1_000))
                 .allMatch(outcome -> outcome instanceof Outcome.NotApplied refused
                         && refused.reason() == Reason.BATCH_TOO_LARGE
                         && refused.message().contains("4194304"));
@@ -96,19 +96,19 @@ class BatchExecutionTest {
     }
 
     @Test
-    void anEmptyBatchIsABug() {
-        assertThatThrownBy(() -> BatchExecution.start((_, _) -> {}, List.of(), heard::set))
+    void anEmptyBatchThrows() {
+        assertThatThrownBy(() -> BatchExecution.start((_, _) -> {}, List.of(), result::set))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     private List<Long> versions() {
-        return heard.get().stream()
+        return result.get().stream()
                 .map(outcome -> ((Outcome.Applied) outcome).version())
                 .toList();
     }
 
     private static Outcome outcomeOf(Command command) {
-        return new Outcome.Applied(Long.parseLong(command.key().toString()), new byte[0], MapHandler.SERVICE);
+        return new Outcome.Applied(Long.parseLong(command.key().toString()), new byte[0], MapHandler.SERVING_INFO);
     }
 
     private static List<Command> gets(int count) {

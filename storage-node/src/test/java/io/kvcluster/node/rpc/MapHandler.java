@@ -25,73 +25,74 @@ import java.util.function.Function;
  * later or never respond.
  */
 public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
-    public static final Outcome.ServingInfo SERVICE = new Outcome.ServingInfo("demo-0", ConsistencyLevel.QUORUM, 2, 7);
+    public static final Outcome.ServingInfo SERVING_INFO =
+            new Outcome.ServingInfo("demo-0", ConsistencyLevel.QUORUM, 2, 7);
 
     public final Map<Key, byte[]> values = new ConcurrentHashMap<>();
-    public final Queue<Command> seen = new ConcurrentLinkedQueue<>();
+    public final Queue<Command> receivedCommands = new ConcurrentLinkedQueue<>();
     private final AtomicLong versions = new AtomicLong(1L << 60);
     private volatile BiConsumer<Command, Consumer<Outcome>> behaviour = this::serve;
 
     @Override
     public void handle(Command command, Consumer<Outcome> done) {
-        seen.add(command);
+        receivedCommands.add(command);
         behaviour.accept(command, done);
     }
 
     /** All keys are in partition 0. This node is not a replica of any other partition. */
     @Override
-    public void list(KeyLister.Query question, Consumer<KeyLister.Result> done) {
-        if (question.partition() > 0) {
+    public void list(KeyLister.Query query, Consumer<KeyLister.Result> done) {
+        if (query.partition() > 0) {
             done.accept(new KeyLister.Result.Refused(new Outcome.NotApplied(Reason.NOT_A_REPLICA, false, "no copy")));
             return;
         }
         List<Key> following = values.keySet().stream()
                 .sorted((a, b) -> Arrays.compareUnsigned(a.bytes(), b.bytes()))
-                .filter(key -> question.after().isEmpty()
+                .filter(key -> query.after().isEmpty()
                         || Arrays.compareUnsigned(
-                                        key.bytes(), question.after().get().bytes())
+                                        key.bytes(), query.after().get().bytes())
                                 > 0)
                 .toList();
         done.accept(new KeyLister.Result.Page(
-                following.subList(0, Math.min(question.limit(), following.size())),
+                following.subList(0, Math.min(query.limit(), following.size())),
                 List.of(),
-                following.size() <= question.limit(),
+                following.size() <= query.limit(),
                 7,
                 new KeyLister.Source("00000000000000a1", 7, false, false)));
     }
 
     /** A full page always has a continuation key, even if no live key follows, as when the next key is deleted. */
     @Override
-    public void find(KeyFinder.Query question, Consumer<KeyFinder.Result> done) {
+    public void find(KeyFinder.Query query, Consumer<KeyFinder.Result> done) {
         List<Key> found = values.keySet().stream()
                 .sorted()
-                .filter(key -> Arrays.equals(Arrays.copyOf(key.bytes(), question.prefix().length), question.prefix()))
-                .filter(key -> question.after().isEmpty()
-                        || key.compareTo(question.after().get()) > 0)
-                .limit(question.limit())
+                .filter(key -> Arrays.equals(Arrays.copyOf(key.bytes(), query.prefix().length), query.prefix()))
+                .filter(key ->
+                        query.after().isEmpty() || key.compareTo(query.after().get()) > 0)
+                .limit(query.limit())
                 .toList();
         done.accept(new KeyFinder.Result.Page(
-                found, found.size() < question.limit() ? Optional.empty() : Optional.of(found.getLast()), 7));
+                found, found.size() < query.limit() ? Optional.empty() : Optional.of(found.getLast()), 7));
     }
 
-    public void answer(Outcome outcome) {
+    public void respondWith(Outcome outcome) {
         behaviour = (_, done) -> done.accept(outcome);
     }
 
-    public void behave(BiConsumer<Command, Consumer<Outcome>> how) {
+    public void handleWith(BiConsumer<Command, Consumer<Outcome>> how) {
         behaviour = how;
     }
 
     public void reset() {
         behaviour = this::serve;
-        seen.clear();
+        receivedCommands.clear();
         values.clear();
     }
 
     /** Overrides the outcome of each command for which the function returns a non-null value. */
-    public void when(Function<Command, Outcome> usual) {
+    public void overrideOutcome(Function<Command, Outcome> override) {
         behaviour = (command, done) -> {
-            Outcome outcome = usual.apply(command);
+            Outcome outcome = override.apply(command);
             if (outcome == null) {
                 serve(command, done);
             } else {
@@ -106,19 +107,19 @@ public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
                     case Command.Get get -> {
                         byte[] value = values.get(get.key());
                         yield value == null
-                                ? new Outcome.Read(List.of(), new byte[] {9, 9}, SERVICE)
+                                ? new Outcome.Read(List.of(), new byte[] {9, 9}, SERVING_INFO)
                                 : new Outcome.Read(
                                         List.of(new Outcome.Version(1L << 60, value, false)),
                                         new byte[] {1, 2},
-                                        SERVICE);
+                                        SERVING_INFO);
                     }
                     case Command.Put put -> {
                         values.put(put.key(), put.value());
-                        yield new Outcome.Applied(versions.incrementAndGet(), new byte[] {1, 2}, SERVICE);
+                        yield new Outcome.Applied(versions.incrementAndGet(), new byte[] {1, 2}, SERVING_INFO);
                     }
                     case Command.Delete delete -> {
                         values.remove(delete.key());
-                        yield new Outcome.Applied(versions.incrementAndGet(), new byte[] {3}, SERVICE);
+                        yield new Outcome.Applied(versions.incrementAndGet(), new byte[] {3}, SERVING_INFO);
                     }
                 });
     }

@@ -23,52 +23,52 @@ class ResponseMemoryTest {
             return nanos;
         }
     });
-    private final List<String> cut = new ArrayList<>();
+    private final List<String> disconnected = new ArrayList<>();
 
     @Test
-    void responsesThatAreTakenOneAfterTheOtherMayBeMuchMoreThanTheMemory() {
-        ResponseMemory.Client client = memory.registerClient(() -> cut.add("client"));
+    void sequentiallyReleasedResponsesMayExceedTheLimitInTotal() {
+        ResponseMemory.Client client = memory.registerClient(() -> disconnected.add("client"));
         for (int i = 0; i < 1_000; i++) {
             assertThat(client.tryReserve(MIB)).isTrue();
             client.release(MIB);
         }
         assertThat(memory.used()).isZero();
-        assertThat(cut).isEmpty();
+        assertThat(disconnected).isEmpty();
     }
 
     @Test
     void largeResponsesAreRefusedBeforeSmallOnes() {
-        ResponseMemory.Client slow = memory.registerClient(() -> cut.add("slow"));
+        ResponseMemory.Client slow = memory.registerClient(() -> disconnected.add("slow"));
         for (int i = 0; i < 12; i++) {
             assertThat(slow.tryReserve(MIB)).as("answer " + i).isTrue();
         }
-        ResponseMemory.Client other = memory.registerClient(() -> cut.add("other"));
+        ResponseMemory.Client other = memory.registerClient(() -> disconnected.add("other"));
         assertThat(other.tryReserve(MIB)).isFalse();
         assertThat(other.tryReserve(1_000)).isTrue();
         assertThat(memory.rejections()).isEqualTo(1);
-        assertThat(cut).as("no client has stalled for long enough").isEmpty();
+        assertThat(disconnected).as("no client has stalled for long enough").isEmpty();
     }
 
     @Test
-    void clientsThatTookNothingForASecondAreDisconnectedWhenHalfOfTheMemoryIsUsed() {
-        ResponseMemory.Client slow = memory.registerClient(() -> cut.add("slow"));
-        ResponseMemory.Client steady = memory.registerClient(() -> cut.add("steady"));
-        ResponseMemory.Client idle = memory.registerClient(() -> cut.add("idle"));
+    void clientsStalledForASecondAreDisconnectedWhenHalfOfTheMemoryIsUsed() {
+        ResponseMemory.Client slow = memory.registerClient(() -> disconnected.add("slow"));
+        ResponseMemory.Client steady = memory.registerClient(() -> disconnected.add("steady"));
+        ResponseMemory.Client idle = memory.registerClient(() -> disconnected.add("idle"));
         for (int i = 0; i < 6; i++) {
             slow.tryReserve(MIB);
             steady.tryReserve(MIB / 4);
         }
-        later(900);
+        advanceMillis(900);
         steady.release(MIB / 4);
-        later(200);
-        assertThat(cut).isEmpty();
+        advanceMillis(200);
+        assertThat(disconnected).isEmpty();
         idle.tryReserve(MIB);
-        assertThat(cut).containsExactly("slow");
+        assertThat(disconnected).containsExactly("slow");
     }
 
     @Test
     void theMemoryOfADisconnectedClientIsFreeAgain() {
-        ResponseMemory.Client slow = memory.registerClient(() -> cut.add("slow"));
+        ResponseMemory.Client slow = memory.registerClient(() -> disconnected.add("slow"));
         while (slow.tryReserve(MIB)) {}
         slow.release(12 * MIB);
         slow.unregister();
@@ -84,7 +84,7 @@ class ResponseMemoryTest {
         assertThat(memory.used()).isGreaterThan(16 * MIB - 1_000);
     }
 
-    private void later(int millis) {
+    private void advanceMillis(int millis) {
         nanos += TimeUnit.MILLISECONDS.toNanos(millis);
     }
 }

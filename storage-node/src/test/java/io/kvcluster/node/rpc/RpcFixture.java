@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RpcFixture implements AutoCloseable {
     /** Limits with a body timeout that is long enough for a busy machine. */
-    public static final RpcLimits PATIENT = limits(64, 64L * 1024 * 1024, Duration.ofSeconds(10));
+    public static final RpcLimits LONG_TIMEOUT_LIMITS = limits(64, 64L * 1024 * 1024, Duration.ofSeconds(10));
 
     /** Limits with a short body timeout, for tests of bodies that never arrive. */
-    public static final RpcLimits LIMITS = limits(64, 64L * 1024 * 1024, Duration.ofMillis(300));
+    public static final RpcLimits SHORT_TIMEOUT_LIMITS = limits(64, 64L * 1024 * 1024, Duration.ofMillis(300));
 
     public static final Clock CLOCK = new SystemClock();
 
@@ -59,7 +59,7 @@ public final class RpcFixture implements AutoCloseable {
             .build();
 
     public final MapHandler store = new MapHandler();
-    public volatile boolean ring = true;
+    public volatile boolean hasRing = true;
     public volatile boolean moving;
     /** The leader's name in single-leader mode, or null in leaderless mode. */
     public volatile @Nullable String leader;
@@ -70,7 +70,7 @@ public final class RpcFixture implements AutoCloseable {
     public final HttpServer http;
 
     public RpcFixture() throws Exception {
-        this(LIMITS);
+        this(SHORT_TIMEOUT_LIMITS);
     }
 
     public RpcFixture(RpcLimits limits) throws Exception {
@@ -95,7 +95,7 @@ public final class RpcFixture implements AutoCloseable {
 
     public void reset() {
         store.reset();
-        ring = true;
+        hasRing = true;
         moving = false;
         health = new HealthView.Health(NodeStatus.Phase.SERVING, "");
     }
@@ -131,7 +131,7 @@ public final class RpcFixture implements AutoCloseable {
     private final class FixedCluster implements ClusterView {
         @Override
         public Optional<RingTable> ring() {
-            return ring
+            return hasRing
                     ? Optional.of(RingTable.newBuilder()
                             .setCluster("demo")
                             .setEpoch(7)
@@ -148,7 +148,7 @@ public final class RpcFixture implements AutoCloseable {
 
         @Override
         public List<NodeView> nodes() {
-            return ring ? List.of(NODE) : List.of();
+            return hasRing ? List.of(NODE) : List.of();
         }
 
         @Override
@@ -158,7 +158,7 @@ public final class RpcFixture implements AutoCloseable {
 
         @Override
         public Optional<GetMappingResponse> mapping(Key key) {
-            if (!ring) {
+            if (!hasRing) {
                 return Optional.empty();
             }
             GetMappingResponse.Builder mapping = GetMappingResponse.newBuilder()

@@ -62,7 +62,7 @@ class StatusCodesTest {
             """;
 
     @Test
-    void whatWasNotAppliedHasTheCodesOfThisTable() {
+    void notAppliedReasonsMapToTheExpectedCodes() {
         Set<Reason> listed = EnumSet.noneOf(Reason.class);
         for (String line : TABLE.lines().toList()) {
             String[] cells = line.split(" +");
@@ -75,7 +75,7 @@ class StatusCodesTest {
     }
 
     @Test
-    void theTableOfTheUserGuideSaysTheSame() throws IOException {
+    void theErrorReferenceMatchesTheCodes() throws IOException {
         Path guide = Files.exists(Path.of("docs/reference/errors.md"))
                 ? Path.of("docs/reference/errors.md")
                 : Path.of("../docs/reference/errors.md");
@@ -95,7 +95,7 @@ class StatusCodesTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatMayHaveBeenAppliedHasCodesThatNothingElseHas(Reason reason) {
+    void unknownOutcomesHaveDedicatedCodes(Reason reason) {
         assertThat(StatusCodes.http(reason, true)).isEqualTo(504);
         assertThat(StatusCodes.grpc(reason, true))
                 .isEqualTo(reason == Reason.TIMEOUT ? Status.Code.DEADLINE_EXCEEDED : Status.Code.UNKNOWN);

@@ -14,10 +14,10 @@ class DeadlineWheelTest {
     private final DeadlineWheel wheel = new DeadlineWheel(new SimLoop(world, "wheel", 1_000), clock);
     private final List<Long> expired = new ArrayList<>();
 
-    private final class Due extends DeadlineWheel.Entry {
+    private final class RecordingEntry extends DeadlineWheel.Entry {
         private final long millis;
 
-        private Due(long millis) {
+        private RecordingEntry(long millis) {
             super(clock.nanos() + millis * MILLI);
             this.millis = millis;
         }
@@ -29,8 +29,8 @@ class DeadlineWheelTest {
         }
     }
 
-    private Due add(long millis) {
-        Due due = new Due(millis);
+    private RecordingEntry add(long millis) {
+        RecordingEntry due = new RecordingEntry(millis);
         wheel.add(due);
         return due;
     }
@@ -51,8 +51,8 @@ class DeadlineWheelTest {
     }
 
     @Test
-    void whatWasTakenBackDoesNotExpireAndItsNeighboursDo() {
-        List<Due> sameBucket = List.of(add(50), add(51), add(52), add(53));
+    void removedEntriesDoNotExpireButOthersInTheBucketDo() {
+        List<RecordingEntry> sameBucket = List.of(add(50), add(51), add(52), add(53));
         wheel.remove(sameBucket.get(1));
         wheel.remove(sameBucket.get(3));
         world.runForMillis(100);
@@ -60,7 +60,7 @@ class DeadlineWheelTest {
     }
 
     @Test
-    void itStandsStillWhileNothingWaitsAndBeginsAgain() {
+    void entriesExpireAfterAnIdlePeriod() {
         add(10);
         world.runForMillis(60_000);
         add(10);

@@ -87,7 +87,7 @@ class FileDiskTest {
     }
 
     @Test
-    void spaceIsKnown() throws IOException {
+    void reportsFreeAndTotalSpace() throws IOException {
         assertThat(disk.freeBytes()).isPositive().isLessThanOrEqualTo(disk.totalBytes());
     }
 }

@@ -47,7 +47,7 @@ class NetworkLoopTest {
     }
 
     @Test
-    void whatWasCancelledDoesNotRunAlsoWhenItIsCancelledTwiceOrTooLate() throws Exception {
+    void cancelledTimersDoNotRunAndRepeatedOrLateCancelsAreHarmless() throws Exception {
         List<String> ran = new ArrayList<>();
         CountDownLatch done = new CountDownLatch(1);
         loop.post(() -> {

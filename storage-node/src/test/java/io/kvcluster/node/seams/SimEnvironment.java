@@ -23,7 +23,7 @@ public final class SimEnvironment implements Environment {
     private final String bootId;
     private final Consumer<Throwable> onDeath;
     private final List<SimLoop> loops = new ArrayList<>();
-    private final RandomGenerator loads;
+    private final RandomGenerator loadRandom;
 
     /**
      * @param name the process name, used to seed random generators and in diagnostics
@@ -39,7 +39,7 @@ public final class SimEnvironment implements Environment {
         this.name = name;
         this.bootId = bootId;
         this.onDeath = onDeath;
-        this.loads = newRandom("processor load");
+        this.loadRandom = newRandom("processor load");
     }
 
     @Override
@@ -76,7 +76,7 @@ public final class SimEnvironment implements Environment {
 
     @Override
     public double cpuLoad() {
-        return world.seed() < FIRST_BUSY_SEED || loads.nextInt(3) == 0 ? 0 : 1;
+        return world.seed() < FIRST_BUSY_SEED || loadRandom.nextInt(3) == 0 ? 0 : 1;
     }
 
     @Override

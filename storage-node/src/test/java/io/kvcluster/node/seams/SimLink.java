@@ -8,7 +8,7 @@ final class SimLink<F> implements Transport.Link<F> {
     private final SimNetwork<F> network;
     private final String from;
     private final String to;
-    private final ArrayDeque<F> underWay = new ArrayDeque<>();
+    private final ArrayDeque<F> inFlight = new ArrayDeque<>();
     private SimLink<F> other;
     private long id;
     private Listener<F> listener;
@@ -20,7 +20,7 @@ final class SimLink<F> implements Transport.Link<F> {
      * The close reason, which the other end receives after the in-flight frames. Null while the link is open or if
      * those frames are discarded.
      */
-    private String parting;
+    private String pendingCloseReason;
 
     /** The transport that owns this end, or null until the link is accepted. */
     SimTransport<F> owner;
@@ -57,25 +57,25 @@ final class SimLink<F> implements Transport.Link<F> {
         return ended;
     }
 
-    void open(Listener<F> hears) {
+    void open(Listener<F> target) {
         if (ended) {
             return;
         }
-        listener = hears;
-        hear(() -> hears.opened(this));
+        listener = target;
+        dispatch(() -> target.opened(this));
     }
 
     /** Runs a listener callback on the owner's threads, in order. */
-    private void hear(Runnable heard) {
-        SimTransport<F> hearer = owner;
-        if (hearer != null && !hearer.dead) {
-            hearer.run(heard);
+    private void dispatch(Runnable callback) {
+        SimTransport<F> transport = owner;
+        if (transport != null && !transport.dead) {
+            transport.run(callback);
         }
     }
 
     @Override
     public boolean isReady() {
-        return listener != null && !ended && underWay.size() < network.window();
+        return listener != null && !ended && inFlight.size() < network.window();
     }
 
     @Override
@@ -83,16 +83,16 @@ final class SimLink<F> implements Transport.Link<F> {
         if (ended) {
             return;
         }
-        underWay.add(frame);
-        wasFull |= underWay.size() >= network.window();
+        inFlight.add(frame);
+        wasFull |= inFlight.size() >= network.window();
         deliverNext();
     }
 
     private void deliverNext() {
-        if (parting != null && underWay.isEmpty()) {
-            network.world().at(network.delay(from, to), () -> other.end(parting));
+        if (pendingCloseReason != null && inFlight.isEmpty()) {
+            network.world().at(network.delay(from, to), () -> other.end(pendingCloseReason));
         }
-        if (!delivering && !underWay.isEmpty() && !network.isPartitioned(from, to)) {
+        if (!delivering && !inFlight.isEmpty() && !network.isPartitioned(from, to)) {
             delivering = true;
             network.world().at(network.frameDelay(from, to), this::deliver);
         }
@@ -100,7 +100,7 @@ final class SimLink<F> implements Transport.Link<F> {
 
     private void deliver() {
         delivering = false;
-        if ((ended && parting == null) || network.isPartitioned(from, to)) {
+        if ((ended && pendingCloseReason == null) || network.isPartitioned(from, to)) {
             return;
         }
         if (other.ended) {
@@ -111,21 +111,21 @@ final class SimLink<F> implements Transport.Link<F> {
         if (other.owner != null && other.owner.dead) {
             // The other machine lost power. There is no response until a new process at that address resets the unknown
             // connection.
-            if (network.isThere(to)) {
+            if (network.hasHost(to)) {
                 end("connection reset");
             }
             return;
         }
-        Listener<F> hears = other.listener;
-        if (hears == null) {
+        Listener<F> target = other.listener;
+        if (target == null) {
             delivering = true;
             network.world().at(network.delay(from, to), this::deliver);
             return;
         }
-        F frame = underWay.poll();
+        F frame = inFlight.poll();
         network.arrives(id, from, to, frame);
-        other.hear(() -> hears.received(frame));
-        if (wasFull && underWay.size() < network.window() / 2 + 1) {
+        other.dispatch(() -> target.received(frame));
+        if (wasFull && inFlight.size() < network.window() / 2 + 1) {
             wasFull = false;
             wake();
         }
@@ -142,7 +142,7 @@ final class SimLink<F> implements Transport.Link<F> {
         network.world()
                 .at(
                         0,
-                        () -> hear(() -> {
+                        () -> dispatch(() -> {
                             if (listener != null && !ended) {
                                 listener.ready();
                             }
@@ -157,9 +157,9 @@ final class SimLink<F> implements Transport.Link<F> {
             }
             boolean passable = !network.isPartitioned(from, to);
             // In-flight frames are randomly either delivered before the close or discarded.
-            parting = passable && network.flip() ? why : null;
+            pendingCloseReason = passable && network.randomBoolean() ? why : null;
             end(why);
-            if (parting != null) {
+            if (pendingCloseReason != null) {
                 deliverNext();
             } else if (passable) {
                 network.world().at(network.delay(from, to), () -> other.end(why));
@@ -176,14 +176,14 @@ final class SimLink<F> implements Transport.Link<F> {
         if (ended) {
             return;
         }
-        Listener<F> hears = listener != null ? listener : dialler;
+        Listener<F> target = listener != null ? listener : dialler;
         ended = true;
-        if (parting == null) {
-            underWay.clear();
+        if (pendingCloseReason == null) {
+            inFlight.clear();
         }
         network.forget(this);
-        if (hears != null) {
-            hear(() -> hears.closed(why));
+        if (target != null) {
+            dispatch(() -> target.closed(why));
         }
     }
 

@@ -78,7 +78,7 @@ public final class SimLoop implements Loop {
             current = true;
             try {
                 task.run();
-            } catch (ForceCutOff blocked) {
+            } catch (PowerCutDuringForce blocked) {
                 kill();
             } catch (PowerCut | ProcessHalted | RuntimeException | AssertionError death) {
                 onDeath.accept(death);
@@ -92,10 +92,10 @@ public final class SimLoop implements Loop {
     }
 
     /** Runs the supplier as if on this loop, so that a test can read loop-confined state while no task runs. */
-    public <T> T seen(Supplier<T> look) {
+    public <T> T inspect(Supplier<T> reader) {
         current = true;
         try {
-            return look.get();
+            return reader.get();
         } finally {
             current = false;
         }

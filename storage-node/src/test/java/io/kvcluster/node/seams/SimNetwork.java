@@ -33,13 +33,13 @@ public final class SimNetwork<F> {
     private long maxDelayNanos = 1_000_000;
     private int window = 16;
     private int lossPerMillion;
-    private long linksMade;
-    private Arrivals<F> arrivals = (link, from, to, frame) -> {};
+    private long linksCreated;
+    private FrameObserver<F> observer = (link, from, to, frame) -> {};
 
     private record Direction(String from, String to) {}
 
     /** Observes each frame when it reaches its destination. {@code link} is the same for both directions of a link. */
-    public interface Arrivals<F> {
+    public interface FrameObserver<F> {
         void arrives(long link, String from, String to, F frame);
     }
 
@@ -63,8 +63,8 @@ public final class SimNetwork<F> {
         lossPerMillion = frames;
     }
 
-    public void watch(Arrivals<F> watcher) {
-        arrivals = watcher;
+    public void watch(FrameObserver<F> watcher) {
+        observer = watcher;
     }
 
     /** Creates the transport for a node at this address, replacing any previous one. */
@@ -130,16 +130,16 @@ public final class SimNetwork<F> {
         }
     }
 
-    boolean isThere(String address) {
+    boolean hasHost(String address) {
         return hosts.containsKey(address);
     }
 
     void arrives(long link, String from, String to, F frame) {
-        arrivals.arrives(link, from, to, frame);
+        observer.arrives(link, from, to, frame);
     }
 
     long nextLink() {
-        return ++linksMade;
+        return ++linksCreated;
     }
 
     /**
@@ -158,7 +158,7 @@ public final class SimNetwork<F> {
     }
 
     /** Returns the number of open link ends. An established link has two. */
-    public long open() {
+    public long openLinkEnds() {
         return links.size();
     }
 
@@ -205,7 +205,7 @@ public final class SimNetwork<F> {
         return delay(from, to) + (lost ? RETRANSMISSION_NANOS + random.nextLong(RETRANSMISSION_NANOS) : 0);
     }
 
-    boolean flip() {
+    boolean randomBoolean() {
         return random.nextBoolean();
     }
 

@@ -17,8 +17,8 @@ public final class SimTransport<F> implements Transport<F> {
         this.threads = threads;
     }
 
-    void run(Runnable heard) {
-        threads.accept(heard);
+    void run(Runnable callback) {
+        threads.accept(callback);
     }
 
     @Override

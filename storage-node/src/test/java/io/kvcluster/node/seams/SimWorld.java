@@ -21,7 +21,7 @@ public final class SimWorld {
     private long sequence;
     private long nanos;
     private long elapsed;
-    private long executed;
+    private long executedEvents;
 
     private record Event(long atNanos, long sequence, Runnable task) implements Comparable<Event> {
         @Override
@@ -84,22 +84,22 @@ public final class SimWorld {
      *
      * @throws AssertionError if it does not hold within the time limit
      */
-    public void runUntil(String what, long withinMillis, BooleanSupplier condition) {
+    public void runUntil(String description, long withinMillis, BooleanSupplier condition) {
         long end = nanos + withinMillis * 1_000_000;
         runWhile(() -> !condition.getAsBoolean() && !events.isEmpty() && events.peek().atNanos <= end);
         if (!condition.getAsBoolean()) {
-            throw new AssertionError("not within " + withinMillis + " ms: " + what);
+            throw new AssertionError("not within " + withinMillis + " ms: " + description);
         }
     }
 
-    private void runWhile(BooleanSupplier goOn) {
-        for (long count = 0; goOn.getAsBoolean(); count++) {
+    private void runWhile(BooleanSupplier condition) {
+        for (long count = 0; condition.getAsBoolean(); count++) {
             if (count == EVENTS_PER_RUN) {
                 throw new AssertionError("endless: " + EVENTS_PER_RUN + " events without an end");
             }
             Event next = events.remove();
             nanos = Math.max(nanos, next.atNanos);
-            executed++;
+            executedEvents++;
             elapsed = 0;
             next.task.run();
             elapsed = 0;
@@ -107,7 +107,7 @@ public final class SimWorld {
     }
 
     /** Returns the number of events executed so far, which is equal for two runs with the same seed. */
-    public long executed() {
-        return executed;
+    public long executedEvents() {
+        return executedEvents;
     }
 }

@@ -34,9 +34,9 @@ public final class SimulatedDisk implements Disk {
     private int readsToFail;
     private Optional<String> ignoredForces = Optional.empty();
     private Optional<String> failingForce = Optional.empty();
-    private boolean repeatsFailedForces;
-    private String fullAtForce = "";
-    private int forcesWhenFull;
+    private boolean retriesFailedForces;
+    private String diskFullPrefix = "";
+    private int diskFullForcesLeft;
 
     public SimulatedDisk(RandomGenerator random) {
         this.random = random;
@@ -46,7 +46,7 @@ public final class SimulatedDisk implements Disk {
         private byte[] bytes = new byte[0];
         private byte[] durable = new byte[0];
         private final BitSet dirty = new BitSet();
-        private final BitSet givenUp = new BitSet();
+        private final BitSet failedPages = new BitSet();
         private final boolean directory;
 
         private Inode(boolean directory) {
@@ -61,11 +61,11 @@ public final class SimulatedDisk implements Disk {
             from.get(bytes, at, length);
             if (length > 0) {
                 dirty.set(at / PAGE, (at + length - 1) / PAGE + 1);
-                givenUp.clear(at / PAGE, (at + length - 1) / PAGE + 1);
+                failedPages.clear(at / PAGE, (at + length - 1) / PAGE + 1);
             }
         }
 
-        private void toPlatter(int page) {
+        private void persistPage(int page) {
             int from = page * PAGE;
             int to = Math.min(bytes.length, from + PAGE);
             if (to > durable.length) {
@@ -80,7 +80,7 @@ public final class SimulatedDisk implements Disk {
         private void force() {
             byte[] before = durable;
             durable = bytes.clone();
-            for (int page : givenUp.stream().toArray()) {
+            for (int page : failedPages.stream().toArray()) {
                 int from = page * PAGE;
                 int to = Math.min(durable.length, from + PAGE);
                 int there = Math.clamp(before.length, from, Math.max(from, to));
@@ -96,8 +96,8 @@ public final class SimulatedDisk implements Disk {
          * Simulates failed write-back: the kernel marks the dirty pages as clean, so a second fsync succeeds without
          * writing them.
          */
-        private void giveUp() {
-            givenUp.or(dirty);
+        private void failWriteBack() {
+            failedPages.or(dirty);
             dirty.clear();
         }
 
@@ -105,7 +105,7 @@ public final class SimulatedDisk implements Disk {
             Inode survivor = new Inode(directory);
             for (int page : dirty.stream().toArray()) {
                 if (survives(random, mode)) {
-                    toPlatter(page);
+                    persistPage(page);
                 }
             }
             boolean newLength = durable.length != bytes.length && survives(random, mode);
@@ -190,21 +190,21 @@ public final class SimulatedDisk implements Disk {
      * Plants a bug: behaves as if the caller retried the fsync that {@link #failForce} fails and trusted the second
      * result.
      */
-    public void repeatFailedForces() {
-        repeatsFailedForces = true;
+    public void retryFailedForces() {
+        retriesFailedForces = true;
     }
 
     /**
      * Fails the next {@code forces} fsyncs of files with this name prefix with a disk-full error, as thin-provisioned
      * volumes do. It is unknown which pages became durable.
      */
-    public void fullAtForces(String prefix, int forces) {
-        fullAtForce = prefix;
-        forcesWhenFull = forces;
+    public void failForcesWithDiskFull(String prefix, int forces) {
+        diskFullPrefix = prefix;
+        diskFullForcesLeft = forces;
     }
 
     /** Cancels a pending {@link #failForce}. */
-    public void forcesWell() {
+    public void cancelForceFailure() {
         failingForce = Optional.empty();
     }
 
@@ -219,7 +219,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     /** Flips one bit in both the cached and the durable contents. */
-    public void flip(String name, long offset, int bit) {
+    public void flipBit(String name, long offset, int bit) {
         Inode inode = names.get(name);
         inode.bytes[(int) offset] ^= (byte) (1 << bit);
         if (offset < inode.durable.length) {
@@ -254,7 +254,7 @@ public final class SimulatedDisk implements Disk {
             next.durableNames.put(each.getKey(), inode);
         }
         next.ignoredForces = ignoredForces;
-        next.repeatsFailedForces = repeatsFailedForces;
+        next.retriesFailedForces = retriesFailedForces;
         next.capacity = capacity;
         return next;
     }
@@ -263,7 +263,7 @@ public final class SimulatedDisk implements Disk {
      * Simulates a process exit without a reboot: releases the lock and cancels scheduled power cuts. All written data
      * remains.
      */
-    public void processEnded() {
+    public void onProcessExit() {
         locked = false;
         cutAt = Long.MAX_VALUE;
         cutAtTornWrite = Long.MAX_VALUE;
@@ -289,7 +289,7 @@ public final class SimulatedDisk implements Disk {
             Inode inode = all.get(random.nextInt(all.size()));
             int page = inode.dirty.nextSetBit(random.nextInt(inode.dirty.length()));
             if (page >= 0) {
-                inode.toPlatter(page);
+                inode.persistPage(page);
             }
         }
     }
@@ -441,16 +441,16 @@ public final class SimulatedDisk implements Disk {
                 cutAfter(0);
             }
             operation();
-            if (failingForce.isPresent() && isCalled(failingForce.get())) {
+            if (failingForce.isPresent() && nameContains(failingForce.get())) {
                 failingForce = Optional.empty();
-                if (!repeatsFailedForces) {
+                if (!retriesFailedForces) {
                     throw new IOException(name + ": Input/output error");
                 }
-                inode.giveUp();
+                inode.failWriteBack();
             }
-            if (forcesWhenFull > 0 && name.startsWith(fullAtForce)) {
-                forcesWhenFull--;
-                inode.giveUp();
+            if (diskFullForcesLeft > 0 && name.startsWith(diskFullPrefix)) {
+                diskFullForcesLeft--;
+                inode.failWriteBack();
                 throw new DiskFullException(name + ": No space left on device");
             }
             boolean ignored = ignoredForces.isPresent() && name.startsWith(ignoredForces.get());
@@ -460,7 +460,7 @@ public final class SimulatedDisk implements Disk {
         }
 
         /** Matches the name with which the file was opened or its current name. */
-        private boolean isCalled(String namePart) {
+        private boolean nameContains(String namePart) {
             return name.contains(namePart)
                     || names.entrySet().stream()
                             .anyMatch(each ->

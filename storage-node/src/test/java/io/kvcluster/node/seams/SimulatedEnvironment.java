@@ -19,13 +19,13 @@ public final class SimulatedEnvironment implements Environment {
     private final SplittableRandom random;
     private final Disk disk;
     private final String bootId;
-    private final List<Lane> lanes = new ArrayList<>();
-    private final PriorityQueue<Due> timers =
-            new PriorityQueue<>(Comparator.<Due>comparingLong(due -> due.at).thenComparingLong(due -> due.order));
+    private final List<TaskQueue> queues = new ArrayList<>();
+    private final PriorityQueue<PendingTimer> timers = new PriorityQueue<>(
+            Comparator.<PendingTimer>comparingLong(due -> due.at).thenComparingLong(due -> due.order));
     private long nanos;
-    private long timersMade;
-    private Lane running;
-    private double processorLoad;
+    private long timersCreated;
+    private TaskQueue running;
+    private double cpuLoad;
 
     public SimulatedEnvironment(long seed, Disk disk, String bootId) {
         this.random = new SplittableRandom(seed);
@@ -56,29 +56,29 @@ public final class SimulatedEnvironment implements Environment {
         nanos = end;
     }
 
-    public void processorLoad(double load) {
-        processorLoad = load;
+    public void setCpuLoad(double load) {
+        cpuLoad = load;
     }
 
     /** Stalls the loops and workers with this name. */
     public void stopWorkers(String name) {
-        lanes.stream().filter(lane -> lane.name.equals(name)).forEach(lane -> lane.stopped = true);
+        queues.stream().filter(lane -> lane.name.equals(name)).forEach(lane -> lane.stopped = true);
     }
 
     public void startWorkers(String name) {
-        lanes.stream().filter(lane -> lane.name.equals(name)).forEach(lane -> lane.stopped = false);
+        queues.stream().filter(lane -> lane.name.equals(name)).forEach(lane -> lane.stopped = false);
     }
 
     public void step() {
         int ready = 0;
-        for (Lane lane : lanes) {
+        for (TaskQueue lane : queues) {
             ready += lane.isReady() ? 1 : 0;
         }
         if (ready > 0) {
             runOne(random.nextInt(ready));
             return;
         }
-        Due due = timers.poll();
+        PendingTimer due = timers.poll();
         if (due == null) {
             throw new AssertionError("nothing will ever happen again");
         }
@@ -90,7 +90,7 @@ public final class SimulatedEnvironment implements Environment {
 
     private void runOne(int ready) {
         int left = ready;
-        for (Lane lane : List.copyOf(lanes)) {
+        for (TaskQueue lane : List.copyOf(queues)) {
             if (lane.isReady() && left-- == 0) {
                 lane.runOne();
                 return;
@@ -99,7 +99,7 @@ public final class SimulatedEnvironment implements Environment {
     }
 
     private boolean isBusy() {
-        return lanes.stream().anyMatch(Lane::isReady);
+        return queues.stream().anyMatch(TaskQueue::isReady);
     }
 
     @Override
@@ -124,15 +124,15 @@ public final class SimulatedEnvironment implements Environment {
 
     @Override
     public Loop newLoop(String name, int mailbox) {
-        Lane lane = new Lane(name, mailbox);
-        lanes.add(lane);
+        TaskQueue lane = new TaskQueue(name, mailbox);
+        queues.add(lane);
         return lane;
     }
 
     @Override
     public Worker newWorker(String name, int threads, int queue) {
-        Lane lane = new Lane(name, queue);
-        lanes.add(lane);
+        TaskQueue lane = new TaskQueue(name, queue);
+        queues.add(lane);
         return new Worker() {
             @Override
             public boolean offer(Runnable task) {
@@ -146,7 +146,7 @@ public final class SimulatedEnvironment implements Environment {
 
     @Override
     public double cpuLoad() {
-        return processorLoad;
+        return cpuLoad;
     }
 
     @Override
@@ -164,13 +164,13 @@ public final class SimulatedEnvironment implements Environment {
         throw new ProcessHalted(exitCode, why);
     }
 
-    private final class Lane implements Loop {
+    private final class TaskQueue implements Loop {
         private final String name;
         private final int capacity;
         private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
         private boolean stopped;
 
-        private Lane(String name, int capacity) {
+        private TaskQueue(String name, int capacity) {
             this.name = name;
             this.capacity = capacity;
         }
@@ -180,7 +180,7 @@ public final class SimulatedEnvironment implements Environment {
         }
 
         private void runOne() {
-            Lane before = running;
+            TaskQueue before = running;
             running = this;
             try {
                 tasks.remove().run();
@@ -201,7 +201,7 @@ public final class SimulatedEnvironment implements Environment {
 
         @Override
         public Timer schedule(long delay, Runnable task) {
-            Due due = new Due(this, nanos + Math.max(0, delay), timersMade++, task);
+            PendingTimer due = new PendingTimer(this, nanos + Math.max(0, delay), timersCreated++, task);
             timers.add(due);
             return () -> due.cancelled = true;
         }
@@ -217,14 +217,14 @@ public final class SimulatedEnvironment implements Environment {
         }
     }
 
-    private static final class Due {
-        private final Lane lane;
+    private static final class PendingTimer {
+        private final TaskQueue lane;
         private final long at;
         private final long order;
         private final Runnable task;
         private boolean cancelled;
 
-        private Due(Lane lane, long at, long order, Runnable task) {
+        private PendingTimer(TaskQueue lane, long at, long order, Runnable task) {
             this.lane = lane;
             this.at = at;
             this.order = order;

@@ -23,7 +23,7 @@ class StreamMarshallerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 1_000, 65_000, 66_000, 1_000_000})
-    void aMessageOfAnySizeArrivesAsItWas(int bytes) throws IOException {
+    void aMessageOfAnySizeRoundTrips(int bytes) throws IOException {
         PeerFrame frame = frame(bytes);
         InputStream sent = METHOD.streamRequest(frame);
         int announced = sent.available();
@@ -39,7 +39,7 @@ class StreamMarshallerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1_000, 66_000})
-    void aTransportMayReadItToo(int bytes) throws IOException {
+    void theStreamCanBeDrainedAfterAPartialRead(int bytes) throws IOException {
         PeerFrame frame = frame(bytes);
         InputStream sent = METHOD.streamResponse(frame);
         ByteArrayOutputStream rest = new ByteArrayOutputStream();

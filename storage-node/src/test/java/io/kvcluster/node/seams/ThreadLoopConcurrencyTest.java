@@ -6,12 +6,12 @@ import org.junit.jupiter.api.Test;
 
 /** Uses Lincheck to explore interleavings of a parking loop and the threads that post tasks to it. */
 class ThreadLoopConcurrencyTest {
-    private static final int ORDERS = 100;
+    private static final int INTERLEAVINGS = 100;
 
     /** A missed wake-up leaves this thread waiting, which Lincheck reports as a deadlock. */
     @Test
-    void whoeverGivesATaskWakesTheLoop() {
-        Lincheck.runConcurrentTest(ORDERS, () -> {
+    void postingFromAnyThreadWakesTheLoop() {
+        Lincheck.runConcurrentTest(INTERLEAVINGS, () -> {
             ThreadLoop loop = new ThreadLoop("loop", 10, bug -> {});
             CountDownLatch ran = new CountDownLatch(2);
             loop.start();

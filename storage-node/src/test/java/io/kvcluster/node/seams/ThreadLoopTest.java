@@ -20,14 +20,14 @@ class ThreadLoopTest {
 
     private final AtomicReference<Throwable> bug = new AtomicReference<>();
     private final CountDownLatch bugs = new CountDownLatch(1);
-    private final ThreadLoop loop = started(new ThreadLoop("loop", 4, this::note));
+    private final ThreadLoop loop = started(new ThreadLoop("loop", 4, this::recordBug));
 
     private static ThreadLoop started(ThreadLoop loop) {
         loop.start();
         return loop;
     }
 
-    private void note(Throwable thrown) {
+    private void recordBug(Throwable thrown) {
         bug.set(thrown);
         bugs.countDown();
     }
@@ -42,15 +42,15 @@ class ThreadLoopTest {
     }
 
     @Test
-    void tasksOfEachGiverRunOneAtATimeInTheirOrder() throws Exception {
-        int givers = 4;
+    void tasksOfEachProducerRunSeriallyInOrder() throws Exception {
+        int producers = 4;
         int each = 20_000;
-        int[] last = new int[givers];
+        int[] last = new int[producers];
         AtomicInteger running = new AtomicInteger();
-        CountDownLatch done = new CountDownLatch(givers * each);
+        CountDownLatch done = new CountDownLatch(producers * each);
         List<Thread> threads = new ArrayList<>();
-        for (int giver = 0; giver < givers; giver++) {
-            int number = giver;
+        for (int producer = 0; producer < producers; producer++) {
+            int number = producer;
             threads.add(Thread.ofPlatform().start(() -> {
                 for (int i = 1; i <= each; i++) {
                     int order = i;
@@ -150,7 +150,7 @@ class ThreadLoopTest {
 
     @Test
     void aWorkerRefusesWhatItsQueueCannotHoldAndReportsBugs() throws Exception {
-        ThreadWorker worker = new ThreadWorker("worker", 1, 1, this::note);
+        ThreadWorker worker = new ThreadWorker("worker", 1, 1, this::recordBug);
         CountDownLatch release = new CountDownLatch(1);
         CountDownLatch holds = new CountDownLatch(1);
         assertThat(worker.offer(() -> {

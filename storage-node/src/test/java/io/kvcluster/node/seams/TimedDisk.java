@@ -13,7 +13,7 @@ public final class TimedDisk implements Disk {
     private final RandomGenerator random;
     private final SimulatedDisk disk;
     private long forceNanos = 200_000;
-    private long powerGoesAtNanos = Long.MAX_VALUE;
+    private long powerCutAtNanos = Long.MAX_VALUE;
 
     public TimedDisk(SimWorld world, RandomGenerator random, SimulatedDisk disk) {
         this.world = world;
@@ -27,13 +27,13 @@ public final class TimedDisk implements Disk {
     }
 
     /** Schedules a power cut. An fsync that would complete after it never returns and makes nothing durable. */
-    public void powerGoesAfter(long nanos) {
-        powerGoesAtNanos = world.nanos() + nanos;
+    public void schedulePowerCut(long nanos) {
+        powerCutAtNanos = world.nanos() + nanos;
     }
 
     /** Clears the scheduled power cut, after a restart or to cancel it. */
-    public void powerStays() {
-        powerGoesAtNanos = Long.MAX_VALUE;
+    public void cancelPowerCut() {
+        powerCutAtNanos = Long.MAX_VALUE;
     }
 
     private void call() {
@@ -42,8 +42,8 @@ public final class TimedDisk implements Disk {
 
     private void force(Force force) throws IOException {
         long duration = forceNanos / 2 + random.nextLong(forceNanos);
-        if (world.nanos() + duration > powerGoesAtNanos) {
-            throw new ForceCutOff();
+        if (world.nanos() + duration > powerCutAtNanos) {
+            throw new PowerCutDuringForce();
         }
         force.force();
         world.elapse(duration);

@@ -51,7 +51,7 @@ class AcknowledgedKeysListedTest {
         put(leader, ConsistencyLevel.QUORUM);
         SimMachine follower = script.othersThan(leader).getFirst();
         script.othersThan(follower).forEach(SimMachine::kill);
-        script.empty(follower, PARTITION);
+        script.discardReplica(follower, PARTITION);
         script.await("it is incomplete", () -> probe(follower).core().groups().isIncomplete(PARTITION));
         probe(follower).clearSuspicion();
 
@@ -86,9 +86,9 @@ class AcknowledgedKeysListedTest {
 
     /** Switches to single-leader mode and waits until one machine leads every partition. */
     private SimMachine singleLeader(int write) {
-        script.operator.wantSingleLeader(write);
+        script.operator.setSingleLeaderMode(write);
         script.awaitSettled();
-        script.operator.hold(true);
+        script.operator.setPaused(true);
         script.await(
                 "one machine leads every partition",
                 () -> script.cluster.machines.stream()

@@ -22,7 +22,7 @@ final class Administrator {
     private static final long POLL_MILLIS = 250;
 
     /** How long a request must persist under one ring before it is confirmed. */
-    private static final long PATIENCE_MILLIS = 3_000;
+    private static final long CONFIRM_AFTER_MILLIS = 3_000;
 
     private final SimCluster cluster;
     private final MovingOperator operator;
@@ -45,10 +45,10 @@ final class Administrator {
                 .filter(partition -> lacksCompleteReplicas(ring, partition))
                 .boxed()
                 .toList();
-        if (ring.epoch() != epoch || (stuck.isEmpty() && !operator.holdsReplacement())) {
+        if (ring.epoch() != epoch || (stuck.isEmpty() && !operator.isReplacementBlocked())) {
             epoch = ring.epoch();
             quietAtNanos = cluster.world.nanos();
-        } else if (cluster.world.nanos() - quietAtNanos >= PATIENCE_MILLIS * MILLIS) {
+        } else if (cluster.world.nanos() - quietAtNanos >= CONFIRM_AFTER_MILLIS * MILLIS) {
             confirm(stuck);
         }
     }
@@ -61,16 +61,16 @@ final class Administrator {
     private void confirm(List<Integer> stuck) {
         for (int partition : stuck) {
             if (!losses.mayLoseCommittedWrites(partition)) {
-                cluster.bug("partition " + partition
+                cluster.reportViolation("partition " + partition
                         + " asks for a forced recovery, but no committed write can be lost: " + losses);
             }
         }
-        if (operator.holdsReplacement() && !losses.lostTooManyStores()) {
-            cluster.bug(
+        if (operator.isReplacementBlocked() && !losses.lostTooManyStores()) {
+            cluster.reportViolation(
                     "the replacement of lost volumes needs a forced recovery, but enough replicas survive: " + losses);
         }
         cluster.reachedIf(!stuck.isEmpty(), Mark.RECOVERY_ASKED_BY_GROUP);
-        cluster.reachedIf(operator.holdsReplacement(), Mark.RECOVERY_ASKED_FOR_VOLUMES);
+        cluster.reachedIf(operator.isReplacementBlocked(), Mark.RECOVERY_ASKED_FOR_VOLUMES);
         accepted.addAll(stuck);
         force();
     }

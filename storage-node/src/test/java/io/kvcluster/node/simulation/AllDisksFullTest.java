@@ -25,7 +25,7 @@ class AllDisksFullTest {
     @ParameterizedTest(name = "single-leader write quorum {0}, written at {1}")
     @CsvSource({"0, QUORUM", "0, STRONG", "1, STRONG", "2, STRONG", "3, STRONG"})
     void readsAndDeletesWorkAndFreeSpace(int write, ConsistencyLevel writtenAt) {
-        StrongScript strong = StrongScript.of(3, write, NodeSetup.USUAL);
+        StrongScript strong = StrongScript.of(3, write, NodeSetup.DEFAULT);
         MoveScript script = strong.script;
         List<Key> written = fill(strong, writtenAt);
 
@@ -43,18 +43,18 @@ class AllDisksFullTest {
         for (int i = 0; i < written.size(); i++) {
             applied(script.delete(
                     strong.leader(), written.get(i), ConsistencyLevel.values()[i % ConsistencyLevel.values().length]));
-            strong.pass(20);
+            strong.runForMillis(20);
         }
 
         script.await("no disk is full", () -> strong.replicas().stream().noneMatch(AllDisksFullTest::isFull));
-        strong.pass(1_000);
+        strong.runForMillis(1_000);
         strong.put(strong.key, VALUE);
         assertThat(strong.get(written.getFirst())).isEmpty();
     }
 
     @Test
     void aNewLeaderServesReadsAndDeletes() {
-        StrongScript strong = StrongScript.singleLeader(3, 2, NodeSetup.USUAL);
+        StrongScript strong = StrongScript.singleLeader(3, 2, NodeSetup.DEFAULT);
         List<Key> written = fill(strong, ConsistencyLevel.STRONG);
 
         strong.takeDown(strong.leader());
@@ -67,12 +67,12 @@ class AllDisksFullTest {
     @ParameterizedTest(name = "single-leader write quorum {0}")
     @ValueSource(ints = {0, 2, 3})
     void aBurstDoesNotConsumeTheSpaceForDeletesAndCompaction(int write) {
-        StrongScript strong = StrongScript.of(3, write, NodeSetup.USUAL);
+        StrongScript strong = StrongScript.of(3, write, NodeSetup.DEFAULT);
         shrink(strong);
         List<Key> keys = strong.keys(MORE_THAN_FIT);
 
         List<AtomicReference<Outcome>> burst = keys.stream()
-                .map(key -> strong.script.begin(strong.leader(), key, VALUE, ConsistencyLevel.STRONG))
+                .map(key -> strong.script.putAsync(strong.leader(), key, VALUE, ConsistencyLevel.STRONG))
                 .toList();
         strong.script.await("the burst ends", () -> burst.stream().allMatch(put -> put.get() != null));
 
@@ -80,7 +80,7 @@ class AllDisksFullTest {
         for (int i = 0; i < keys.size(); i++) {
             if (burst.get(i).get() instanceof Outcome.Applied) {
                 applied(strong.script.delete(strong.leader(), keys.get(i), ConsistencyLevel.STRONG));
-                strong.pass(20);
+                strong.runForMillis(20);
             }
         }
         strong.script.await("no disk is full", () -> strong.replicas().stream().noneMatch(AllDisksFullTest::isFull));
@@ -90,7 +90,7 @@ class AllDisksFullTest {
         for (SimMachine machine : strong.replicas()) {
             machine.disk.capacity(SimCluster.DISK_BYTES - machine.disk.freeBytes() + 6 * SimCluster.SEGMENT_BYTES);
         }
-        strong.pass(1_500); // nodes check their free space once per second
+        strong.runForMillis(1_500); // nodes check their free space once per second
     }
 
     /** Shrinks all disks, and writes until each one is full. Returns the keys that were acknowledged. */
@@ -105,7 +105,7 @@ class AllDisksFullTest {
             } else if (++refusedInARow == 5) {
                 return written;
             }
-            strong.pass(refusedInARow == 0 ? 10 : 1_000); // compaction may still find space
+            strong.runForMillis(refusedInARow == 0 ? 10 : 1_000); // compaction may still find space
         }
         throw new AssertionError("the disks did not fill up");
     }

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
  */
 class BothSetsTest {
     @Test
-    void whatAReadOfTheOldReplicasGaveIsHeldByTheNewOnes() {
+    void aValueReadFromTheSourceReplicasIsWrittenBackToTheTargets() {
         assertThat(readBeforeAndAfter(MoveFault.NONE)).containsExactly(List.of("seen"), List.of("seen"));
     }
 
     @Test
-    void heldByTheOldOnesAloneItIsLost() {
+    void aWriteBackToTheSourceReplicasAloneLosesTheValue() {
         assertThat(MoveFault.WRITE_BACK_TO_ONE_SET.planted.apply(
                         () -> readBeforeAndAfter(MoveFault.WRITE_BACK_TO_ONE_SET)))
                 .containsExactly(List.of("seen"), List.of());
@@ -30,18 +30,18 @@ class BothSetsTest {
      */
     private static List<List<String>> readBeforeAndAfter(MoveFault fault) {
         MoveScript script = new MoveScript(4, 3, fault);
-        script.operator.want(5, 3);
-        MoveScript.Held move = script.heldWithAllCopied();
-        SimMachine reads = move.stay().getFirst();
-        SimMachine lacks = move.stay().getLast();
+        script.operator.setDesired(5, 3);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
+        SimMachine reads = move.staying().getFirst();
+        SimMachine lacks = move.staying().getLast();
 
         script.cluster.world.runForMillis(2_000); // lets the repair sessions of the move finish
-        script.putThatReachesOnly(move.leaves(), move.key(), "seen");
-        move.leaves().boot();
-        script.cut(lacks, List.of(reads, move.leaves()));
+        script.putThatReachesOnly(move.leaving(), move.key(), "seen");
+        move.leaving().boot();
+        script.cut(lacks, List.of(reads, move.leaving()));
         List<String> before = script.get(reads, move.key(), ConsistencyLevel.QUORUM);
-        script.heldInReadNew(move.partition());
-        script.cut(reads, List.of(move.joins()));
-        return List.of(before, script.get(move.joins(), move.key(), ConsistencyLevel.QUORUM));
+        script.pauseInReadNewPhase(move.partition());
+        script.cut(reads, List.of(move.joining()));
+        return List.of(before, script.get(move.joining(), move.key(), ConsistencyLevel.QUORUM));
     }
 }

@@ -47,25 +47,26 @@ final class Checks {
 
     /** The one check that remains where acknowledged writes may be lost: no read returns a value that no client wrote. */
     static Optional<String> inventedValue(List<SimOperation> operations) {
-        return operations.isEmpty() ? Optional.empty() : judged(VALUES).violation(operations);
+        return operations.isEmpty() ? Optional.empty() : historyCheck(VALUES).violation(operations);
     }
 
     private List<KeyCheck> checksOf(KeyKind kind) {
         return switch (kind) {
-            case REGISTER -> List.of(judged(REGISTERS));
+            case REGISTER -> List.of(historyCheck(REGISTERS));
             case STRONG, RAFT ->
                 List.of(
-                        operations -> judged(REGISTERS).violation(CompareAndSetCheck.withReads(operations)),
+                        operations -> historyCheck(REGISTERS).violation(CompareAndSetCheck.withReads(operations)),
                         new CompareAndSetCheck());
-            case EXPIRING -> List.of(judged(VALUES), new ExpiryCheck(clockSlackNanos));
-            case EVENTUAL -> List.of(judged(VALUES), new VersionOrderCheck(damaged.isEmpty()));
-            case ANY -> List.of(judged(VALUES), new VersionOrderCheck(damaged.isEmpty()), new OneDiskCheck(damaged));
+            case EXPIRING -> List.of(historyCheck(VALUES), new ExpiryCheck(clockSlackNanos));
+            case EVENTUAL -> List.of(historyCheck(VALUES), new VersionOrderCheck(damaged.isEmpty()));
+            case ANY ->
+                List.of(historyCheck(VALUES), new VersionOrderCheck(damaged.isEmpty()), new OneDiskCheck(damaged));
             case SIBLINGS -> List.of(new SiblingsCheck());
             case SET -> List.of(new SetCheck());
         };
     }
 
-    private static KeyCheck judged(HistoryChecker judge) {
+    private static KeyCheck historyCheck(HistoryChecker judge) {
         return operations -> {
             HistoryChecker.CheckResults judgement = judge.check(new History(
                     operations.stream().map(SimOperation::forHistory).toList()));

@@ -33,10 +33,10 @@ final class Clients {
      * One in this many register writes is accompanied by concurrent reads. The next two constants set their number and
      * spacing.
      */
-    private static final int LOOKED_AT = 2;
+    private static final int CONCURRENT_READS_ONE_IN = 2;
 
-    private static final int LOOKS = 5;
-    private static final int LOOK_MILLIS = 10;
+    private static final int CONCURRENT_READS = 5;
+    private static final int CONCURRENT_READ_PAUSE_MILLIS = 10;
     private static final int WATCHES = 50;
     private static final int WATCH_MILLIS = 10;
     private static final byte[] NO_CONTEXT = {};
@@ -53,7 +53,7 @@ final class Clients {
     final List<SimOperation> operations = new ArrayList<>();
     private int values;
     private int done;
-    private int looking;
+    private int activeConcurrentReaders;
     private long ids;
 
     Clients(SimCluster cluster) {
@@ -78,7 +78,7 @@ final class Clients {
     }
 
     boolean finished() {
-        return done == cluster.plan.clients() && looking == 0;
+        return done == cluster.plan.clients() && activeConcurrentReaders == 0;
     }
 
     private void next(String client, int left) {
@@ -87,13 +87,13 @@ final class Clients {
             return;
         }
         String key = cluster.plan.policy().hasGroups() && random.nextInt(3) > 0
-                ? keyOfTheMoment()
+                ? currentHotKey()
                 : keys.get(random.nextInt(keys.size()));
         KeyKind kind = KeyKind.of(key);
         SimOperation operation = new SimOperation(++ids, client, request(client, key, kind), cluster.world.nanos());
-        if (kind == KeyKind.REGISTER && isWrite(operation) && random.nextInt(LOOKED_AT) == 0) {
-            looking++;
-            look(key, LOOKS);
+        if (kind == KeyKind.REGISTER && isWrite(operation) && random.nextInt(CONCURRENT_READS_ONE_IN) == 0) {
+            activeConcurrentReaders++;
+            readDuringWrite(key, CONCURRENT_READS);
         }
         submit(operation, cluster.anyMachine(), 150 + random.nextInt(500), () -> {
             if (operation.outcome instanceof Outcome.Read read) {
@@ -107,7 +107,7 @@ final class Clients {
     }
 
     /** All clients share a key that changes frequently, so that key promotions keep racing with leaderless writes. */
-    private String keyOfTheMoment() {
+    private String currentHotKey() {
         String key = KeyKind.strong(cluster.plan.policy(), (int) (cluster.world.nanos() / (KEY_MILLIS * MILLIS)));
         if (!keys.contains(key)) {
             keys.add(key);
@@ -122,14 +122,14 @@ final class Clients {
     /**
      * Issues sequential reads on random nodes during a write. No read may return an older value than the one before it.
      */
-    private void look(String key, int left) {
-        cluster.world.at(random.nextInt(LOOK_MILLIS) * MILLIS, () -> {
+    private void readDuringWrite(String key, int left) {
+        cluster.world.at(random.nextInt(CONCURRENT_READ_PAUSE_MILLIS) * MILLIS, () -> {
             SimOperation read = new SimOperation(++ids, "looker", quorum(key, Action.get()), cluster.world.nanos());
             submit(read, cluster.anyMachine(), 100, () -> {
                 if (left > 1) {
-                    look(key, left - 1);
+                    readDuringWrite(key, left - 1);
                 } else {
-                    looking--;
+                    activeConcurrentReaders--;
                 }
             });
         });
@@ -167,18 +167,18 @@ final class Clients {
      */
     private void submit(SimOperation operation, SimMachine machine, int budgetMillis, Runnable then) {
         operations.add(operation);
-        cluster.trace.say(operation.client, () -> operation.asked() + " of " + machine.name);
+        cluster.trace.log(operation.client, () -> operation.describeRequest() + " of " + machine.name);
         cluster.reachedIf(cluster.isUnderMixedPolicies(), Mark.STARTED_UNDER_MIXED_POLICIES);
         boolean[] ended = new boolean[1];
         Command command = command(operation, machine.clock.nanos() + budgetMillis * MILLIS);
-        ask(machine, command, outcome -> end(operation, outcome, ended, then));
+        sendFollowingRedirects(machine, command, outcome -> end(operation, outcome, ended, then));
         cluster.world.at(
                 (budgetMillis + 100) * MILLIS,
                 () -> end(operation, new Outcome.Unknown(Reason.PEER_LOST, "no answer"), ended, then));
     }
 
     /** Sends the command and follows redirects to the leader, which may itself have lost leadership. */
-    private void ask(SimMachine machine, Command command, Consumer<Outcome> then) {
+    private void sendFollowingRedirects(SimMachine machine, Command command, Consumer<Outcome> then) {
         cluster.world.at(
                 latency(),
                 () -> machine.submit(
@@ -186,7 +186,8 @@ final class Clients {
                         outcome -> cluster.world.at(latency(), () -> {
                             if (outcome instanceof Outcome.NotApplied refused && refused.leader() != null) {
                                 cluster.reached(Mark.REFUSED_BY_FOLLOWER);
-                                ask(cluster.machine(refused.leader().name()), command, then);
+                                sendFollowingRedirects(
+                                        cluster.machine(refused.leader().name()), command, then);
                             } else {
                                 then.accept(outcome);
                             }
@@ -200,8 +201,8 @@ final class Clients {
         ended[0] = true;
         operation.outcome = outcome;
         operation.completed = cluster.world.nanos();
-        cluster.trace.say(operation.client, () -> "#" + operation.id + " " + operation.heard());
-        note(operation, outcome);
+        cluster.trace.log(operation.client, () -> "#" + operation.id + " " + operation.describeOutcome());
+        recordMarks(operation, outcome);
         then.run();
     }
 
@@ -269,7 +270,7 @@ final class Clients {
      */
     IntSupplier readAll(ConsistencyLevel level, List<SimMachine> machines, Consumer<SimOperation> answered) {
         int[] left = {keys.size()};
-        keys.forEach(key -> untilAnswered(
+        keys.forEach(key -> retryUntilSuccess(
                 LAST, () -> new SimOperation.Request(key, Action.get(), level, NO_CONTEXT, 0), machines, operation -> {
                     left[0]--;
                     answered.accept(operation);
@@ -281,8 +282,8 @@ final class Clients {
     String lastFailure() {
         return operations.reversed().stream()
                 .filter(operation ->
-                        operation.outcome != null && !operation.answeredRead() && !operation.acknowledged())
-                .map(SimOperation::told)
+                        operation.outcome != null && !operation.isSuccessfulRead() && !operation.acknowledged())
+                .map(SimOperation::describe)
                 .findFirst()
                 .orElse("");
     }
@@ -295,11 +296,12 @@ final class Clients {
     IntSupplier probe(List<String> probes, List<SimMachine> machines) {
         int[] left = {probes.size()};
         for (String key : probes) {
-            untilAnswered(
+            retryUntilSuccess(
                     "probe",
                     () -> quorum(key, Action.put("v" + values++)),
                     machines,
-                    written -> untilAnswered("probe", () -> quorum(key, Action.get()), machines, read -> left[0]--));
+                    written ->
+                            retryUntilSuccess("probe", () -> quorum(key, Action.get()), machines, read -> left[0]--));
         }
         return () -> left[0];
     }
@@ -308,22 +310,22 @@ final class Clients {
         return new SimOperation.Request(key, action, ConsistencyLevel.QUORUM, NO_CONTEXT, 0);
     }
 
-    private void untilAnswered(
+    private void retryUntilSuccess(
             String client,
             Supplier<SimOperation.Request> request,
             List<SimMachine> machines,
             Consumer<SimOperation> then) {
         SimOperation operation = new SimOperation(++ids, client, request.get(), cluster.world.nanos());
         submit(operation, machines.get(random.nextInt(machines.size())), 1_000, () -> {
-            if (operation.answeredRead() || operation.acknowledged()) {
+            if (operation.isSuccessfulRead() || operation.acknowledged()) {
                 then.accept(operation);
             } else {
-                cluster.world.at(100 * MILLIS, () -> untilAnswered(client, request, machines, then));
+                cluster.world.at(100 * MILLIS, () -> retryUntilSuccess(client, request, machines, then));
             }
         });
     }
 
-    private void note(SimOperation operation, Outcome outcome) {
+    private void recordMarks(SimOperation operation, Outcome outcome) {
         if (operation.servedAt() == ConsistencyLevel.STRONG) {
             cluster.reached(
                     operation.level == ConsistencyLevel.STRONG

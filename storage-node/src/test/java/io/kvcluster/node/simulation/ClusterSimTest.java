@@ -17,7 +17,7 @@ class ClusterSimTest {
     private static final int SEEDS = 200;
 
     @Test
-    void everyPromiseIsKeptAndEveryMarkIsReachedThatIsNotRare() {
+    void allGuaranteesHoldAndAllCommonMarksAreReached() {
         SimRuns runs = SimRuns.of(SimRuns.Kind.STILL, SimRuns.FIRST_SEED, SEEDS, Simulation::run, line -> {});
         assertThat(runs.failures().stream().map(Simulation.Result::describe)).isEmpty();
         assertThat(runs.unreached().stream().filter(mark -> !mark.isRare()))
@@ -30,8 +30,8 @@ class ClusterSimTest {
 
     @ParameterizedTest
     @EnumSource
-    void aRuleThatIsTakenAwayIsMissed(SeededFault fault) {
-        assertThat(fault.planted.apply(() -> SimRuns.showsFault(SEEDS, fault::run, WRITE_BACK_SEED)))
+    void detectsThePlantedFault(SeededFault fault) {
+        assertThat(fault.planted.apply(() -> SimRuns.detectsFault(SEEDS, fault::run, WRITE_BACK_SEED)))
                 .as("one of " + SEEDS + " seeds detects that " + fault + " violates a guarantee")
                 .isTrue();
     }
@@ -39,7 +39,7 @@ class ClusterSimTest {
     /** Replays the plans that once exposed a bug. */
     @ParameterizedTest
     @EnumSource
-    void whatWasFoundOnceStaysFixed(Found found) {
+    void regressionPlansPass(Found found) {
         Simulation.Result result = Simulation.run(
                 found.plan, io.kvcluster.node.NodeComponents.PRODUCTION, Simulation.Sabotage.NOTHING, false);
         assertThat(result.violation()).as(found.name()).isEmpty();

@@ -28,18 +28,18 @@ final class CompareAndSetCheck implements KeyCheck {
             if (expected == 0) {
                 SimOperation before = latestBefore(swap, operations);
                 if (before != null && !before.isDelete() && !unknownDeletes) {
-                    return Optional.of("key " + swap.key + ": " + swap.told() + " found " + before.told());
+                    return Optional.of("key " + swap.key + ": " + swap.describe() + " found " + before.describe());
                 }
                 continue;
             }
             for (SimOperation write : operations) {
                 long version = write.version();
                 if (version > expected && version < swap.version()) {
-                    return Optional.of(
-                            "key " + swap.key + ": " + swap.told() + " although " + write.told() + " was between");
+                    return Optional.of("key " + swap.key + ": " + swap.describe() + " although " + write.describe()
+                            + " was between");
                 }
                 if (version == expected && write.isDelete()) {
-                    return Optional.of("key " + swap.key + ": " + swap.told() + " names " + write.told());
+                    return Optional.of("key " + swap.key + ": " + swap.describe() + " names " + write.describe());
                 }
             }
         }

@@ -22,7 +22,7 @@ record Convergence(SimCluster cluster, MovingOperator operator) {
                     || !core.store().report().indexReady()) {
                 return Optional.of(machine.name + " does not serve the ring of epoch " + ring.epoch());
             }
-            if (!holdsWhatTheRingSays(ring, core)) {
+            if (!replicasMatchRing(ring, core)) {
                 return Optional.of(machine.name + " has suspect, missing or surplus partitions");
             }
         }
@@ -41,7 +41,7 @@ record Convergence(SimCluster cluster, MovingOperator operator) {
         return Optional.empty();
     }
 
-    private static boolean holdsWhatTheRingSays(Ring ring, NodeCore core) {
+    private static boolean replicasMatchRing(Ring ring, NodeCore core) {
         int held = ring.partitionsOf(core.store().identity().storeIdText()).size();
         return core.store().report().suspectPartitions() == 0
                 && core.repair().report().partitions() == held

@@ -19,7 +19,7 @@ final class Disasters {
     private static final int FILLER_BYTES = 6 << 10;
     private static final int FILLER_SETTLE_MILLIS = 1_500;
     private static final int LAG_MILLIS = 150;
-    private static final int MOST_BITS = 40;
+    private static final int MAX_FLIPPED_BITS = 40;
 
     private final SimCluster cluster;
     private final RecoveryPlan plan;
@@ -52,7 +52,7 @@ final class Disasters {
     }
 
     /** Advances virtual time and injects the fault. */
-    void strike() {
+    void inject() {
         cluster.world.runForMillis(700 + random.nextInt(1_000));
         int nodes = cluster.machines.size();
         switch (plan.disaster()) {
@@ -130,7 +130,7 @@ final class Disasters {
         int damaged = 0;
         for (SimMachine machine : machines) {
             boolean leads = IntStream.range(0, SimCluster.PARTITIONS).anyMatch(machine::leads);
-            for (int bits = 1 + random.nextInt(MOST_BITS); bits > 0; bits--) {
+            for (int bits = 1 + random.nextInt(MAX_FLIPPED_BITS); bits > 0; bits--) {
                 machine.flipBit();
             }
             if (machine.damaged) {
@@ -182,9 +182,9 @@ final class Disasters {
     /** The machines keep running and reach each other, so a majority among them goes on serving its clients. */
     private void cutOff(List<SimMachine> machines) {
         for (SimMachine machine : machines) {
-            cluster.trace.say(machine.name, () -> "is cut off");
+            cluster.trace.log(machine.name, () -> "is cut off");
             losses.lostStore(machine);
-            operator.reaches(machine, false);
+            operator.setReachable(machine, false);
         }
         cluster.network.isolate(machines.stream().map(machine -> machine.name).toList());
     }
@@ -204,14 +204,14 @@ final class Disasters {
     }
 
     private void changeQuorums(SimMachine down) {
-        down.goAway();
+        down.takeOffline();
         cluster.world.runForMillis(random.nextInt(600));
         boolean lowers = plan.write() == plan.factor() && random.nextBoolean();
         write = lowers ? plan.write() - 1 : 1 + (plan.write() + random.nextInt(plan.factor() - 1)) % plan.factor();
         int read = random.nextBoolean() ? plan.read() : 1 + random.nextInt(plan.factor());
-        cluster.trace.say("operator", () -> "wants quorums " + read + "/" + write);
+        cluster.trace.log("operator", () -> "wants quorums " + read + "/" + write);
         cluster.reached(Mark.QUORUMS_CHANGED_WHILE_MEMBER_DOWN);
-        operator.want(cluster.machines.size(), plan.factor(), read, write);
+        operator.setDesired(cluster.machines.size(), plan.factor(), read, write);
     }
 
     private void bootSoon(SimMachine machine) {

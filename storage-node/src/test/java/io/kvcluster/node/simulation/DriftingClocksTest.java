@@ -32,19 +32,19 @@ class DriftingClocksTest {
 
     @Test
     void thirtyDaysOfDriftWithRestartsAndReplacements() {
-        MoveScript script = live(DAYS, MoveFault.NONE);
+        MoveScript script = runWithDrift(DAYS, MoveFault.NONE);
 
         assertThat(script.cluster.machines)
                 .allSatisfy(machine -> assertThat(aheadMillis(script, machine))
                         .as("%s does not follow a skewed clock", machine.name)
                         .isLessThan(3_000));
-        assertThat(outOfStep(script)).as("nodes that report clock skew").containsExactly("node-0", "node-2");
+        assertThat(skewedNodes(script)).as("nodes that report clock skew").containsExactly("node-0", "node-2");
     }
 
     @Test
-    void itIsNoticedWhenStampsFollowTheOwnClock() {
+    void detectsTimestampsFromAnUncorrectedClock() {
         assertThatThrownBy(() -> MoveFault.STAMP_BY_THE_OWN_CLOCK.planted.apply(
-                        () -> live(DAYS, MoveFault.STAMP_BY_THE_OWN_CLOCK)))
+                        () -> runWithDrift(DAYS, MoveFault.STAMP_BY_THE_OWN_CLOCK)))
                 .isInstanceOf(AssertionError.class);
     }
 
@@ -52,9 +52,9 @@ class DriftingClocksTest {
      * All HLC timestamps, including those on disk, are an hour ahead, as in a cluster that once followed a fast clock.
      */
     @Test
-    void aClusterThatIsAheadOfAllClocksGoesOnAndTakesNewStores() {
+    void aClusterAheadOfAllWallClocksKeepsServingAndAcceptsNewStores() {
         MoveScript script = new MoveScript(3, 3, 2, 2, MoveFault.NONE);
-        script.cluster.heals = true;
+        script.cluster.replacesMembers = true;
         script.cluster.machines.forEach(machine -> machine.clock.offsetMillis(HOUR));
         script.cluster.world.runForMillis(500);
         String last = write(script, "an hour ahead");
@@ -84,12 +84,12 @@ class DriftingClocksTest {
     }
 
     @Test
-    void oneClockThatIsSetAnHourAheadMovesNobody() {
+    void oneClockAnHourAheadAdvancesNoHlc() {
         MoveScript script = new MoveScript(3, 3, 2, 2, MoveFault.NONE);
         SimMachine wrong = script.cluster.machine("node-0");
         wrong.clock.offsetMillis(HOUR);
         script.cluster.world.runForMillis(500);
-        assertThat(outOfStep(script)).containsExactly("node-0");
+        assertThat(skewedNodes(script)).containsExactly("node-0");
         assertThat(script.put(wrong, key, "refused", ConsistencyLevel.LOCAL))
                 .isInstanceOfSatisfying(
                         Outcome.NotApplied.class,
@@ -109,9 +109,9 @@ class DriftingClocksTest {
                 .allSatisfy(machine -> assertThat(aheadMillis(script, machine)).isLessThan(3_000));
     }
 
-    private MoveScript live(int days, MoveFault fault) {
+    private MoveScript runWithDrift(int days, MoveFault fault) {
         MoveScript script = new MoveScript(3, 3, 2, 2, fault);
-        script.cluster.heals = true;
+        script.cluster.replacesMembers = true;
         String last = write(script, "begin");
         for (int step = 1; step <= days * 24 / HOURS; step++) {
             script.cluster.machine("node-0").clock.offsetMillis(step * DRIFT_MILLIS);
@@ -139,14 +139,14 @@ class DriftingClocksTest {
     }
 
     private String write(MoveScript script, String value) {
-        anyAnswer(
+        retryOnAnyNode(
                 script, machine -> script.put(machine, key, value, ConsistencyLevel.QUORUM) instanceof Outcome.Applied);
         return value;
     }
 
     private String read(MoveScript script) {
         String[] found = new String[1];
-        anyAnswer(script, machine -> {
+        retryOnAnyNode(script, machine -> {
             if (script.read(machine, key, ConsistencyLevel.QUORUM) instanceof Outcome.Read read) {
                 found[0] = new String(read.siblings().getFirst().value(), StandardCharsets.UTF_8);
             }
@@ -156,9 +156,9 @@ class DriftingClocksTest {
     }
 
     /** Tries one node after another, as a client does. */
-    private static void anyAnswer(MoveScript script, Predicate<SimMachine> answered) {
+    private static void retryOnAnyNode(MoveScript script, Predicate<SimMachine> answered) {
         long until = script.cluster.world.nanos() + WITHIN_MILLIS * 1_000_000;
-        while (script.cluster.machines.stream().filter(SimMachine::speaks).noneMatch(answered)) {
+        while (script.cluster.machines.stream().filter(SimMachine::isResponsive).noneMatch(answered)) {
             assertThat(script.cluster.world.nanos()).as("no node serves").isLessThan(until);
             script.cluster.world.runForMillis(50);
         }
@@ -174,7 +174,7 @@ class DriftingClocksTest {
                 - script.cluster.machine("node-1").clock.wallMillis();
     }
 
-    private static List<String> outOfStep(MoveScript script) {
+    private static List<String> skewedNodes(MoveScript script) {
         return script.cluster.machines.stream()
                 .filter(machine -> Objects.requireNonNull(machine.core())
                         .peers()

@@ -1,8 +1,8 @@
 package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.storage.ForwardingRecordStore;
 import io.kvcluster.node.storage.RecordStore;
-import io.kvcluster.node.storage.RecordsAround;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.SpacePriority;
 import java.util.HashMap;
@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** A planted fault: records are visible, and optionally acknowledged, before they are durable. */
-final class EarlyRecords extends RecordsAround {
+final class EarlyRecords extends ForwardingRecordStore {
     private static final int NO_SEGMENT = Integer.MAX_VALUE;
 
     private record Place(int partition, Key key) {}
 
-    private record OnTheWay(byte[] meta, byte[] record, Location at) {}
+    private record PendingRecord(byte[] meta, byte[] record, Location at) {}
 
-    private final Map<Place, OnTheWay> onTheWay = new HashMap<>();
+    private final Map<Place, PendingRecord> pending = new HashMap<>();
     private int appends;
 
     private final boolean acknowledges;
@@ -30,13 +30,13 @@ final class EarlyRecords extends RecordsAround {
 
     @Override
     public Lookup lookup(int partition, Key key) {
-        OnTheWay early = onTheWay.get(new Place(partition, key));
+        PendingRecord early = pending.get(new Place(partition, key));
         return early == null ? super.lookup(partition, key) : new Lookup.Found(early.meta(), early.at(), 0);
     }
 
     @Override
     public void read(int partition, Key key, Location at, Consumer<ReadResult> done) {
-        OnTheWay early = onTheWay.get(new Place(partition, key));
+        PendingRecord early = pending.get(new Place(partition, key));
         if (early != null && early.at().equals(at)) {
             done.accept(new ReadResult.Bytes(early.record()));
         } else if (at.segment() == NO_SEGMENT) {
@@ -56,10 +56,10 @@ final class EarlyRecords extends RecordsAround {
             SpacePriority priority,
             Consumer<AppendResult> done) {
         Place place = new Place(partition, key);
-        OnTheWay early = new OnTheWay(meta, record, new Location(NO_SEGMENT, ++appends, record.length));
-        onTheWay.put(place, early);
+        PendingRecord early = new PendingRecord(meta, record, new Location(NO_SEGMENT, ++appends, record.length));
+        pending.put(place, early);
         super.append(partition, key, meta, record, hlc, priority, result -> {
-            onTheWay.remove(place, early);
+            pending.remove(place, early);
             if (!acknowledges) {
                 done.accept(result);
             }

@@ -53,26 +53,26 @@ final class Ending {
     }
 
     void run() {
-        progress();
+        checkProgress();
         cluster.await("the cluster has converged", () -> cluster.converged(operator.epoch()));
         cluster.world.runForMillis(LATE_MILLIS);
         boolean readFirst = cluster.plan.seed() % 2 == 0;
         Map<String, TreeSet<String>> before = readFirst ? read() : Map.of();
-        equal();
+        awaitReplicasEqual();
         if (!readFirst) {
             before = read();
         }
-        collected();
+        awaitTombstonesCollected();
         Map<String, TreeSet<String>> last = read();
-        same(before, last);
-        searched(last);
+        checkUnchanged(before, last);
+        checkSearch(last);
     }
 
     /** Checks that a search over all partitions finds exactly the keys that have values. */
-    private void searched(Map<String, TreeSet<String>> values) {
-        if (!everyDiskKept()
+    private void checkSearch(Map<String, TreeSet<String>> values) {
+        if (!noDataLost()
                 || cluster.plan.policy() == Policy.CHANGING
-                || cluster.broken().isPresent()) {
+                || cluster.violation().isPresent()) {
             return;
         }
         SimMachine machine = cluster.serving().getFirst();
@@ -88,26 +88,27 @@ final class Ending {
                 : Set.of();
         values.forEach((key, living) -> {
             if (KeyKind.of(key) != KeyKind.EXPIRING && found.contains(key) == living.isEmpty()) {
-                cluster.bug("key " + key + " has the values " + living + ", and a search answers " + answer[0]);
+                cluster.reportViolation(
+                        "key " + key + " has the values " + living + ", and a search answers " + answer[0]);
             }
         });
     }
 
     /** Compares only reads at level all, because a quorum read may miss writes made at a weaker level. */
-    private void same(Map<String, TreeSet<String>> before, Map<String, TreeSet<String>> after) {
-        if (!everyDiskKept()) {
+    private void checkUnchanged(Map<String, TreeSet<String>> before, Map<String, TreeSet<String>> after) {
+        if (!noDataLost()) {
             return;
         }
         after.forEach((key, values) -> {
             boolean expired = KeyKind.of(key) == KeyKind.EXPIRING && values.isEmpty();
-            if (cluster.broken().isEmpty() && !expired && !values.equals(before.get(key))) {
-                cluster.bug("key " + key + ": repair changed what is read: before " + before.get(key) + ", after "
-                        + values);
+            if (cluster.violation().isEmpty() && !expired && !values.equals(before.get(key))) {
+                cluster.reportViolation("key " + key + ": repair changed what is read: before " + before.get(key)
+                        + ", after " + values);
             }
         });
     }
 
-    private boolean everyDiskKept() {
+    private boolean noDataLost() {
         return cluster.machines.stream().noneMatch(machine -> machine.lostData || machine.failed);
     }
 
@@ -124,14 +125,14 @@ final class Ending {
     }
 
     /** Checks that every partition serves while a quorum is alive. */
-    private void progress() {
+    private void checkProgress() {
         List<SimMachine> sound = cluster.machines.stream()
                 .filter(machine -> !machine.failed
                         && !machine.lostData
                         // with more fsync errors, the store may be about to fail
-                        && machine.failedForces <= Faults.MAX_FSYNC_ERRORS)
+                        && machine.fsyncFailures <= Faults.MAX_FSYNC_ERRORS)
                 .toList();
-        boolean oneMayLack = cluster.plan.leaveOneAway()
+        boolean oneMayLack = cluster.plan.leaveOneOffline()
                 && sound.size() == cluster.machines.size()
                 && sound.getLast().ring() != null;
         Optional<SimMachine> away = oneMayLack ? Optional.of(sound.getLast()) : Optional.empty();
@@ -140,11 +141,11 @@ final class Ending {
         List<SimMachine> there = cluster.serving().stream()
                 .filter(machine -> away.filter(machine::equals).isEmpty())
                 .toList();
-        if (cluster.broken().isEmpty()) {
-            done("every partition accepts a write and serves a read", clients.probe(probes(), there));
+        if (cluster.violation().isEmpty()) {
+            awaitNoneLeft("every partition accepts a write and serves a read", clients.probe(probes(), there));
             cluster.reachedIf(away.isPresent(), Mark.WENT_ON_WITHOUT_ONE);
         }
-        away.ifPresent(SimMachine::comeBack);
+        away.ifPresent(SimMachine::bringOnline);
     }
 
     private Stream<Ring> rings() {
@@ -164,18 +165,18 @@ final class Ending {
 
     /** Reads every key at the strongest level that the remaining machines can serve, and returns the values by key. */
     private Map<String, TreeSet<String>> read() {
-        ConsistencyLevel level = everyDiskKept() ? ConsistencyLevel.ALL : ConsistencyLevel.QUORUM;
+        ConsistencyLevel level = noDataLost() ? ConsistencyLevel.ALL : ConsistencyLevel.QUORUM;
         Map<String, TreeSet<String>> found = new LinkedHashMap<>();
-        if (cluster.broken().isEmpty()) {
+        if (cluster.violation().isEmpty()) {
             clients.keys().forEach(key -> found.put(key, new TreeSet<>()));
-            done(
+            awaitNoneLeft(
                     "every key was read at " + level,
                     clients.readAll(level, cluster.serving(), read -> found.put(read.key, valuesOf(read))));
         }
         return found;
     }
 
-    private void done(String what, IntSupplier left) {
+    private void awaitNoneLeft(String what, IntSupplier left) {
         cluster.await(what, () -> left.getAsInt() == 0);
     }
 
@@ -184,11 +185,11 @@ final class Ending {
      * also requires anti-entropy repair, because two replicas may have merged the same versions under different
      * policies.
      */
-    private void equal() {
+    private void awaitReplicasEqual() {
         cluster.await("no hint is left", () -> replicas.hints() == 0);
-        await("no replica is suspect", false, replicas::doubt);
+        await("no replica is suspect", false, replicas::firstSuspect);
         // Runs with Raft groups last long enough that only some replicas may have collected a tombstone.
-        boolean byHintsAlone = cluster.isUnbroken()
+        boolean byHintsAlone = cluster.noProcessHasExited()
                 && cluster.plan.policy() != Policy.CHANGING
                 && !cluster.plan.policy().hasGroups();
         await(
@@ -196,15 +197,16 @@ final class Ending {
                 !byHintsAlone,
                 replicas::difference);
         cluster.reachedIf(
-                byHintsAlone && cluster.plan.upkeep().exchangeEveryMillis() == SimPlan.Upkeep.SELDOM,
+                byHintsAlone
+                        && cluster.plan.repairPlan().repairIntervalMillis() == SimPlan.RepairPlan.LONG_INTERVAL_MILLIS,
                 Mark.EQUAL_BY_HINTS_ALONE);
     }
 
     /** If every replica is available, all tombstones that repair has covered must be collected. */
-    private void collected() {
+    private void awaitTombstonesCollected() {
         if (cluster.serving().size() == cluster.machines.size()) {
             // repair covers only records older than this lag
-            cluster.world.runForMillis(cluster.plan.upkeep().coverLagMillis());
+            cluster.world.runForMillis(cluster.plan.repairPlan().coverLagMillis());
             await("tombstones are collected", true, replicas::tombstone);
             await("replicas are equal after collection", true, replicas::difference);
         }

@@ -36,7 +36,7 @@ class ExcludedMembersSimTest {
 
     @Test
     void inSingleLeaderModeTheyChangeNothing() {
-        script.operator.wantSingleLeader(2);
+        script.operator.setSingleLeaderMode(2);
         script.awaitSettled();
         returnAfterTheRebuild(ConsistencyLevel.STRONG);
     }
@@ -45,7 +45,7 @@ class ExcludedMembersSimTest {
     @Test
     void whileTheRingStillNamesThemTheyChangeNothing() {
         divergeAndRecover(ConsistencyLevel.QUORUM);
-        script.operator.hold(true);
+        script.operator.setPaused(true);
         script.await("the survivor has the ring", () -> script.ring().equals(survivor.ring()));
 
         reconnect();
@@ -58,7 +58,7 @@ class ExcludedMembersSimTest {
 
     private void returnAfterTheRebuild(ConsistencyLevel level) {
         divergeAndRecover(level);
-        script.operator.want(5, 3, 2, 2);
+        script.operator.setDesired(5, 3, 2, 2);
         script.await("the replacements have started", () -> script.cluster.machines.size() == 5);
         List<SimMachine> rebuilt = script.cluster.machines.stream()
                 .filter(machine -> !lost.contains(machine))
@@ -93,11 +93,11 @@ class ExcludedMembersSimTest {
     private void divergeAndRecover(ConsistencyLevel level) {
         for (Key key : List.of(KEPT, DELETED, DIVERGED)) {
             write(survivor, key, "before", level);
-            script.awaitHeld(survivor, key, true);
+            script.awaitStored(survivor, key, true);
         }
         script.cluster.world.runForMillis(2_000);
         script.cut(survivor, lost);
-        lost.forEach(machine -> script.operator.reaches(machine, false));
+        lost.forEach(machine -> script.operator.setReachable(machine, false));
         write(lost.getFirst(), DIVERGED, "outside", level);
         write(lost.getFirst(), OUTSIDE, "outside", level);
         lost.forEach(machine -> machine.lostData = true); // the nodes rightly report a possible loss

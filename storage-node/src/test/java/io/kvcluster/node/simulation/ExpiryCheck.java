@@ -19,7 +19,7 @@ final class ExpiryCheck implements KeyCheck {
     @Override
     public Optional<String> violation(List<SimOperation> operations) {
         List<SimOperation> reads =
-                operations.stream().filter(SimOperation::answeredRead).toList();
+                operations.stream().filter(SimOperation::isSuccessfulRead).toList();
         return operations.stream()
                 .filter(put -> put.acknowledged() && !put.isDelete())
                 .map(put -> violation(put, reads, operations))
@@ -37,14 +37,14 @@ final class ExpiryCheck implements KeyCheck {
                     if (put.precedes(gone)
                             && gone.precedes(read)
                             && !put.value().equals(gone.register())) {
-                        return wrong("resurrected", put, read, "although " + gone.told() + " before");
+                        return wrong("resurrected", put, read, "although " + gone.describe() + " before");
                     }
                 }
                 if (put.ttlMillis > 0 && read.invoked > put.completed + put.ttlMillis * MILLIS + slackNanos) {
-                    return wrong("alive too long", put, read, "although " + put.told() + " long before");
+                    return wrong("alive too long", put, read, "although " + put.describe() + " long before");
                 }
             } else if (mustBeSeen(put, read, operations)) {
-                return wrong("lost", put, read, "although nothing replaced what " + put.told());
+                return wrong("lost", put, read, "although nothing replaced what " + put.describe());
             }
         }
         return Optional.empty();
@@ -61,6 +61,6 @@ final class ExpiryCheck implements KeyCheck {
     }
 
     private static Optional<String> wrong(String what, SimOperation put, SimOperation read, String why) {
-        return Optional.of("key " + put.key + ": " + put.value() + " " + what + ": " + read.told() + " " + why);
+        return Optional.of("key " + put.key + ": " + put.value() + " " + what + ": " + read.describe() + " " + why);
     }
 }

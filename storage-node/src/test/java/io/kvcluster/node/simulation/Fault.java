@@ -26,7 +26,7 @@ enum Fault {
     LOST_DISK;
 
     /** Faults that destroy durable data. */
-    static final List<Fault> OF_DISKS = List.of(FSYNC_ERROR, BIT_FLIP, LOST_DISK);
+    static final List<Fault> DATA_LOSS = List.of(FSYNC_ERROR, BIT_FLIP, LOST_DISK);
 
     /** Faults that terminate no process and cause no write to be refused. */
     static final List<Fault> GENTLE =

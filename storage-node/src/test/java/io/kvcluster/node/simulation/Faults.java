@@ -36,10 +36,10 @@ final class Faults {
         for (SimMachine machine : cluster.machines) {
             setClock(machine);
         }
-        cluster.world.at(pause(), this::next);
+        cluster.world.at(nextDelayNanos(), this::next);
     }
 
-    private long pause() {
+    private long nextDelayNanos() {
         return random.nextInt(2 * cluster.plan.faultEveryMillis()) * MILLIS;
     }
 
@@ -47,11 +47,11 @@ final class Faults {
         if (stopped) {
             return;
         }
-        happen(kinds.get(random.nextInt(kinds.size())), cluster.machines.get(random.nextInt(cluster.machines.size())));
-        cluster.world.at(pause(), this::next);
+        inject(kinds.get(random.nextInt(kinds.size())), cluster.machines.get(random.nextInt(cluster.machines.size())));
+        cluster.world.at(nextDelayNanos(), this::next);
     }
 
-    private void happen(Fault fault, SimMachine machine) {
+    private void inject(Fault fault, SimMachine machine) {
         switch (fault) {
             case KILL -> {
                 cluster.reachedIf(machine.isUp(), Mark.PROCESS_KILLED);
@@ -76,11 +76,11 @@ final class Faults {
             }
             case STOP -> machine.stop();
             case OUTAGE -> {
-                if (machine.ring() != null && cluster.machines.stream().noneMatch(SimMachine::isAway)) {
+                if (machine.ring() != null && cluster.machines.stream().noneMatch(SimMachine::isOffline)) {
                     cluster.reached(Mark.OUTAGE);
-                    machine.goAway();
-                    if (cluster.heals) {
-                        later(OUTAGE_MILLIS, machine::comeBack);
+                    machine.takeOffline();
+                    if (cluster.replacesMembers) {
+                        later(OUTAGE_MILLIS, machine::bringOnline);
                     }
                 }
             }
@@ -89,7 +89,7 @@ final class Faults {
             case PARTITION_ONE_WAY -> partition(machine, true);
             case BREAK_LINKS -> {
                 SimMachine other = cluster.machines.get(random.nextInt(cluster.machines.size()));
-                cluster.trace.say("network", () -> "breaks links of " + machine.name + " and " + other.name);
+                cluster.trace.log("network", () -> "breaks links of " + machine.name + " and " + other.name);
                 cluster.network.breakLinks(machine.name, other.name);
                 cluster.reached(Mark.LINK_BROKEN);
             }
@@ -98,20 +98,20 @@ final class Faults {
                 cluster.reachedIf(setClock(machine) < 0, Mark.CLOCK_JUMPED_BACK);
             }
             case SLOW_DISK -> {
-                cluster.trace.say(machine.name, () -> "has a slow disk");
+                cluster.trace.log(machine.name, () -> "has a slow disk");
                 machine.timed.forceNanos((5 + random.nextInt(60)) * MILLIS);
                 later(500, () -> machine.timed.forceNanos(200_000));
             }
             case FULL_DISK -> {
-                machine.fill(true);
-                later(1_500, () -> machine.fill(false));
+                machine.setDiskFull(true);
+                later(1_500, () -> machine.setDiskFull(false));
             }
             case FSYNC_ERROR -> {
-                if (cluster.heals) {
-                    failForce(worstDisk());
-                    later(900, () -> failForce(worstDisk()));
+                if (cluster.replacesMembers) {
+                    failNextFsync(worstDisk());
+                    later(900, () -> failNextFsync(worstDisk()));
                 } else {
-                    failForce(machine);
+                    failNextFsync(machine);
                 }
             }
             case BIT_FLIP -> {
@@ -126,7 +126,7 @@ final class Faults {
                 }
             }
             case LOST_DISK -> {
-                if (mayLoseData(machine) && !machine.diskLost && machine.lives() > 0 && random.nextInt(4) == 0) {
+                if (mayLoseData(machine) && !machine.diskLost && machine.starts() > 0 && random.nextInt(4) == 0) {
                     machine.loseDisk();
                     later(300, machine::boot);
                 }
@@ -134,10 +134,10 @@ final class Faults {
         }
     }
 
-    private void failForce(SimMachine machine) {
-        if (!stopped && machine.isUp() && (machine.failedForces < MAX_FSYNC_ERRORS || mayLoseData(machine))) {
-            machine.failedForces++;
-            cluster.trace.say(machine.name, () -> "will fail in its next force of a segment");
+    private void failNextFsync(SimMachine machine) {
+        if (!stopped && machine.isUp() && (machine.fsyncFailures < MAX_FSYNC_ERRORS || mayLoseData(machine))) {
+            machine.fsyncFailures++;
+            cluster.trace.log(machine.name, () -> "will fail in its next force of a segment");
             machine.disk.failForce(".seg");
         }
     }
@@ -148,8 +148,8 @@ final class Faults {
      */
     private SimMachine worstDisk() {
         return Collections.max(
-                cluster.machines.stream().filter(machine -> !machine.gone).toList(),
-                Comparator.<SimMachine>comparingInt(machine -> machine.failedForces)
+                cluster.machines.stream().filter(machine -> !machine.removed).toList(),
+                Comparator.<SimMachine>comparingInt(machine -> machine.fsyncFailures)
                         .thenComparing(machine -> -machine.disk.freeBytes())
                         .thenComparing(machine -> machine.name));
     }
@@ -160,7 +160,8 @@ final class Faults {
      */
     private boolean mayLoseData(SimMachine machine) {
         return cluster.machines.stream()
-                .allMatch(other -> other == machine || !(other.unhealed || other.failedForces > MAX_FSYNC_ERRORS));
+                .allMatch(
+                        other -> other == machine || !(other.awaitsRestore || other.fsyncFailures > MAX_FSYNC_ERRORS));
     }
 
     private void later(int atMostMillis, Runnable end) {
@@ -180,7 +181,7 @@ final class Faults {
         List<SimMachine> others = cluster.machines.stream()
                 .filter(other -> other != machine && (all || random.nextBoolean()))
                 .toList();
-        cluster.trace.say(
+        cluster.trace.log(
                 "network",
                 () -> "parts " + machine.name + " from "
                         + others.stream().map(other -> other.name).toList()
@@ -195,7 +196,7 @@ final class Faults {
         }
         cluster.reachedIf(oneWay && !others.isEmpty(), Mark.PARTITIONED_ONE_WAY);
         later(1_500, () -> {
-            cluster.trace.say("network", () -> "heals " + machine.name);
+            cluster.trace.log("network", () -> "heals " + machine.name);
             others.forEach(other -> cluster.network.heal(machine.name, other.name));
         });
     }
@@ -203,7 +204,7 @@ final class Faults {
     private void slowLink(SimMachine machine) {
         SimMachine other = cluster.machines.get(random.nextInt(cluster.machines.size()));
         long millis = 5 + random.nextInt(120);
-        cluster.trace.say(
+        cluster.trace.log(
                 "network", () -> "is slow from " + machine.name + " to " + other.name + ", " + millis + " ms");
         cluster.reached(Mark.LINK_SLOW);
         cluster.network.slow(machine.name, other.name, millis * MILLIS);
@@ -216,7 +217,7 @@ final class Faults {
         long before = machine.clock.offsetMillis();
         long offset = spread == 0 ? 0 : random.nextInt(spread + 1);
         machine.clock.offsetMillis(offset);
-        cluster.trace.say(machine.name, () -> "has a clock " + offset + " ms ahead");
+        cluster.trace.log(machine.name, () -> "has a clock " + offset + " ms ahead");
         return offset - before;
     }
 
@@ -232,13 +233,13 @@ final class Faults {
 
     private void stop(Optional<SimMachine> leftAway, boolean freeSpace) {
         stopped = true;
-        cluster.trace.say("faults", () -> "stop");
+        cluster.trace.log("faults", () -> "stop");
         cluster.network.lossPerMillion(0);
         for (SimMachine machine : cluster.machines) {
             if (freeSpace) {
-                machine.fill(false);
+                machine.setDiskFull(false);
             }
-            machine.disk.forcesWell();
+            machine.disk.cancelForceFailure();
             machine.timed.forceNanos(200_000);
             machine.resume();
             for (SimMachine other : cluster.machines) {
@@ -246,9 +247,9 @@ final class Faults {
                 cluster.network.slow(machine.name, other.name, 0);
             }
             if (leftAway.filter(machine::equals).isPresent()) {
-                machine.goAway();
+                machine.takeOffline();
             } else {
-                machine.comeBack();
+                machine.bringOnline();
             }
         }
     }

@@ -22,12 +22,12 @@ class FencedCopyTest {
     private static final int PARTITION = 0;
 
     @Test
-    void aCompleteCopyHasWhatLayBehindTheFences() {
+    void aCompleteCopyIncludesFencedKeys() {
         assertThat(copied(MoveFault.NONE)).containsExactly("acknowledged");
     }
 
     @Test
-    void withoutTheRuleItLacksAnAcknowledgedWrite() {
+    void skippingFencedKeysLosesAnAcknowledgedWrite() {
         assertThat(MoveFault.COPY_NOTHING_THAT_IS_FENCED.planted.apply(
                         () -> copied(MoveFault.COPY_NOTHING_THAT_IS_FENCED)))
                 .isEmpty();
@@ -41,8 +41,8 @@ class FencedCopyTest {
                 .isInstanceOf(Outcome.Applied.class);
         script.othersThan(copies).forEach(other -> fence(script, other, key));
 
-        script.empty(copies, PARTITION);
-        script.exchangeNow(copies, PARTITION);
+        script.discardReplica(copies, PARTITION);
+        script.triggerRepair(copies, PARTITION);
         script.await(
                 "the copy is complete",
                 () -> !Objects.requireNonNull(copies.core()).store().isSuspect(PARTITION));

@@ -17,7 +17,7 @@ class FencedResurrectionTest {
     private static final int PARTITION = 0;
 
     private final MoveScript script =
-            new MoveScript(3, 3, 2, 2, new SimPlan.Upkeep(200, 1_000, 3 * 3_600_000, 100), MoveFault.NONE);
+            new MoveScript(3, 3, 2, 2, new SimPlan.RepairPlan(200, 1_000, 3 * 3_600_000, 100), MoveFault.NONE);
     private final SimMachine damaged = script.cluster.machines.getFirst();
     private final List<SimMachine> healthy = script.othersThan(damaged);
     private final Key key = script.keyOf(PARTITION);
@@ -41,11 +41,11 @@ class FencedResurrectionTest {
         assertThat(script.put(damaged, key, "deleted", ConsistencyLevel.ALL)).isInstanceOf(Outcome.Applied.class);
         KeyRecord value = probe(damaged).record(key);
         assertThat(script.delete(damaged, key, ConsistencyLevel.ALL)).isInstanceOf(Outcome.Applied.class);
-        script.cluster.machines.forEach(machine -> script.awaitHeld(machine, key, false));
+        script.cluster.machines.forEach(machine -> script.awaitStored(machine, key, false));
 
         script.cut(damaged, healthy);
         fenced.forEach(machine -> probe(machine).fence(key));
-        script.doubt(damaged, PARTITION);
+        script.markSuspect(damaged, PARTITION);
         probe(damaged).merge(key, value);
         assertThat(probe(damaged).record(key).meta().siblings())
                 .isEqualTo(value.meta().siblings());
@@ -53,7 +53,7 @@ class FencedResurrectionTest {
 
     private List<String> valuesAfterRepair() {
         script.heal();
-        script.exchangeNow(damaged, PARTITION);
+        script.triggerRepair(damaged, PARTITION);
         script.await(
                 "the replica is repaired", () -> !probe(damaged).core().store().isSuspect(PARTITION));
         return script.get(damaged, key, ConsistencyLevel.LOCAL);

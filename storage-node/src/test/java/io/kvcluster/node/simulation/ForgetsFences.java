@@ -1,8 +1,8 @@
 package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.storage.ForwardingRecordStore;
 import io.kvcluster.node.storage.RecordStore;
-import io.kvcluster.node.storage.RecordsAround;
 import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.SpacePriority;
@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** A planted fault: fences are lost when the process restarts. */
-final class ForgetsFences extends RecordsAround {
+final class ForgetsFences extends ForwardingRecordStore {
     private final Set<Key> written = new HashSet<>();
 
     ForgetsFences(RecordStore records) {

@@ -25,7 +25,7 @@ enum Found {
             120,
             30,
             false,
-            SimPlan.Upkeep.USUAL)),
+            SimPlan.RepairPlan.DEFAULT)),
     /**
      * A full disk refused the coordinator's own append after the record had been sent to the other replicas. The
      * coordinator forgot the dot, and the context of its next write to the key covered it. Under Siblings, this lost an
@@ -46,7 +46,7 @@ enum Found {
             120,
             30,
             false,
-            SimPlan.Upkeep.USUAL)),
+            SimPlan.RepairPlan.DEFAULT)),
     THE_SAME_WITH_THREE_NODES(new SimPlan(
             186,
             3,
@@ -62,7 +62,7 @@ enum Found {
             120,
             30,
             false,
-            SimPlan.Upkeep.USUAL)),
+            SimPlan.RepairPlan.DEFAULT)),
     /**
      * The quorums changed while a suspect replica was being repaired. It forgot its completed repair sessions and
      * started no new one for 10 minutes.
@@ -82,7 +82,7 @@ enum Found {
             120,
             30,
             false,
-            new SimPlan.Upkeep(SimPlan.Upkeep.SELDOM, 1_498, 3 * 3_600_000, 1))),
+            new SimPlan.RepairPlan(SimPlan.RepairPlan.LONG_INTERVAL_MILLIS, 1_498, 3 * 3_600_000, 1))),
     /**
      * A damaged record had a sibling that no other replica held, so repair sessions of its partition failed forever.
      */
@@ -102,7 +102,7 @@ enum Found {
             120,
             30,
             true,
-            new SimPlan.Upkeep(SimPlan.Upkeep.SELDOM, 556, 3 * 3_600_000, 1))),
+            new SimPlan.RepairPlan(SimPlan.RepairPlan.LONG_INTERVAL_MILLIS, 556, 3 * 3_600_000, 1))),
     /**
      * The last repair session sent the watermark to only two of three replicas. The third kept an expired key until its
      * next session, 10 minutes later.
@@ -122,7 +122,7 @@ enum Found {
             120,
             30,
             false,
-            new SimPlan.Upkeep(SimPlan.Upkeep.SELDOM, 669, 3 * 3_600_000, 2))),
+            new SimPlan.RepairPlan(SimPlan.RepairPlan.LONG_INTERVAL_MILLIS, 669, 3 * 3_600_000, 2))),
     /** A write at local was acknowledged by another replica's disk after the coordinator's own had refused it. */
     LOCAL_WAS_ACKNOWLEDGED_BY_ANOTHER_DISK(new SimPlan(
             702,
@@ -139,7 +139,7 @@ enum Found {
             120,
             30,
             false,
-            new SimPlan.Upkeep(109, 286, 1_184, 100))),
+            new SimPlan.RepairPlan(109, 286, 1_184, 100))),
     /**
      * The policy changed from Siblings to last-writer-wins. Two replicas reduced a key to a tombstone and collected it.
      * The third kept the siblings, and the other two rejected them during repair.
@@ -159,7 +159,7 @@ enum Found {
             120,
             30,
             true,
-            new SimPlan.Upkeep(103, 54, 3 * 3_600_000, 100)));
+            new SimPlan.RepairPlan(103, 54, 3 * 3_600_000, 100)));
 
     final SimPlan plan;
 

@@ -29,7 +29,7 @@ class FullDiskSimTest {
         SimMachine client = script.cluster.machines.getFirst();
         assertThat(script.put(client, key, "first", ConsistencyLevel.STRONG)).isInstanceOf(Outcome.Applied.class);
         SimMachine full = script.leader(PARTITION);
-        full.fill(true);
+        full.setDiskFull(true);
 
         int applied = 0;
         for (int i = 0; i < WRITES; i++) {
@@ -40,7 +40,7 @@ class FullDiskSimTest {
         assertThat(applied).as("consecutive successful writes at the end").isGreaterThan(WRITES / 3);
         assertThat(script.leader(PARTITION)).isNotSameAs(full);
 
-        full.fill(false);
+        full.setDiskFull(false);
         script.awaitSettled();
         assertThat(script.get(full, key, ConsistencyLevel.STRONG)).containsExactly("v".repeat(100) + (WRITES - 1));
     }
@@ -50,7 +50,7 @@ class FullDiskSimTest {
      * never take effect.
      */
     @Test
-    void aLeaderWithoutRoomForAFenceTakesOverWhatItHoldsItself() {
+    void aLeaderWithoutSpaceForAFenceIncludesItsOwnRecordInThePromotion() {
         MoveScript script = new MoveScript(3, 3, 2, 2, MoveFault.NONE);
         script.awaitSettled();
         Key elects = script.keyOf(PARTITION);
@@ -66,9 +66,9 @@ class FullDiskSimTest {
         script.othersThan(leads).forEach(other -> fillUp(script, other, value));
         Outcome[] written = new Outcome[1];
         leads.submit(put(leads, key, value, ConsistencyLevel.QUORUM), outcome -> written[0] = outcome);
-        script.awaitHeld(leads, key, true);
+        script.awaitStored(leads, key, true);
         fillUp(script, leads, value);
-        script.othersThan(leads).forEach(other -> other.fill(false));
+        script.othersThan(leads).forEach(other -> other.setDiskFull(false));
         Outcome[] compared = new Outcome[1];
         leads.submit(
                 new Command.Delete(
@@ -89,7 +89,7 @@ class FullDiskSimTest {
 
     /** Writes until the node refuses, because the active segments of a full disk still have space for a few records. */
     private static void fillUp(MoveScript script, SimMachine machine, String value) {
-        machine.fill(true);
+        machine.setDiskFull(true);
         Key filler = script.keyOf(PARTITION + 1);
         while (script.put(machine, filler, value, ConsistencyLevel.LOCAL) instanceof Outcome.Applied) {
             script.cluster.world.runForMillis(1);

@@ -2,10 +2,10 @@ package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.PlantedFault;
-import io.kvcluster.node.repair.ForgetsByTimer;
+import io.kvcluster.node.repair.NodeRepair;
 import io.kvcluster.node.repair.RepairContext;
 import io.kvcluster.node.repair.RepairEvents;
-import io.kvcluster.node.repair.RepairManager;
+import io.kvcluster.node.repair.TimerTombstoneCollection;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.Store;
 
@@ -22,9 +22,9 @@ enum GroupFault {
         NodeComponents components() {
             return new NodeComponents() {
                 @Override
-                public RepairManager repair(RepairContext context, RepairEvents events) {
-                    ForgetsByTimer.collectForEver(context.replicas());
-                    return new RepairManager(context, events);
+                public NodeRepair repair(RepairContext context, RepairEvents events) {
+                    TimerTombstoneCollection.collectPeriodically(context.replicas());
+                    return new NodeRepair(context, events);
                 }
             };
         }
@@ -42,7 +42,7 @@ enum GroupFault {
 
         /** The final check of the disks finds the forgotten fences, but only a violation that clients see counts. */
         @Override
-        boolean isShownBy(String violation) {
+        boolean isDetectedBy(String violation) {
             return !violation.startsWith("no progress");
         }
     },
@@ -54,36 +54,37 @@ enum GroupFault {
     REPORT_MISMATCH_WITHOUT_READ_INDEX(PlantedFault.REPORT_MISMATCH_WITHOUT_READ_INDEX);
 
     final PlantedFault planted;
-    private final long known;
+    private final long knownSeed;
 
     GroupFault(PlantedFault planted) {
         this(planted, SimRuns.FIRST_SEED);
     }
 
-    /** @param known a seed that detects a fault that few seeds detect */
-    GroupFault(PlantedFault planted, long known) {
+    /** @param knownSeed a seed that detects a fault that few seeds detect */
+    GroupFault(PlantedFault planted, long knownSeed) {
         this.planted = planted;
-        this.known = known;
+        this.knownSeed = knownSeed;
     }
 
     NodeComponents components() {
         return NodeComponents.PRODUCTION;
     }
 
-    boolean isShownBy(String violation) {
+    boolean isDetectedBy(String violation) {
         return true;
     }
 
     /** Searches five times as many seeds for a fault that few seeds detect. */
-    boolean isFound(long seeds) {
-        return planted.apply(() -> SimRuns.oneShows(
-                known == SimRuns.FIRST_SEED ? seeds : 5 * seeds,
-                seed -> run(seed).violation().filter(this::isShownBy).isPresent(),
-                known));
+    boolean isDetected(long seeds) {
+        return planted.apply(() -> SimRuns.anySeedMatches(
+                knownSeed == SimRuns.FIRST_SEED ? seeds : 5 * seeds,
+                seed -> run(seed).violation().filter(this::isDetectedBy).isPresent(),
+                knownSeed));
     }
 
     /** The caller applies {@link #planted}. */
     Simulation.Result run(long seed) {
-        return Simulation.run(SimPlan.of(seed).under(Policy.GROUPS), components(), Simulation.Sabotage.NOTHING, false);
+        return Simulation.run(
+                SimPlan.of(seed).withPolicy(Policy.GROUPS), components(), Simulation.Sabotage.NOTHING, false);
     }
 }

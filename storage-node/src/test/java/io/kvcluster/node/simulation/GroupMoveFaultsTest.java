@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Two rules of moves keep a majority of the new replicas from serving without a committed write. Each script runs with and without its rule. */
 class GroupMoveFaultsTest {
     @Test
-    void aTakeoverFencesTheNewReplicasToo() {
+    void aKeyPromotionAlsoFencesTheTargetReplicas() {
         assertThat(new Move(MoveFault.NONE).readsStaleAfterWriting(false)).isFalse();
         assertThat(MoveFault.FENCE_THE_OLD_SET_ONLY.planted.apply(
                         () -> new Move(MoveFault.FENCE_THE_OLD_SET_ONLY).readsStaleAfterWriting(false)))
@@ -28,17 +28,17 @@ class GroupMoveFaultsTest {
     /** A partition of which one replica moves to a new member. It is held after the copy. */
     private static final class Move {
         private final MoveScript script;
-        private final MoveScript.Held held;
+        private final MoveScript.PausedMove held;
 
         Move(MoveFault fault) {
             script = new MoveScript(3, 3, 2, 2, fault);
             script.electLeaders();
             SimMachine joining = new SimMachine(script.cluster, "node-3");
-            joining.copies = true;
+            joining.receivesMoves = true;
             script.cluster.machines.add(joining);
-            script.operator.want(4, 3, 2, 2);
+            script.operator.setDesired(4, 3, 2, 2);
             joining.boot();
-            held = script.heldWithAllCopied();
+            held = script.pauseAfterCopy();
             script.cluster.world.runForMillis(3_000);
         }
 
@@ -55,15 +55,15 @@ class GroupMoveFaultsTest {
                         .isInstanceOf(Outcome.Applied.class);
             }
             script.cluster.world.runForMillis(2_000);
-            SimMachine stays = MoveScript.in(held.stay(), List.of(leader));
+            SimMachine stays = MoveScript.firstNotIn(held.staying(), List.of(leader));
             List<SimMachine> withLeader =
-                    held.old().stream().filter(machine -> machine != stays).toList();
+                    held.sources().stream().filter(machine -> machine != stays).toList();
             script.cut(stays, withLeader);
-            script.cut(held.joins(), withLeader);
+            script.cut(held.joining(), withLeader);
             boolean acknowledged =
                     script.put(leader, held.key(), "new", ConsistencyLevel.STRONG) instanceof Outcome.Applied;
 
-            script.operator.hold(false);
+            script.operator.setPaused(false);
             script.cluster.world.runForMillis(10_000);
 
             return script.read(stays, held.key(), ConsistencyLevel.QUORUM) instanceof Outcome.Read read

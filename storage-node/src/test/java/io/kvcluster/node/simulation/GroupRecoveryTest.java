@@ -32,12 +32,12 @@ class GroupRecoveryTest {
     @ParameterizedTest(name = "{0} replicas, write quorum {1}, {2} lose power")
     @CsvSource({"3, 0, 2", "3, 0, 3", "3, 1, 1", "3, 1, 3", "3, 3, 3", "1, 0, 1", "2, 1, 2", "5, 2, 4"})
     void powerLossUnderPeriodicDurabilityLosesNoStrongWrite(int replicas, int write, int victims) {
-        StrongScript strong = StrongScript.of(replicas, write, NodeSetup.USUAL.periodic(1_000));
+        StrongScript strong = StrongScript.of(replicas, write, NodeSetup.DEFAULT.periodic(1_000));
         strong.script.cluster.machines.forEach(machine -> machine.lostData = true);
         strong.put(strong.key, VALUE);
 
         strong.replicas().subList(0, victims).forEach(SimMachine::losePower);
-        strong.pass(5_000);
+        strong.runForMillis(5_000);
 
         assertThat(strong.get(strong.key)).containsExactly(VALUE);
         strong.put(strong.key, "next");
@@ -62,7 +62,7 @@ class GroupRecoveryTest {
 
         victims.forEach(machine -> damageEntry(strong, machine));
         victims.forEach(SimMachine::boot);
-        strong.pass(5_000);
+        strong.runForMillis(5_000);
 
         assertThat(strong.get(strong.key)).containsExactly(VALUE);
         strong.put(strong.key, "next");
@@ -77,14 +77,14 @@ class GroupRecoveryTest {
         List<SimMachine> followers = strong.followers();
         strong.takeDown(followers.getLast());
 
-        strong.script.empty(followers.getFirst(), PARTITION);
-        strong.pass(3_000);
+        strong.script.discardReplica(followers.getFirst(), PARTITION);
+        strong.runForMillis(3_000);
         if (restarts) {
             leader.kill();
             leader.boot();
         }
-        followers.getLast().comeBack();
-        strong.pass(3_000);
+        followers.getLast().bringOnline();
+        strong.runForMillis(3_000);
 
         assertThat(strong.get(strong.key)).containsExactly(VALUE);
         strong.put(strong.key, "next");
@@ -126,12 +126,12 @@ class GroupRecoveryTest {
 
     @Test
     void leadershipIsNotTransferredWhileNoElectionCanFinish() {
-        StrongScript strong = StrongScript.singleLeader(3, 1, NodeSetup.USUAL);
+        StrongScript strong = StrongScript.singleLeader(3, 1, NodeSetup.DEFAULT);
         SimMachine leader = strong.leader();
         strong.takeDown(strong.followers().getLast());
 
         core(leader).groups().transferLeadership(() -> {});
-        strong.pass(3_000);
+        strong.runForMillis(3_000);
 
         applied(strong.script.put(leader, strong.key, "next", ConsistencyLevel.STRONG));
     }
@@ -154,11 +154,11 @@ class GroupRecoveryTest {
         StrongScript strong = written(1, 0);
         Key other = strong.keys(1).getFirst();
         strong.put(other, "later");
-        strong.pass(1_500);
+        strong.runForMillis(1_500);
         SimMachine only = strong.leader();
         damageEntry(strong, only);
         only.boot();
-        strong.pass(10_000);
+        strong.runForMillis(10_000);
 
         assertNeedsRecovery(strong, only);
         strong.script.operator.forceRecovery(Set.of());
@@ -169,7 +169,7 @@ class GroupRecoveryTest {
 
     @Test
     void aSingleReplicaKeepsTheIntactEntriesThatWereNotAppliedBeforeACrash() {
-        StrongScript strong = StrongScript.of(1, 0, NodeSetup.USUAL.with(GroupSettings.DEFAULT));
+        StrongScript strong = StrongScript.of(1, 0, NodeSetup.DEFAULT.with(GroupSettings.DEFAULT));
         SimMachine only = strong.leader();
         only.lostData = true;
         List<Key> others = strong.keys(3);
@@ -181,7 +181,7 @@ class GroupRecoveryTest {
 
         damageEntry(strong, only);
         only.boot();
-        strong.pass(10_000);
+        strong.runForMillis(10_000);
         refused(strong.script.put(only, strong.key, "refused", ConsistencyLevel.STRONG), Reason.NO_LEADER);
         strong.script.operator.forceRecovery(Set.of());
 
@@ -205,12 +205,12 @@ class GroupRecoveryTest {
             only.disk.delete("log/" + index); // only a scan after the start finds the damage
             String segment = "log/" + index.replace(".hints", ".seg");
             for (int at = 128; at < only.disk.content(segment).length; at += 16) {
-                only.disk.flip(segment, at, 0);
+                only.disk.flipBit(segment, at, 0);
             }
         }
 
         only.boot();
-        strong.pass(10_000);
+        strong.runForMillis(10_000);
 
         refused(strong.script.put(only, strong.key, "refused", ConsistencyLevel.STRONG), Reason.NO_LEADER);
         assertThat(core(only).groups().health().leaderless()).contains(PARTITION);
@@ -221,34 +221,34 @@ class GroupRecoveryTest {
         MoveScript script = new MoveScript(3, 1, MoveFault.NONE);
         SimMachine leaving = script.cluster.machines.getLast();
         script.cut(leaving, script.othersThan(leaving)); // no copy can finish
-        script.operator.want(2, 1);
-        MoveScript.Held move = script.held();
+        script.operator.setDesired(2, 1);
+        MoveScript.PausedMove move = script.pauseNextMove();
         script.cluster.world.runForMillis(500);
-        assertThat(core(move.joins()).store().isSuspect(move.partition())).isTrue();
-        move.joins().kill();
-        move.joins().boot();
+        assertThat(core(move.joining()).store().isSuspect(move.partition())).isTrue();
+        move.joining().kill();
+        move.joining().boot();
         script.cluster.world.runForMillis(500);
         script.heal();
-        script.operator.hold(false);
+        script.operator.setPaused(false);
         script.awaitSettled();
 
         script.electLeaders();
 
-        applied(script.put(move.joins(), move.key(), VALUE, ConsistencyLevel.STRONG));
+        applied(script.put(move.joining(), move.key(), VALUE, ConsistencyLevel.STRONG));
     }
 
     @Test
     void aSlowDiskDoesNotDeposeALeaderThatCannotBeReplaced() {
-        StrongScript strong = StrongScript.singleLeader(3, 1, NodeSetup.USUAL);
+        StrongScript strong = StrongScript.singleLeader(3, 1, NodeSetup.DEFAULT);
         SimMachine leader = strong.leader();
         strong.takeDown(strong.followers().getFirst());
 
         strong.put(strong.key, "renews the timestamp reservation");
-        strong.pass(10);
+        strong.runForMillis(10);
 
         leader.timed.forceNanos(6_000_000_000L);
-        AtomicReference<Outcome> slow = strong.script.begin(leader, strong.key, "slow", ConsistencyLevel.STRONG);
-        strong.pass(2_500);
+        AtomicReference<Outcome> slow = strong.script.putAsync(leader, strong.key, "slow", ConsistencyLevel.STRONG);
+        strong.runForMillis(2_500);
         leader.timed.forceNanos(200_000);
         strong.script.await("the slow write ends", () -> slow.get() != null);
 
@@ -257,10 +257,10 @@ class GroupRecoveryTest {
 
     /** The value is in each replica's Raft log, which retains it, and in its records. */
     private static StrongScript written(int replicas, int write) {
-        StrongScript strong = StrongScript.of(replicas, write, NodeSetup.USUAL.with(GroupSettings.DEFAULT));
+        StrongScript strong = StrongScript.of(replicas, write, NodeSetup.DEFAULT.with(GroupSettings.DEFAULT));
         strong.put(strong.key, VALUE);
         sealSegment(strong);
-        strong.pass(1_500);
+        strong.runForMillis(1_500);
         strong.script.cluster.machines.forEach(machine -> machine.lostData = true);
         return strong;
     }
@@ -288,7 +288,7 @@ class GroupRecoveryTest {
         for (String file : machine.disk.list("log").stream().sorted().toList()) {
             int at = new String(machine.disk.content("log/" + file), StandardCharsets.ISO_8859_1).indexOf(VALUE);
             if (at >= 0) {
-                machine.disk.flip("log/" + file, at, 0);
+                machine.disk.flipBit("log/" + file, at, 0);
                 return;
             }
         }
@@ -298,10 +298,10 @@ class GroupRecoveryTest {
     /** Damages the machines simultaneously, so that no leader can restore one before the next is damaged. */
     private static void loseUnknownData(StrongScript strong, List<SimMachine> machines) {
         machines.forEach(machine -> strong.script.cut(machine, strong.script.othersThan(machine)));
-        machines.forEach(machine -> strong.script.doubt(machine, PARTITION));
-        strong.pass(1_000);
+        machines.forEach(machine -> strong.script.markSuspect(machine, PARTITION));
+        strong.runForMillis(1_000);
         strong.script.heal();
-        strong.pass(10_000);
+        strong.runForMillis(10_000);
     }
 
     private static void assertNeedsRecovery(StrongScript strong, SimMachine machine) {

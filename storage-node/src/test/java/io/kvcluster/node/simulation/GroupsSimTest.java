@@ -16,7 +16,7 @@ class GroupsSimTest {
     private static final int MOVING_SEEDS = 60;
 
     @Test
-    void strongKeysAreOneRegisterAtEveryLevelThatPromisesOne() {
+    void strongKeysAreLinearizableAcrossLevels() {
         SimRuns runs = SimRuns.of(
                 SimRuns.Kind.GROUPS,
                 SimRuns.FIRST_SEED,
@@ -29,7 +29,7 @@ class GroupsSimTest {
     }
 
     @Test
-    void groupsGoWhereTheirPartitionsGo() {
+    void raftGroupsMoveWithTheirPartitions() {
         SimRuns runs = SimRuns.of(
                 SimRuns.Kind.MOVING_GROUPS,
                 SimRuns.FIRST_SEED,
@@ -45,7 +45,7 @@ class GroupsSimTest {
 
     /** With busy CPUs, group commit waits for more entries, which delays everything that follows a write. */
     @Test
-    void everyPromiseIsKeptWhileProcessorsAreBusy() {
+    void allGuaranteesHoldWithBusyCpus() {
         for (SimRuns.Kind kind : List.of(SimRuns.Kind.STILL, SimRuns.Kind.MOVING_GROUPS)) {
             SimRuns runs = SimRuns.of(
                     kind, SimEnvironment.FIRST_BUSY_SEED, MOVING_SEEDS, seed -> kind.run(seed, false), line -> {});
@@ -81,18 +81,18 @@ class GroupsSimTest {
         "MODES, 20489",
         "MODES, 30395"
     })
-    void whatFailedOnceStaysMended(SimRuns.Kind kind, long seed) {
+    void regressionSeedsPass(SimRuns.Kind kind, long seed) {
         assertThat(kind.run(seed, false).violation()).isEmpty();
     }
 
     /** Detection needs a power loss after the failed fsync, and a page that no later batch rewrote. */
     @Test
-    void aFailedFsyncThatIsRepeatedIsNoticed() {
+    void detectsARetriedFsync() {
         long known = 640;
-        assertThat(SimRuns.showsFault(
+        assertThat(SimRuns.detectsFault(
                         10 * SEEDS,
                         seed -> Simulation.run(
-                                SimPlan.of(seed).under(Policy.GROUPS),
+                                SimPlan.of(seed).withPolicy(Policy.GROUPS),
                                 NodeComponents.PRODUCTION,
                                 Simulation.Sabotage.SECOND_FSYNC,
                                 false),
@@ -104,8 +104,8 @@ class GroupsSimTest {
     /** Too few seeds detect the write-back of a Raft-owned key, so PartitionReplicaTest checks that rule directly. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "QUORUMS_WRITE_BACK_OWNED_KEYS")
-    void aRuleThatIsTakenAwayIsMissed(GroupFault fault) {
-        assertThat(fault.isFound(2 * SEEDS))
+    void detectsThePlantedFault(GroupFault fault) {
+        assertThat(fault.isDetected(2 * SEEDS))
                 .as("a seed detects that " + fault + " violates a guarantee")
                 .isTrue();
     }

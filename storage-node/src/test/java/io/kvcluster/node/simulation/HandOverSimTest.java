@@ -23,29 +23,29 @@ class HandOverSimTest {
      * store holds.
      */
     @Test
-    void whatOnlyTheStoreThatLeftHoldsIsGivenToAllBeforeItIsDropped() {
+    void drainsToAllTargetsBeforeDroppingTheReplica() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);
-        script.operator.want(4, 2);
-        MoveScript.Held move = script.heldWithAllCopied();
-        script.putThatReachesOnly(move.leaves(), move.key(), "late");
+        script.operator.setDesired(4, 2);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
+        script.putThatReachesOnly(move.leaving(), move.key(), "late");
         script.cluster.machines.stream()
-                .filter(other -> other != move.leaves())
-                .forEach(other -> script.cluster.network.partition(move.leaves().name, other.name));
-        move.leaves().boot();
+                .filter(other -> other != move.leaving())
+                .forEach(other -> script.cluster.network.partition(move.leaving().name, other.name));
+        move.leaving().boot();
         script.awaitLeft(move);
 
         script.cluster.world.runForMillis(UNREACHABLE_MILLIS);
-        script.awaitHeld(move.leaves(), move.key(), true);
-        move.targets().forEach(machine -> script.awaitHeld(machine, move.key(), false));
-        assertThat(Objects.requireNonNull(move.leaves().core())
+        script.awaitStored(move.leaving(), move.key(), true);
+        move.targets().forEach(machine -> script.awaitStored(machine, move.key(), false));
+        assertThat(Objects.requireNonNull(move.leaving().core())
                         .repair()
                         .report()
                         .drainingReplicas())
                 .isPositive();
 
-        script.cluster.machines.forEach(other -> script.cluster.network.heal(move.leaves().name, other.name));
-        script.awaitHeld(move.leaves(), move.key(), false);
-        move.targets().forEach(machine -> script.awaitHeld(machine, move.key(), true));
+        script.cluster.machines.forEach(other -> script.cluster.network.heal(move.leaving().name, other.name));
+        script.awaitStored(move.leaving(), move.key(), false);
+        move.targets().forEach(machine -> script.awaitStored(machine, move.key(), true));
         script.awaitSettled();
         assertThat(script.get(move.targets().getFirst(), move.key(), ConsistencyLevel.ALL))
                 .containsExactly("late");
@@ -57,22 +57,22 @@ class HandOverSimTest {
      * and return it. After the two merged, a read would miss a value that an earlier read had returned.
      */
     @Test
-    void noWatermarkPassesWhatAStoreThatLeftHasStillToHandOver() {
-        SimPlan.Upkeep eager = new SimPlan.Upkeep(100, 100, 3 * 3_600_000, 100);
+    void noWatermarkPassesAnUndrainedWrite() {
+        SimPlan.RepairPlan eager = new SimPlan.RepairPlan(100, 100, 3 * 3_600_000, 100);
         MoveScript script = new MoveScript(3, 2, 1, 2, eager, MoveFault.NONE);
-        script.operator.want(4, 2);
-        MoveScript.Held move = script.heldWithAllCopied();
-        long written = move.leaves().clock.wallMillis();
-        script.putThatReachesOnly(move.leaves(), move.key(), "late");
-        script.cut(move.leaves(), script.othersThan(move.leaves()));
-        move.leaves().boot();
+        script.operator.setDesired(4, 2);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
+        long written = move.leaving().clock.wallMillis();
+        script.putThatReachesOnly(move.leaving(), move.key(), "late");
+        script.cut(move.leaving(), script.othersThan(move.leaving()));
+        move.leaving().boot();
         script.awaitLeft(move);
 
         script.cluster.world.runForMillis(UNREACHABLE_MILLIS);
         assertThat(move.targets()).allMatch(machine -> script.repairedUpToMillis(machine, move.partition()) <= written);
 
         script.heal();
-        script.awaitHeld(move.leaves(), move.key(), false);
+        script.awaitStored(move.leaving(), move.key(), false);
         script.awaitSettled();
         assertThat(script.get(move.targets().getFirst(), move.key(), ConsistencyLevel.ALL))
                 .containsExactly("late");
@@ -86,50 +86,50 @@ class HandOverSimTest {
      * A quorum may require more replicas than still have their disks. The replicas that have them must then suffice.
      */
     @Test
-    void anOlderCopyIsGivenUpAlsoWhenADiskOfThoseThatTakeItIsGone() {
+    void aDrainFinishesAlthoughATargetLostItsDisk() {
         MoveScript script = new MoveScript(4, 3, MoveFault.NONE);
-        script.operator.want(5, 3);
-        MoveScript.Held move = script.heldWithAllCopied();
-        SimMachine loses = move.stay().getFirst();
-        assertThat(script.put(move.old().getLast(), move.key(), "kept", ConsistencyLevel.ALL))
+        script.operator.setDesired(5, 3);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
+        SimMachine loses = move.staying().getFirst();
+        assertThat(script.put(move.sources().getLast(), move.key(), "kept", ConsistencyLevel.ALL))
                 .isInstanceOf(Outcome.Applied.class);
-        script.awaitHeld(move.joins(), move.key(), true);
+        script.awaitStored(move.joining(), move.key(), true);
 
         loses.loseDisk();
         loses.boot();
         script.await("its new store is open", () -> loses.core() != null);
-        script.operator.hold(false);
+        script.operator.setPaused(false);
 
         script.awaitSettled();
-        assertThat(script.get(move.joins(), move.key(), ConsistencyLevel.ALL)).containsExactly("kept");
+        assertThat(script.get(move.joining(), move.key(), ConsistencyLevel.ALL)).containsExactly("kept");
     }
 
     /** One target replica is suspect until it has repaired with the other. The drain must not block that repair. */
     @Test
-    void itWaitsForAReplicaThatHasToHealFirst() {
+    void aDrainWaitsForTheRepairOfASuspectTarget() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);
-        script.operator.want(4, 2);
-        MoveScript.Held move = script.heldWithAllCopied();
-        script.putThatReachesOnly(move.leaves(), move.key(), "late");
-        script.cut(move.leaves(), script.othersThan(move.leaves()));
-        move.leaves().boot();
+        script.operator.setDesired(4, 2);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
+        script.putThatReachesOnly(move.leaving(), move.key(), "late");
+        script.cut(move.leaving(), script.othersThan(move.leaving()));
+        move.leaving().boot();
         script.awaitLeft(move);
 
-        handOverWhileOneDoubtsItsCopy(script, move);
+        drainWhileOneTargetIsSuspect(script, move);
     }
 
     /**
      * Makes the first target replica suspect and cuts it off from the second. It must repair with the second before it
      * can accept drained records.
      */
-    private static void handOverWhileOneDoubtsItsCopy(MoveScript script, MoveScript.Held move) {
+    private static void drainWhileOneTargetIsSuspect(MoveScript script, MoveScript.PausedMove move) {
         SimMachine doubts = move.targets().getFirst();
         SimMachine heals = move.targets().getLast();
         script.cut(doubts, List.of(heals));
-        script.empty(doubts, move.partition());
+        script.discardReplica(doubts, move.partition());
 
-        move.targets().forEach(machine -> script.cluster.network.heal(move.leaves().name, machine.name));
-        script.awaitHeld(heals, move.key(), true);
+        move.targets().forEach(machine -> script.cluster.network.heal(move.leaving().name, machine.name));
+        script.awaitStored(heals, move.key(), true);
         script.cluster.world.runForMillis(UNREACHABLE_MILLIS);
         script.heal();
 
@@ -143,26 +143,26 @@ class HandOverSimTest {
      * drain waits.
      */
     @Test
-    void anExchangeThatBrokeOffKeepsNoReplicaBusy() {
+    void anAbortedRepairSessionKeepsNoReplicaBusy() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);
-        script.operator.want(4, 2);
-        MoveScript.Held move = script.heldWithAllCopied();
+        script.operator.setDesired(4, 2);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
         SimMachine heals = move.targets().getLast();
-        script.putThatReachesOnly(move.leaves(), move.key(), "late");
-        move.leaves().boot();
+        script.putThatReachesOnly(move.leaving(), move.key(), "late");
+        move.leaving().boot();
         script.await(
                 "the node has restarted",
-                () -> script.ring().equals(move.leaves().ring()));
+                () -> script.ring().equals(move.leaving().ring()));
         // lets the repair sessions triggered by the restart finish
         script.cluster.world.runForMillis(UNREACHABLE_MILLIS);
-        script.cluster.network.slow(move.leaves().name, heals.name, 400_000_000);
-        script.exchangeNow(move.leaves(), move.partition());
-        script.await("a repair session begins", () -> script.exchanges(move.leaves(), move.partition(), heals));
+        script.cluster.network.slow(move.leaving().name, heals.name, 400_000_000);
+        script.triggerRepair(move.leaving(), move.partition());
+        script.await("a repair session begins", () -> script.isRepairingWith(move.leaving(), move.partition(), heals));
         script.cluster.world.runForMillis(500); // the peer has received the request, and its response is in flight
-        script.cut(move.leaves(), script.othersThan(move.leaves()));
+        script.cut(move.leaving(), script.othersThan(move.leaving()));
         script.awaitLeft(move);
 
-        handOverWhileOneDoubtsItsCopy(script, move);
+        drainWhileOneTargetIsSuspect(script, move);
     }
 
     /**
@@ -170,49 +170,49 @@ class HandOverSimTest {
      * unreadable.
      */
     @Test
-    void aDamagedRecordThatOthersHaveNewerKeepsNoStoreFromLeaving() {
+    void aDamagedSupersededRecordDoesNotBlockTheDrain() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);
-        script.operator.want(4, 2);
-        MoveScript.Held move = script.heldWithAllCopied();
-        assertThat(script.put(move.leaves(), move.key(), "older", ConsistencyLevel.ALL))
+        script.operator.setDesired(4, 2);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
+        assertThat(script.put(move.leaving(), move.key(), "older", ConsistencyLevel.ALL))
                 .isInstanceOf(Outcome.Applied.class);
-        script.awaitHeld(move.leaves(), move.key(), true);
-        script.cut(move.leaves(), script.othersThan(move.leaves()));
+        script.awaitStored(move.leaving(), move.key(), true);
+        script.cut(move.leaving(), script.othersThan(move.leaving()));
         script.awaitLeft(move);
         assertThat(script.put(move.targets().getFirst(), move.key(), "newer", ConsistencyLevel.ALL))
                 .isInstanceOf(Outcome.Applied.class);
-        script.damage(move.leaves(), "older");
+        script.damage(move.leaving(), "older");
 
         script.heal();
 
         script.awaitSettled();
-        script.awaitHeld(move.leaves(), move.key(), false);
+        script.awaitStored(move.leaving(), move.key(), false);
         assertThat(script.get(move.targets().getFirst(), move.key(), ConsistencyLevel.ALL))
                 .containsExactly("newer");
     }
 
     /** The record is discarded only after every store that might hold it has reported that it does not. */
     @Test
-    void aDamagedRecordThatNobodyElseHasIsGivenUpWhenAllWereAsked() {
+    void aDamagedRecordIsDiscardedOnlyAfterAllReplicasWereQueried() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);
-        script.operator.want(4, 2);
-        MoveScript.Held move = script.heldWithAllCopied();
-        script.putThatReachesOnly(move.leaves(), move.key(), "damaged");
-        script.cut(move.leaves(), script.othersThan(move.leaves()));
-        move.leaves().boot();
+        script.operator.setDesired(4, 2);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
+        script.putThatReachesOnly(move.leaving(), move.key(), "damaged");
+        script.cut(move.leaving(), script.othersThan(move.leaving()));
+        move.leaving().boot();
         script.await(
                 "the node has restarted",
-                () -> script.ring().equals(move.leaves().ring()));
-        script.damage(move.leaves(), "damaged");
-        script.cluster.network.heal(move.leaves().name, move.targets().getFirst().name);
+                () -> script.ring().equals(move.leaving().ring()));
+        script.damage(move.leaving(), "damaged");
+        script.cluster.network.heal(move.leaving().name, move.targets().getFirst().name);
         script.awaitLeft(move);
 
         script.cluster.world.runForMillis(2 * UNREACHABLE_MILLIS);
-        script.awaitHeld(move.leaves(), move.key(), true);
+        script.awaitStored(move.leaving(), move.key(), true);
 
         script.heal();
         script.awaitSettled();
-        script.awaitHeld(move.leaves(), move.key(), false);
+        script.awaitStored(move.leaving(), move.key(), false);
         assertThat(script.get(move.targets().getFirst(), move.key(), ConsistencyLevel.ALL))
                 .isEmpty();
     }
@@ -224,7 +224,7 @@ class HandOverSimTest {
      */
     @Test
     void theWatermarkOfAStoreThatLeftStaysAsItWas() {
-        SimPlan.Upkeep eager = new SimPlan.Upkeep(50, 100, 3 * 3_600_000, 100);
+        SimPlan.RepairPlan eager = new SimPlan.RepairPlan(50, 100, 3 * 3_600_000, 100);
         MoveScript script = new MoveScript(3, 2, 1, 2, eager, MoveFault.NONE);
         SimMachine any = script.cluster.machines.getFirst();
         List<Key> keys = IntStream.range(0, SimCluster.PARTITIONS)
@@ -233,15 +233,15 @@ class HandOverSimTest {
         keys.forEach(key ->
                 assertThat(script.put(any, key, "kept", ConsistencyLevel.ALL)).isInstanceOf(Outcome.Applied.class));
         script.cluster.machines.forEach(machine -> machine.timed.forceNanos(400_000_000));
-        Map<String, Left> left = new TreeMap<>();
+        Map<String, DepartedReplica> left = new TreeMap<>();
         Map<String, Integer> joins = new TreeMap<>();
-        script.watch(() -> script.cluster.machines.forEach(machine -> lookAtWatermarks(machine, left, joins)));
+        script.watch(() -> script.cluster.machines.forEach(machine -> trackWatermarks(machine, left, joins)));
 
         // The timing of the update depends on the other nodes, so scale up and down until a store leaves while one is
         // pending.
-        for (int round = 0; round < 2 || (round < 30 && !anyWasUnderWay(left)); round++) {
+        for (int round = 0; round < 2 || (round < 30 && !anyUpdateWasPending(left)); round++) {
             for (int machines : List.of(4, 3)) {
-                script.operator.want(machines, 2);
+                script.operator.setDesired(machines, 2);
                 script.awaitSettled();
             }
         }
@@ -250,7 +250,7 @@ class HandOverSimTest {
                 .as(
                         "replicas whose watermark rose more than once after the store left (one update may have been pending)")
                 .isEmpty();
-        assertThat(anyWasUnderWay(left))
+        assertThat(anyUpdateWasPending(left))
                 .as("an update was pending when a store left")
                 .isTrue();
         assertThat(script.cluster.machines).noneMatch(machine -> machine.emptied);
@@ -259,22 +259,23 @@ class HandOverSimTest {
     }
 
     /** Tracks the watermark of a partition after a store has left it. */
-    private static final class Left {
+    private static final class DepartedReplica {
         final String where;
         long watermark;
         int raised;
 
-        Left(String where, long watermark) {
+        DepartedReplica(String where, long watermark) {
             this.where = where;
             this.watermark = watermark;
         }
     }
 
-    private static boolean anyWasUnderWay(Map<String, Left> left) {
+    private static boolean anyUpdateWasPending(Map<String, DepartedReplica> left) {
         return left.values().stream().anyMatch(each -> each.raised == 1);
     }
 
-    private static void lookAtWatermarks(SimMachine machine, Map<String, Left> left, Map<String, Integer> joins) {
+    private static void trackWatermarks(
+            SimMachine machine, Map<String, DepartedReplica> left, Map<String, Integer> joins) {
         NodeCore core = machine.core();
         Ring ring = machine.ring();
         if (core == null || ring == null) {
@@ -287,8 +288,8 @@ class HandOverSimTest {
             if (ring.isHolder(p, storeId)) {
                 joins.merge(copy, left.containsKey(copy + " left " + joins.get(copy)) ? 1 : 0, Integer::sum);
             } else if (joins.containsKey(copy)) {
-                Left since =
-                        left.computeIfAbsent(copy + " left " + joins.get(copy), where -> new Left(where, watermark));
+                DepartedReplica since = left.computeIfAbsent(
+                        copy + " left " + joins.get(copy), where -> new DepartedReplica(where, watermark));
                 since.raised += watermark > since.watermark ? 1 : 0;
                 since.watermark = watermark;
             }
@@ -303,7 +304,7 @@ class HandOverSimTest {
                 .mapToObj(script::keyOf)
                 .toList();
         SimMachine stays = script.cluster.machines.getFirst();
-        script.operator.want(6, 3);
+        script.operator.setDesired(6, 3);
         script.await(
                 "partitions move",
                 () -> IntStream.range(0, SimCluster.PARTITIONS).anyMatch(script.ring()::moves));
@@ -339,9 +340,9 @@ class HandOverSimTest {
      * during that time.
      */
     @Test
-    void aCopyOnASlowDiskIsCompleteOnce() {
+    void aCopyOnASlowDiskCompletesOnlyOnce() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);
-        script.operator.want(4, 2);
+        script.operator.setDesired(4, 2);
         script.await("the new machine is there", () -> script.cluster.machines.size() == 4);
         script.cluster.machines.getLast().timed.forceNanos(400_000_000);
         for (int i = 0; i < 400; i++) {

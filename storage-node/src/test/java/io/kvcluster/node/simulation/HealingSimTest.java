@@ -24,9 +24,9 @@ class HealingSimTest {
     }
 
     @Test
-    void whoReturnsAfterItWasGivenUpGivesAwayWhatItHoldsAndJoinsAnew() {
+    void aReplacedMemberThatReturnsDrainsAndRejoins() {
         MoveScript script = new MoveScript(5, 3, 2, 2, MoveFault.NONE);
-        script.cluster.heals = true;
+        script.cluster.replacesMembers = true;
         SimMachine away = script.cluster.machines.getFirst();
         SimMachine other = script.cluster.machines.getLast();
         String store = storeOf(away);
@@ -43,9 +43,10 @@ class HealingSimTest {
                 "the node has learned of its removal",
                 () -> away.ring() != null && away.ring().member(store).isEmpty());
         script.cut(away, script.othersThan(away));
-        script.operator.want(5, 3, 2, 3);
+        script.operator.setDesired(5, 3, 2, 3);
         script.await(
-                "every partition has changed since", () -> script.operator.settled() && usesAll(script.ring(), 2, 3));
+                "every partition has changed since",
+                () -> script.operator.settled() && allPartitionsHaveQuorums(script.ring(), 2, 3));
         script.heal();
 
         script.await("it is a member again", () -> script.ring().member(store).isPresent());
@@ -56,22 +57,22 @@ class HealingSimTest {
 
     /** One of two replicas refuses a write because its disk is full. A read returns the value only after writing it back there. */
     @Test
-    void whatAReadShowedOutlivesOneLostDisk() {
+    void aValueThatWasReadSurvivesOneLostDisk() {
         MoveScript script = new MoveScript(3, 2, 2, 2, MoveFault.NONE);
         int partition = 0;
         Key key = script.keyOf(partition);
         SimMachine holds = script.machines(script.ring().replicas(partition)).getFirst();
         SimMachine full = script.machines(script.ring().replicas(partition)).getLast();
         assertThat(script.put(holds, key, "older", ConsistencyLevel.QUORUM)).isInstanceOf(Outcome.Applied.class);
-        full.fill(true);
+        full.setDiskFull(true);
         script.cluster.world.runForMillis(LONG_MILLIS); // lets the store detect that the disk is full
         assertThat(script.put(holds, key, "newer", ConsistencyLevel.QUORUM)).isInstanceOf(Outcome.Unknown.class);
         assertThat(script.get(full, key, ConsistencyLevel.LOCAL)).containsExactly("older");
 
         assertThat(script.get(holds, key, ConsistencyLevel.QUORUM)).containsExactly("newer");
-        script.cluster.heals = true;
+        script.cluster.replacesMembers = true;
         holds.loseDisk();
-        full.fill(false);
+        full.setDiskFull(false);
         holds.boot();
         script.awaitSettled();
         assertThat(script.get(full, key, ConsistencyLevel.QUORUM)).containsExactly("newer");
@@ -82,27 +83,28 @@ class HealingSimTest {
      * above that of another.
      */
     @Test
-    void whatWasGivenUpTooLongAgoIsTakenByNoReplica() {
-        SimPlan.Upkeep seldom = new SimPlan.Upkeep(SimPlan.Upkeep.SELDOM, 100, 3 * 3_600_000, 100);
+    void noReplicaAcceptsADrainedWriteBelowAnyWatermark() {
+        SimPlan.RepairPlan seldom =
+                new SimPlan.RepairPlan(SimPlan.RepairPlan.LONG_INTERVAL_MILLIS, 100, 3 * 3_600_000, 100);
         MoveScript script = new MoveScript(5, 3, 2, 2, seldom, MoveFault.NONE);
-        script.cluster.heals = true;
+        script.cluster.replacesMembers = true;
         SimMachine away = script.cluster.machines.getFirst();
         String store = storeOf(away);
         int partition = script.ring().partitionsOf(store).iterator().next();
         Key key = script.keyOf(partition);
         script.cut(away, script.othersThan(away));
-        script.operator.reaches(away, false);
+        script.operator.setReachable(away, false);
         script.await(
                 "the member is removed from the ring",
-                () -> script.ring().member(store).isEmpty() && script.everybodyElseUses(script.ring(), away));
-        script.operator.hold(true);
+                () -> script.ring().member(store).isEmpty() && script.allOtherNodesUse(script.ring(), away));
+        script.operator.setPaused(true);
         long written = away.clock.wallMillis();
         assertThat(script.put(away, key, "late", ConsistencyLevel.LOCAL)).isInstanceOf(Outcome.Applied.class);
         script.cluster.world.runForMillis(1_000);
         List<SimMachine> replicas = script.machines(script.ring().replicas(partition));
-        script.exchangeNow(replicas.getFirst(), partition);
+        script.triggerRepair(replicas.getFirst(), partition);
         script.cluster.world.runForMillis(1_000);
-        script.exchangeNow(replicas.getLast(), partition);
+        script.triggerRepair(replicas.getLast(), partition);
         script.await(
                 "a watermark rises",
                 () -> replicas.stream().anyMatch(machine -> script.repairedUpToMillis(machine, partition) > written));
@@ -111,16 +113,16 @@ class HealingSimTest {
                 .anyMatch(machine -> script.repairedUpToMillis(machine, partition) < written);
 
         script.heal();
-        script.operator.reaches(away, true);
-        script.awaitHeld(away, key, false);
+        script.operator.setReachable(away, true);
+        script.awaitStored(away, key, false);
 
-        replicas.forEach(machine -> script.awaitHeld(machine, key, false));
-        script.operator.hold(false);
+        replicas.forEach(machine -> script.awaitStored(machine, key, false));
+        script.operator.setPaused(false);
         script.awaitSettled();
         assertThat(script.get(replicas.getFirst(), key, ConsistencyLevel.ALL)).isEmpty();
     }
 
-    private static boolean usesAll(Ring ring, int read, int write) {
+    private static boolean allPartitionsHaveQuorums(Ring ring, int read, int write) {
         for (int p = 0; p < ring.partitions(); p++) {
             if (ring.moves(p) || ring.read(p) != read || ring.write(p) != write) {
                 return false;
@@ -130,14 +132,14 @@ class HealingSimTest {
     }
 
     @Test
-    void whoReturnsBeforeEverythingHasMovedStays() {
+    void aMemberThatReturnsDuringItsReplacementStays() {
         MoveScript script = new MoveScript(4, 3, 2, 2, MoveFault.NONE);
-        script.cluster.heals = true;
+        script.cluster.replacesMembers = true;
         SimMachine away = script.cluster.machines.getFirst();
         String store = storeOf(away);
-        away.goAway();
+        away.takeOffline();
         script.await("the member is marked as replaced", () -> state(script, store) == MemberState.REPLACED);
-        away.comeBack();
+        away.bringOnline();
 
         script.await("the replacement is cancelled", () -> state(script, store) == MemberState.NORMAL);
         script.awaitSettled();
@@ -156,18 +158,18 @@ class HealingSimTest {
      * of its disk proves that it does not.
      */
     @Test
-    void whereAQuorumNeedsAllNobodyIsReplacedWhoIsOnlySilent() {
+    void anUnreachableMemberKeepsItsPartitionsIfAQuorumNeedsAllReplicas() {
         MoveScript script = new MoveScript(5, 3, 1, 3, MoveFault.NONE);
-        script.cluster.heals = true;
+        script.cluster.replacesMembers = true;
         SimMachine away = script.cluster.machines.getFirst();
         String store = storeOf(away);
-        away.goAway();
+        away.takeOffline();
         script.await("the member is marked as replaced", () -> state(script, store) == MemberState.REPLACED);
         script.cluster.world.runForMillis(LONG_MILLIS);
         assertThat(script.ring().partitionsOf(store)).isNotEmpty();
 
         away.loseDisk();
-        away.comeBack();
+        away.bringOnline();
         script.awaitSettled();
         assertThat(script.ring().member(store)).isEmpty();
     }
@@ -177,9 +179,9 @@ class HealingSimTest {
      * administrator must intervene.
      */
     @Test
-    void nobodyIsGivenUpWhenEveryDiskIsNew() {
+    void noMemberIsReplacedWhenEveryDiskIsNew() {
         MoveScript script = new MoveScript(4, 3, 2, 2, MoveFault.NONE);
-        script.cluster.heals = true;
+        script.cluster.replacesMembers = true;
         long epoch = script.ring().epoch();
         script.cluster.machines.forEach(SimMachine::loseDisk);
         script.cluster.machines.forEach(SimMachine::boot);
@@ -190,16 +192,16 @@ class HealingSimTest {
 
     /** A long outage of half the members triggers no replacement either. */
     @Test
-    void nobodyIsGivenUpWhenMostAreSilent() {
+    void noMemberIsReplacedWithoutAReachableMajority() {
         MoveScript script = new MoveScript(4, 3, 2, 2, MoveFault.NONE);
-        script.cluster.heals = true;
+        script.cluster.replacesMembers = true;
         long epoch = script.ring().epoch();
         List<SimMachine> off = script.cluster.machines.subList(0, 2);
-        off.forEach(SimMachine::goAway);
+        off.forEach(SimMachine::takeOffline);
         script.cluster.world.runForMillis(LONG_MILLIS);
         assertThat(script.ring().epoch()).isEqualTo(epoch);
 
-        off.forEach(SimMachine::comeBack);
+        off.forEach(SimMachine::bringOnline);
         script.awaitSettled();
     }
 

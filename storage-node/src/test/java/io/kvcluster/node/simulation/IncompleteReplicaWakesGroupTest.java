@@ -24,7 +24,7 @@ class IncompleteReplicaWakesGroupTest {
         // The request starts the group on this machine only. The restart discards its undelivered messages.
         script.cut(machine, others);
         assertThat(script.put(machine, key, "refused", ConsistencyLevel.STRONG)).isNotInstanceOf(Outcome.Applied.class);
-        script.empty(machine, PARTITION);
+        script.discardReplica(machine, PARTITION);
         script.await("the replica is incomplete", () -> replica.core().groups().isIncomplete(PARTITION));
         script.cluster.world.runForMillis(10_000);
         replica.restart();

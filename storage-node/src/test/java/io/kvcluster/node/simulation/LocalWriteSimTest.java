@@ -12,55 +12,55 @@ import org.junit.jupiter.api.Test;
  */
 class LocalWriteSimTest {
     @Test
-    void atAStoreThatLeavesItIsThereAfterTheMove() {
+    void aLocalWriteOnALeavingStoreSurvivesTheMove() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);
-        script.operator.want(4, 2);
-        MoveScript.Held move = script.heldWithAllCopied();
+        script.operator.setDesired(4, 2);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
 
-        assertThat(script.putThatReachesOnly(move.leaves(), move.key(), "mine", ConsistencyLevel.LOCAL))
+        assertThat(script.putThatReachesOnly(move.leaving(), move.key(), "mine", ConsistencyLevel.LOCAL))
                 .isInstanceOf(Outcome.Applied.class);
-        move.leaves().boot();
-        script.operator.hold(false);
+        move.leaving().boot();
+        script.operator.setPaused(false);
 
         script.awaitSettled();
-        script.awaitHeld(move.leaves(), move.key(), false);
+        script.awaitStored(move.leaving(), move.key(), false);
         assertThat(script.get(move.targets().getFirst(), move.key(), ConsistencyLevel.ALL))
                 .containsExactly("mine");
     }
 
     /** A joining store accepts local writes from the moment it serves reads. The move is then rolled back. */
     @Test
-    void atAStoreThatJoinsItIsThereAfterTheMoveTurnedBack() {
+    void aLocalWriteOnAJoiningStoreSurvivesARollback() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);
-        script.operator.want(4, 2);
-        MoveScript.Held move = script.held();
-        script.heldInReadNew(move.partition());
+        script.operator.setDesired(4, 2);
+        MoveScript.PausedMove move = script.pauseNextMove();
+        script.pauseInReadNewPhase(move.partition());
 
-        assertThat(script.putThatReachesOnly(move.joins(), move.key(), "mine", ConsistencyLevel.LOCAL))
+        assertThat(script.putThatReachesOnly(move.joining(), move.key(), "mine", ConsistencyLevel.LOCAL))
                 .isInstanceOf(Outcome.Applied.class);
-        move.joins().boot();
-        script.operator.want(3, 2);
-        script.operator.hold(false);
+        move.joining().boot();
+        script.operator.setDesired(3, 2);
+        script.operator.setPaused(false);
 
-        script.await("the machine is drained", () -> move.joins().gone);
+        script.await("the machine is drained", () -> move.joining().removed);
         script.awaitSettled();
         assertThat(script.machines(script.ring().replicas(move.partition())))
-                .containsExactlyInAnyOrderElementsOf(move.old());
-        assertThat(script.get(move.old().getFirst(), move.key(), ConsistencyLevel.ALL))
+                .containsExactlyInAnyOrderElementsOf(move.sources());
+        assertThat(script.get(move.sources().getFirst(), move.key(), ConsistencyLevel.ALL))
                 .containsExactly("mine");
     }
 
     @Test
-    void atAStoreThatStaysItIsThereAfterTheMove() {
+    void aLocalWriteOnARemainingStoreSurvivesTheMove() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);
-        script.operator.want(4, 2);
-        MoveScript.Held move = script.heldWithAllCopied();
-        SimMachine stays = move.stay().getFirst();
+        script.operator.setDesired(4, 2);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
+        SimMachine stays = move.staying().getFirst();
 
         assertThat(script.putThatReachesOnly(stays, move.key(), "mine", ConsistencyLevel.LOCAL))
                 .isInstanceOf(Outcome.Applied.class);
         stays.boot();
-        script.operator.hold(false);
+        script.operator.setPaused(false);
 
         script.awaitSettled();
         assertThat(script.get(stays, move.key(), ConsistencyLevel.LOCAL)).containsExactly("mine");

@@ -171,7 +171,7 @@ enum Mark {
             BRAKE_ONE_AT_A_TIME);
 
     /** Returns the marks for runs without moves. */
-    static Set<Mark> still() {
+    static Set<Mark> withoutMoves() {
         Set<Mark> still = EnumSet.complementOf(EnumSet.copyOf(MOVES));
         still.removeAll(GROUPS);
         still.removeAll(MODES);

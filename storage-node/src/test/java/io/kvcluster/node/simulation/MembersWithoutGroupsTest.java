@@ -13,15 +13,15 @@ import org.junit.jupiter.api.Test;
 /** A member that runs a release without Raft takes part in quorums, but is unaware of fences and Raft-owned keys. */
 class MembersWithoutGroupsTest {
     @Test
-    void theyAreRefusedOnceAGroupBegan() {
+    void peersMustSupportRaftOnceAGroupHasStarted() {
         MoveScript script = new MoveScript(3, 3, MoveFault.NONE);
-        assertThat(script.cluster.machines).noneMatch(MembersWithoutGroupsTest::isRefusedByItsPeers);
+        assertThat(script.cluster.machines).noneMatch(MembersWithoutGroupsTest::requiresRaftFromPeers);
 
         assertThat(script.put(script.cluster.machines.getFirst(), Key.of("seat"), "ada", ConsistencyLevel.STRONG))
                 .isInstanceOf(Outcome.Applied.class);
         script.await(
                 "every member requires Raft support from its peers",
-                () -> script.cluster.machines.stream().allMatch(MembersWithoutGroupsTest::isRefusedByItsPeers));
+                () -> script.cluster.machines.stream().allMatch(MembersWithoutGroupsTest::requiresRaftFromPeers));
     }
 
     @Test
@@ -29,8 +29,8 @@ class MembersWithoutGroupsTest {
         MoveScript script = new MoveScript(5, 3, 2, 2, MoveFault.NONE);
         script.awaitSettled();
         List<SimMachine> replicas = script.machines(script.ring().replicas(0));
-        SimMachine coordinator = MoveScript.in(script.cluster.machines, replicas);
-        replicas.getFirst().goAway();
+        SimMachine coordinator = MoveScript.firstNotIn(script.cluster.machines, replicas);
+        replicas.getFirst().takeOffline();
         for (SimMachine replica : replicas.subList(1, 3)) {
             replica.kill();
             replica.boot();
@@ -44,7 +44,7 @@ class MembersWithoutGroupsTest {
     }
 
     /** Whether the machine requires the Raft protocol version from all of its peers. */
-    private static boolean isRefusedByItsPeers(SimMachine machine) {
+    private static boolean requiresRaftFromPeers(SimMachine machine) {
         PeerNetwork peers = Objects.requireNonNull(machine.core()).peers();
         return peers.reports().stream()
                 .allMatch(peer -> peers.requiresProtocol(PeerNetwork.PROTOCOL_RAFT, peer.storeId()));

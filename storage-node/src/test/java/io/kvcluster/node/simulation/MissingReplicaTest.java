@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Operations on a Raft group while one of its replicas is down. */
 class MissingReplicaTest {
     @Test
-    void aWriteThatCannotCommitIsRefusedAtOnceAndReadsContinue() {
-        StrongScript strong = StrongScript.singleLeader(3, 3, NodeSetup.USUAL);
+    void aWriteThatCannotCommitIsRefusedImmediatelyAndReadsContinue() {
+        StrongScript strong = StrongScript.singleLeader(3, 3, NodeSetup.DEFAULT);
         strong.put(strong.key, "before");
         SimMachine absent = strong.followers().getFirst();
         strong.takeDown(absent);
@@ -27,18 +27,18 @@ class MissingReplicaTest {
 
         assertThat(strong.nowMillis() - before).isLessThan(50);
         assertThat(strong.get(strong.key)).containsExactly("before");
-        absent.comeBack();
-        strong.pass(2_000);
+        absent.bringOnline();
+        strong.runForMillis(2_000);
         assertThat(strong.get(strong.key)).containsExactly("before");
         strong.put(strong.key, "after");
     }
 
     @Test
-    void aWriteWithoutAMajorityIsRefusedAtOnce() {
-        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.USUAL);
+    void aWriteWithoutAMajorityIsRefusedImmediately() {
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
         SimMachine survivor = strong.leader();
         strong.followers().forEach(strong::takeDown);
-        strong.pass(1_000);
+        strong.runForMillis(1_000);
 
         long before = strong.nowMillis();
         refused(strong.script.put(survivor, strong.key, "refused", ConsistencyLevel.STRONG), Reason.NO_LEADER);
@@ -49,13 +49,13 @@ class MissingReplicaTest {
     @ParameterizedTest(name = "{0} replicas: {0} to {1}")
     @CsvSource({"3, 2", "5, 4", "5, 3"})
     void loweringTheWriteQuorumRestoresWrites(int replicas, int lower) {
-        StrongScript strong = StrongScript.singleLeader(replicas, replicas, NodeSetup.USUAL);
+        StrongScript strong = StrongScript.singleLeader(replicas, replicas, NodeSetup.DEFAULT);
         strong.put(strong.key, "before");
         strong.takeDown(strong.followers().getLast());
 
-        strong.script.operator.wantSingleLeader(lower);
+        strong.script.operator.setSingleLeaderMode(lower);
         strong.script.await("the change is complete", strong.script.operator::settled);
-        strong.pass(1_000);
+        strong.runForMillis(1_000);
 
         assertThat(strong.get(strong.key)).containsExactly("before");
         strong.put(strong.key, "after");
@@ -64,12 +64,12 @@ class MissingReplicaTest {
     /** With either setting, a quorum of level eventual may consist of the absent replica alone. */
     @ParameterizedTest(name = "read {0}, write {1}")
     @CsvSource({"1, 3", "3, 1"})
-    void aTakeoverThatNeedsTheAbsentReplicaIsRefusedBeforeFencing(int read, int write) {
-        StrongScript strong = StrongScript.leaderless(3, read, write, NodeSetup.USUAL);
+    void aPromotionThatNeedsTheAbsentReplicaIsRefusedBeforeFencing(int read, int write) {
+        StrongScript strong = StrongScript.leaderless(3, read, write, NodeSetup.DEFAULT);
         MoveScript script = strong.script;
         applied(script.put(strong.leader(), strong.key, "old", ConsistencyLevel.ALL));
-        strong.followers().getFirst().goAway();
-        strong.pass(20); // its links are closed, but it does not count as down yet
+        strong.followers().getFirst().takeOffline();
+        strong.runForMillis(20); // its links are closed, but it does not count as down yet
 
         refused(
                 script.put(strong.leader(), strong.key, "refused", ConsistencyLevel.STRONG),
@@ -81,8 +81,8 @@ class MissingReplicaTest {
     }
 
     @Test
-    void aWriteThatExpiresDuringATakeoverIsNeverApplied() {
-        StrongScript strong = StrongScript.leaderless(3, 3, 1, NodeSetup.USUAL);
+    void aWriteThatExpiresDuringAPromotionIsNeverApplied() {
+        StrongScript strong = StrongScript.leaderless(3, 3, 1, NodeSetup.DEFAULT);
         SimMachine leader = strong.leader();
         applied(strong.script.put(leader, strong.key, "old", ConsistencyLevel.ALL));
         SimMachine absent = strong.followers().getFirst();
@@ -91,14 +91,14 @@ class MissingReplicaTest {
         assertThat(strong.script.put(leader, strong.key, "expired", ConsistencyLevel.STRONG))
                 .isInstanceOf(Outcome.NotApplied.class);
         absent.resume();
-        strong.pass(5_000);
+        strong.runForMillis(5_000);
 
         assertThat(strong.get(strong.key)).containsExactly("old");
     }
 
     @Test
     void anOwnedKeyNeedsOnlyAMajorityAtLevelAll() {
-        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.USUAL);
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
         strong.put(strong.key, "owned");
         strong.takeDown(strong.followers().getFirst());
 
@@ -109,19 +109,19 @@ class MissingReplicaTest {
     }
 
     @Test
-    void aLaterWriteOnAReplicaThatMissedTheTakeoverIsDiscardedAndCounted() {
-        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.USUAL);
+    void aLaterWriteOnAReplicaThatMissedThePromotionIsDiscardedAndCounted() {
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
         MoveScript script = strong.script;
         SimMachine stale = strong.followers().getFirst();
         script.cut(stale, script.othersThan(stale));
         strong.put(strong.key, "strong");
-        strong.pass(1_000);
+        strong.runForMillis(1_000);
 
         applied(script.put(stale, strong.keys(1).getFirst(), "renews the timestamp reservation", ConsistencyLevel.ONE));
-        strong.pass(10);
+        strong.runForMillis(10);
         applied(script.put(stale, strong.key, "later", ConsistencyLevel.ONE));
         script.heal();
-        strong.pass(10_000);
+        strong.runForMillis(10_000);
 
         for (SimMachine machine : strong.replicas()) {
             assertThat(script.get(machine, strong.key, ConsistencyLevel.LOCAL)).containsExactly("strong");
@@ -131,10 +131,10 @@ class MissingReplicaTest {
 
     @Test
     void aForwardedWriteReportsTheLeadersReason() {
-        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.USUAL);
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
         strong.put(strong.key, "owned");
-        strong.replicas().forEach(machine -> machine.fill(true));
-        strong.pass(2_000);
+        strong.replicas().forEach(machine -> machine.setDiskFull(true));
+        strong.runForMillis(2_000);
 
         refused(
                 strong.script.put(strong.followers().getFirst(), strong.key, "refused", ConsistencyLevel.STRONG),

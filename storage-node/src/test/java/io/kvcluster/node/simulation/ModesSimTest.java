@@ -10,10 +10,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ModesSimTest {
     private static final int SEEDS = 60;
     /** Each planted fault must be detected within this many seeds. */
-    private static final long SEEDS_OF_A_FAULT = 300;
+    private static final long SEEDS_PER_FAULT = 300;
 
     @Test
-    void eachKeyIsOneRegisterWhoeverTakesItsWrites() {
+    void keysStayLinearizableAcrossModeChanges() {
         SimRuns runs = SimRuns.of(
                 SimRuns.Kind.MODES, SimRuns.FIRST_SEED, SEEDS, seed -> SimRuns.Kind.MODES.run(seed, false), line -> {});
         assertThat(runs.failures().stream().map(Simulation.Result::describe)).isEmpty();
@@ -23,9 +23,9 @@ class ModesSimTest {
 
     @ParameterizedTest
     @CsvSource({"END_WRITE_BOTH_EARLY, 23", "COUNT_A_JOINING_STORE, 2", "LEAVE_A_GROUP_BEHIND, 36"})
-    void aRuleThatIsTakenAwayIsMissed(MoveFault fault, long known) {
-        assertThat(SimRuns.showsFault(SEEDS_OF_A_FAULT, seed -> fault.runUnder(Policy.MODES, seed), known))
-                .as("one of " + SEEDS_OF_A_FAULT + " seeds detects that " + fault + " violates a guarantee")
+    void detectsThePlantedFault(MoveFault fault, long known) {
+        assertThat(SimRuns.detectsFault(SEEDS_PER_FAULT, seed -> fault.runUnder(Policy.MODES, seed), known))
+                .as("one of " + SEEDS_PER_FAULT + " seeds detects that " + fault + " violates a guarantee")
                 .isTrue();
     }
 }

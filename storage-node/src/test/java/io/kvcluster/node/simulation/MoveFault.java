@@ -3,8 +3,8 @@ package io.kvcluster.node.simulation;
 import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.storage.ForwardingRecordStore;
 import io.kvcluster.node.storage.RecordStore;
-import io.kvcluster.node.storage.RecordsAround;
 import io.kvcluster.node.storage.Store;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MovePhase;
@@ -68,11 +68,11 @@ enum MoveFault {
         }
 
         @Override
-        NodeComponents rules() {
+        NodeComponents components() {
             return new NodeComponents() {
                 @Override
                 public RecordStore records(Store store) {
-                    return new RecordsAround(store) {
+                    return new ForwardingRecordStore(store) {
                         @Override
                         public boolean isSuspect(int partition) {
                             return false;
@@ -99,7 +99,7 @@ enum MoveFault {
     /** Treats a member as drained if a pod with its name ever reported that it owned no partitions. */
     DRAIN_BY_NAME {
         @Override
-        boolean takesForDrained(boolean heard, boolean nameOwnedNothing) {
+        boolean treatsAsDrained(boolean heard, boolean nameOwnedNothing) {
             return nameOwnedNothing;
         }
     },
@@ -116,7 +116,7 @@ enum MoveFault {
     COPY_NOTHING_THAT_IS_FENCED(PlantedFault.REPAIR_SKIPS_FENCED_KEYS),
     UNKNOWN_IS_DRAINED {
         @Override
-        boolean takesForDrained(boolean heard, boolean nameOwnedNothing) {
+        boolean treatsAsDrained(boolean heard, boolean nameOwnedNothing) {
             return !heard;
         }
     };
@@ -132,7 +132,7 @@ enum MoveFault {
         this.planted = planted;
     }
 
-    NodeComponents rules() {
+    NodeComponents components() {
         return NodeComponents.PRODUCTION;
     }
 
@@ -144,7 +144,7 @@ enum MoveFault {
         return after;
     }
 
-    boolean takesForDrained(boolean heard, boolean nameOwnedNothing) {
+    boolean treatsAsDrained(boolean heard, boolean nameOwnedNothing) {
         return false;
     }
 
@@ -159,7 +159,7 @@ enum MoveFault {
     }
 
     Simulation.Result runUnder(Policy policy, long seed) {
-        return MovingSimulation.run(MovingSimulation.plan(seed).under(policy), this, false);
+        return MovingSimulation.run(MovingSimulation.plan(seed).withPolicy(policy), this, false);
     }
 
     private static StoreReport with(StoreReport report, long epoch, List<CopyProof> copies) {

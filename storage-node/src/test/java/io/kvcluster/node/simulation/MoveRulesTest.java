@@ -26,7 +26,7 @@ class MoveRulesTest {
     private record Split(MoveScript script, SimMachine writer, Key key, Outcome written, List<String> read) {}
 
     @Test
-    void whileSomeReadTheOldReplicasNoWriteIsAcknowledgedWithoutThem() {
+    void writesNeedTheSourceReplicasWhileAnyNodeReadsThem() {
         Split split = splitBetweenOldAndNew(MoveFault.NONE);
 
         assertThat(split.written).isNotInstanceOf(Outcome.Applied.class);
@@ -40,7 +40,7 @@ class MoveRulesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"END_WRITE_BOTH_EARLY", "SKIP_BARRIER"})
-    void leftTooEarlyTheyAreReadAndLackWhatWasAcknowledged(MoveFault fault) {
+    void droppingTheSourceReplicasEarlyCausesAStaleRead(MoveFault fault) {
         Split split = splitBetweenOldAndNew(fault);
 
         assertThat(split.written).isInstanceOf(Outcome.Applied.class);
@@ -53,25 +53,25 @@ class MoveRulesTest {
      */
     private static Split splitBetweenOldAndNew(MoveFault fault) {
         MoveScript script = new MoveScript(4, 3, fault);
-        script.operator.want(5, 3);
-        MoveScript.Held move = script.heldWithAllCopied();
-        List<SimMachine> stay = move.stay();
+        script.operator.setDesired(5, 3);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
+        List<SimMachine> stay = move.staying();
 
-        List<SimMachine> parted = List.of(move.leaves(), stay.getFirst());
+        List<SimMachine> parted = List.of(move.leaving(), stay.getFirst());
         List<SimMachine> others = script.cluster.machines.stream()
                 .filter(machine -> !parted.contains(machine))
                 .toList();
         parted.forEach(machine -> {
             script.cut(machine, others);
-            script.operator.reaches(machine, false);
+            script.operator.setReachable(machine, false);
         });
-        script.operator.hold(false);
+        script.operator.setPaused(false);
         script.cluster.world.runForMillis(A_WHILE_MILLIS);
 
         SimMachine writer = stay.getLast();
         Outcome written = script.put(writer, move.key(), "new", ConsistencyLevel.QUORUM);
-        List<String> read = script.get(move.leaves(), move.key(), ConsistencyLevel.QUORUM);
-        parted.forEach(machine -> script.operator.reaches(machine, true));
+        List<String> read = script.get(move.leaving(), move.key(), ConsistencyLevel.QUORUM);
+        parted.forEach(machine -> script.operator.setReachable(machine, true));
         return new Split(script, writer, move.key(), written, read);
     }
 
@@ -83,7 +83,7 @@ class MoveRulesTest {
     }
 
     @Test
-    void countedBeforeItCopiedItLacksWhatWasAcknowledged() {
+    void countingAnIncompleteCopyLosesAnAcknowledgedWrite() {
         assertThat(readOfAStoreThatCouldNotCopy(MoveFault.COUNT_A_JOINING_STORE))
                 .isEmpty();
     }
@@ -99,14 +99,14 @@ class MoveRulesTest {
                 .toList();
         keys.forEach(key ->
                 assertThat(script.put(any, key, "kept", ConsistencyLevel.ALL)).isInstanceOf(Outcome.Applied.class));
-        script.operator.want(4, 2);
+        script.operator.setDesired(4, 2);
         script.await("the new machine is there", () -> script.cluster.machines.size() == 4);
         SimMachine joins = script.cluster.machines.getLast();
         script.cut(joins, script.othersThan(joins));
-        int partition = script.heldInCopy();
+        int partition = script.pauseInCopyPhase();
         assertThat(script.machines(script.ring().target(partition))).contains(joins);
 
-        script.operator.hold(false);
+        script.operator.setPaused(false);
         script.cluster.world.runForMillis(A_WHILE_MILLIS);
         if (script.ring().moves(partition)) {
             script.heal();
@@ -118,18 +118,18 @@ class MoveRulesTest {
     // --- a member is removed only after it has proved that it is drained
 
     @Test
-    void whatOnlyALeavingMemberHoldsIsGivenAwayBeforeItGoes() {
-        assertThat(readAfterTheLeavingMemberWent(MoveFault.NONE)).containsExactly("kept");
+    void aLeavingMemberDrainsBeforeItIsRemoved() {
+        assertThat(readAfterMemberRemoval(MoveFault.NONE)).containsExactly("kept");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"DRAIN_BY_NAME", "UNKNOWN_IS_DRAINED"})
-    void takenForDrainedItTakesThatWithIt(MoveFault fault) {
-        assertThat(readAfterTheLeavingMemberWent(fault)).isEmpty();
+    void removingAnUndrainedMemberLosesAWrite(MoveFault fault) {
+        assertThat(readAfterMemberRemoval(fault)).isEmpty();
     }
 
     /** The member once reported that it owned no partitions, and is unreachable for a while as it begins to leave. */
-    private static List<String> readAfterTheLeavingMemberWent(MoveFault fault) {
+    private static List<String> readAfterMemberRemoval(MoveFault fault) {
         MoveScript script = new MoveScript(4, 2, fault);
         SimMachine leaves = script.cluster.machines.getLast();
         String storeId =
@@ -142,15 +142,15 @@ class MoveRulesTest {
         leaves.boot();
         script.await("the node has restarted", () -> script.ring().equals(leaves.ring()));
 
-        script.operator.want(3, 2);
+        script.operator.setDesired(3, 2);
         script.await(
                 "it begins to leave",
                 () -> script.ring().member(storeId).orElseThrow().getState() == MemberState.LEAVING);
-        script.operator.reaches(leaves, false);
+        script.operator.setReachable(leaves, false);
         script.cluster.world.runForMillis(A_WHILE_MILLIS);
         script.heal();
-        script.operator.reaches(leaves, true);
-        script.await("the machine is removed", () -> leaves.gone);
+        script.operator.setReachable(leaves, true);
+        script.await("the machine is removed", () -> leaves.removed);
         if (fault == MoveFault.NONE) {
             script.awaitSettled();
         }

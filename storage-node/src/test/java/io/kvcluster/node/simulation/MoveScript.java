@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MoveScript {
     private static final long MILLIS = 1_000_000;
-    private static final long PATIENCE_MILLIS = 60_000;
+    private static final long TIMEOUT_MILLIS = 60_000;
 
     final SimCluster cluster;
     final MovingOperator operator;
@@ -48,16 +48,16 @@ final class MoveScript {
 
     /** @param reads,writes the quorums of level eventual */
     MoveScript(int machines, int replicas, int reads, int writes, MoveFault fault) {
-        this(machines, replicas, reads, writes, SimPlan.Upkeep.USUAL, fault);
+        this(machines, replicas, reads, writes, SimPlan.RepairPlan.DEFAULT, fault);
     }
 
-    MoveScript(int machines, int replicas, int reads, int writes, SimPlan.Upkeep upkeep, MoveFault fault) {
-        this(machines, replicas, reads, writes, upkeep, fault, NodeSetup.USUAL);
+    MoveScript(int machines, int replicas, int reads, int writes, SimPlan.RepairPlan upkeep, MoveFault fault) {
+        this(machines, replicas, reads, writes, upkeep, fault, NodeSetup.DEFAULT);
     }
 
     /** @param setup for example {@code NodeSetup.USUAL.periodic(1_000)} */
     MoveScript(int machines, int replicas, int reads, int writes, NodeSetup setup) {
-        this(machines, replicas, reads, writes, SimPlan.Upkeep.USUAL, MoveFault.NONE, setup);
+        this(machines, replicas, reads, writes, SimPlan.RepairPlan.DEFAULT, MoveFault.NONE, setup);
     }
 
     MoveScript(
@@ -65,19 +65,19 @@ final class MoveScript {
             int replicas,
             int reads,
             int writes,
-            SimPlan.Upkeep upkeep,
+            SimPlan.RepairPlan upkeep,
             MoveFault fault,
             NodeSetup setup) {
         SimPlan plan = new SimPlan(
                 1, machines, 1, Policy.LAST_WRITER_WINS, EnumSet.of(Fault.KILL), 1, 0, 0, 0, 1, 1, 1, 1, false, upkeep);
-        cluster = new SimCluster(plan, fault.rules(), setup, false);
-        cluster.machines.forEach(machine -> machine.copies = true);
+        cluster = new SimCluster(plan, fault.components(), setup, false);
+        cluster.machines.forEach(machine -> machine.receivesMoves = true);
         operator = new MovingOperator(cluster, fault, false);
-        operator.want(machines, replicas, reads, writes);
+        operator.setDesired(machines, replicas, reads, writes);
         operator.settle();
         cluster.machines.forEach(SimMachine::boot);
         operator.start();
-        await("the first ring is in use", () -> operator.settled() && everybodyUses(ring()));
+        await("the first ring is in use", () -> operator.settled() && allNodesUse(ring()));
     }
 
     /** Returns the operator's current ring. */
@@ -85,87 +85,87 @@ final class MoveScript {
         return Objects.requireNonNull(operator.ring());
     }
 
-    boolean everybodyUses(@Nullable Ring ring) {
+    boolean allNodesUse(@Nullable Ring ring) {
         return ring != null
-                && cluster.machines.stream().allMatch(machine -> machine.gone || ring.equals(machine.ring()));
+                && cluster.machines.stream().allMatch(machine -> machine.removed || ring.equals(machine.ring()));
     }
 
-    boolean everybodyElseUses(Ring ring, SimMachine but) {
-        return othersThan(but).stream().allMatch(machine -> machine.gone || ring.equals(machine.ring()));
+    boolean allOtherNodesUse(Ring ring, SimMachine but) {
+        return othersThan(but).stream().allMatch(machine -> machine.removed || ring.equals(machine.ring()));
     }
 
     /**
      * Waits for the next move to begin, pauses the operator and waits until every node has the ring. Returns the moving
      * partition.
      */
-    int heldInCopy() {
+    int pauseInCopyPhase() {
         await("a partition moves", () -> moving().isPresent());
-        operator.hold(true);
-        await("every node has the ring", () -> everybodyUses(ring()));
+        operator.setPaused(true);
+        await("every node has the ring", () -> allNodesUse(ring()));
         return moving().orElseThrow();
     }
 
     /**
      * A move that is paused in its copy phase.
      *
-     * @param old the source replicas
+     * @param sources the source replicas
      * @param targets the target replicas
-     * @param leaves the first source replica that is not a target
+     * @param leaving the first source replica that is not a target
      * @param key a key of the partition
      */
-    record Held(int partition, List<SimMachine> old, List<SimMachine> targets, SimMachine leaves, Key key) {
-        SimMachine joins() {
-            return in(targets, old);
+    record PausedMove(int partition, List<SimMachine> sources, List<SimMachine> targets, SimMachine leaving, Key key) {
+        SimMachine joining() {
+            return firstNotIn(targets, sources);
         }
 
-        List<SimMachine> stay() {
-            return old.stream().filter(targets::contains).toList();
+        List<SimMachine> staying() {
+            return sources.stream().filter(targets::contains).toList();
         }
     }
 
-    /** Like {@link #heldInCopy}, but returns the details of the move. */
-    Held held() {
-        int partition = heldInCopy();
+    /** Like {@link #pauseInCopyPhase}, but returns the details of the move. */
+    PausedMove pauseNextMove() {
+        int partition = pauseInCopyPhase();
         List<SimMachine> old = machines(ring().replicas(partition));
         List<SimMachine> targets = machines(ring().target(partition));
-        return new Held(partition, old, targets, in(old, targets), keyOf(partition));
+        return new PausedMove(partition, old, targets, firstNotIn(old, targets), keyOf(partition));
     }
 
     /** Pauses the next move and waits until every target replica has a complete copy. */
-    Held heldWithAllCopied() {
-        Held held = held();
+    PausedMove pauseAfterCopy() {
+        PausedMove held = pauseNextMove();
         held.targets().forEach(machine -> awaitCopied(machine, held.partition()));
         return held;
     }
 
     /** Resumes the operator and waits until the leaving store has the ring in which the move is complete. */
-    void awaitLeft(Held move) {
-        operator.hold(false);
+    void awaitLeft(PausedMove move) {
+        operator.setPaused(false);
         await(
                 "the store has left",
                 () -> !ring().moves(move.partition())
-                        && ring().equals(move.leaves().ring()));
+                        && ring().equals(move.leaving().ring()));
     }
 
     /**
      * Resumes the operator until reads use the target replicas, pauses it again and waits until every node has the
      * ring.
      */
-    void heldInReadNew(int partition) {
-        operator.hold(false);
+    void pauseInReadNewPhase(int partition) {
+        operator.setPaused(false);
         await("reads use the target replicas", () -> ring().move(partition).getPhase() == MovePhase.READ_NEW);
-        operator.hold(true);
-        await("every node has the ring", () -> everybodyUses(ring()));
+        operator.setPaused(true);
+        await("every node has the ring", () -> allNodesUse(ring()));
     }
 
     /**
      * Waits for the next move to begin and pauses the operator without publishing the ring. Returns the moving
      * partition.
      */
-    int madeAndNotTold() {
-        operator.silent(true);
+    int pauseBeforePublishing() {
+        operator.suspendPublishing(true);
         await("a partition moves", () -> moving().isPresent());
-        operator.hold(true);
+        operator.setPaused(true);
         return moving().orElseThrow();
     }
 
@@ -179,7 +179,7 @@ final class MoveScript {
     }
 
     /** Returns the first machine of the first list that is not in the second. */
-    static SimMachine in(List<SimMachine> one, List<SimMachine> notInOther) {
+    static SimMachine firstNotIn(List<SimMachine> one, List<SimMachine> notInOther) {
         return one.stream()
                 .filter(machine -> !notInOther.contains(machine))
                 .findFirst()
@@ -200,7 +200,7 @@ final class MoveScript {
         others.forEach(other -> cluster.network.slow(coordinator.name, other.name, 100 * MILLIS));
         Outcome[] told = new Outcome[1];
         coordinator.submit(putOf(coordinator, key, value, level, 1_000), outcome -> told[0] = outcome);
-        awaitHeld(coordinator, key, true);
+        awaitStored(coordinator, key, true);
         cluster.world.runForMillis(10);
         coordinator.kill();
         others.forEach(other -> cluster.network.slow(coordinator.name, other.name, 0));
@@ -229,7 +229,7 @@ final class MoveScript {
      * Discards the replica's data and marks it suspect, as a store does that was absent while tombstones were
      * collected.
      */
-    void empty(SimMachine machine, int partition) {
+    void discardReplica(SimMachine machine, int partition) {
         RepairableReplica side =
                 Objects.requireNonNull(machine.core()).replicas().get(partition).repair();
         boolean[] done = new boolean[1];
@@ -238,7 +238,7 @@ final class MoveScript {
     }
 
     /** Marks the replica suspect, as a store does that finds log damage at startup. */
-    void doubt(SimMachine machine, int partition) {
+    void markSuspect(SimMachine machine, int partition) {
         NodeCore core = Objects.requireNonNull(machine.core());
         Loop loop = core.replicas().get(partition).repair().loop();
         boolean[] done = new boolean[1];
@@ -247,12 +247,12 @@ final class MoveScript {
     }
 
     /** Triggers repair sessions between the machine and each other replica of the partition. */
-    void exchangeNow(SimMachine machine, int partition) {
+    void triggerRepair(SimMachine machine, int partition) {
         Objects.requireNonNull(machine.core()).repair().repairNow(p -> p == partition, false);
     }
 
     /** Whether the first machine's latest report lists a repair session of the partition with the other machine. */
-    boolean exchanges(SimMachine one, int partition, SimMachine other) {
+    boolean isRepairingWith(SimMachine one, int partition, SimMachine other) {
         String with = Objects.requireNonNull(other.core()).store().identity().storeIdText();
         return Objects.requireNonNull(one.core()).repair().report().running().stream()
                 .anyMatch(running ->
@@ -271,7 +271,7 @@ final class MoveScript {
             byte[] content = machine.disk.content("log/" + file);
             for (int at = 0; at + bytes.length <= content.length; at++) {
                 if (Arrays.equals(content, at, at + bytes.length, bytes, 0, bytes.length)) {
-                    machine.disk.flip("log/" + file, at, 0);
+                    machine.disk.flipBit("log/" + file, at, 0);
                     found++;
                 }
             }
@@ -292,9 +292,9 @@ final class MoveScript {
         await(
                 "the cluster has settled",
                 () -> operator.settled()
-                        && everybodyUses(ring())
+                        && allNodesUse(ring())
                         && cluster.machines.stream()
-                                .filter(machine -> !machine.gone)
+                                .filter(machine -> !machine.removed)
                                 .map(machine -> Objects.requireNonNull(machine.core()))
                                 .allMatch(core -> core.store().report().suspectPartitions() == 0
                                         && core.repair().report().suspects() == 0
@@ -341,7 +341,7 @@ final class MoveScript {
      *
      * @return a reference that is set when the write completes
      */
-    AtomicReference<Outcome> begin(SimMachine machine, Key key, String value, ConsistencyLevel level) {
+    AtomicReference<Outcome> putAsync(SimMachine machine, Key key, String value, ConsistencyLevel level) {
         AtomicReference<Outcome> told = new AtomicReference<>();
         machine.submit(putOf(machine, key, value, level, 30_000), told::set);
         return told;
@@ -408,7 +408,7 @@ final class MoveScript {
     }
 
     /** Waits until the machine's store has a durable record of the key or, if {@code expected} is false, has none. */
-    void awaitHeld(SimMachine machine, Key key, boolean expected) {
+    void awaitStored(SimMachine machine, Key key, boolean expected) {
         int partition = ring().partitionOf(key.bytes());
         boolean[] asExpected = new boolean[1];
         await(machine.name + (expected ? " holds " : " does not hold ") + key, () -> {
@@ -427,9 +427,9 @@ final class MoveScript {
     /** Advances virtual time until the condition holds, checking it every millisecond. */
     void await(String what, BooleanSupplier condition) {
         for (long millis = 0; !condition.getAsBoolean(); millis++) {
-            if (millis > PATIENCE_MILLIS || cluster.broken().isPresent()) {
+            if (millis > TIMEOUT_MILLIS || cluster.violation().isPresent()) {
                 throw new AssertionError(
-                        "not in a minute: " + what + "; " + cluster.broken().orElse("no bug seen"));
+                        "not in a minute: " + what + "; " + cluster.violation().orElse("no bug seen"));
             }
             cluster.world.runFor(MILLIS);
             watch.run();

@@ -13,10 +13,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MoveSimTest {
     private static final long SEEDS = 60;
     /** Each planted fault must be detected within this many seeds. */
-    private static final long SEEDS_OF_A_FAULT = 200;
+    private static final long SEEDS_PER_FAULT = 200;
 
     @Test
-    void everyPromiseIsKeptWhilePartitionsMove() {
+    void allGuaranteesHoldWhilePartitionsMove() {
         SimRuns runs = SimRuns.of(
                 SimRuns.Kind.MOVING,
                 SimRuns.FIRST_SEED,
@@ -50,10 +50,10 @@ class MoveSimTest {
                 "FENCE_THE_OLD_SET_ONLY",
                 "COPY_NOTHING_THAT_IS_FENCED"
             })
-    void aRuleThatIsTakenAwayIsMissed(MoveFault fault) {
+    void detectsThePlantedFault(MoveFault fault) {
         assertThat(fault.planted.apply(
-                        () -> SimRuns.showsFault(SEEDS_OF_A_FAULT, seed -> MovingSimulation.run(seed, fault, false))))
-                .as("one of " + SEEDS_OF_A_FAULT + " seeds detects that " + fault + " violates a guarantee")
+                        () -> SimRuns.detectsFault(SEEDS_PER_FAULT, seed -> MovingSimulation.run(seed, fault, false))))
+                .as("one of " + SEEDS_PER_FAULT + " seeds detects that " + fault + " violates a guarantee")
                 .isTrue();
     }
 

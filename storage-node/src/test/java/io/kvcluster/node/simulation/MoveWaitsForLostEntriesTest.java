@@ -18,35 +18,35 @@ class MoveWaitsForLostEntriesTest {
     @Test
     void aPartitionDoesNotLeaveTheOnlyReplicaWithACommittedEntry() {
         MoveScript script = new MoveScript(4, 3, 2, 2, MoveFault.NONE);
-        script.operator.want(5, 3, 2, 2);
-        MoveScript.Held move = script.heldWithAllCopied();
+        script.operator.setDesired(5, 3, 2, 2);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
         int partition = move.partition();
         Key key = move.key();
-        SimMachine keeps = move.leaves();
-        SimMachine loses = move.stay().getFirst();
-        SimMachine misses = move.stay().getLast();
+        SimMachine keeps = move.leaving();
+        SimMachine loses = move.staying().getFirst();
+        SimMachine misses = move.staying().getLast();
         List<SimMachine> writers = List.of(keeps, loses);
 
         // The joining replica is slow enough to be fenced without receiving the entry.
         script.cut(misses, script.othersThan(misses));
         script.cluster.world.runForMillis(5_000);
-        writers.forEach(writer -> script.cluster.network.slow(writer.name, move.joins().name, 40 * MILLIS));
-        AtomicReference<Outcome> write = script.begin(keeps, key, "acknowledged", ConsistencyLevel.STRONG);
+        writers.forEach(writer -> script.cluster.network.slow(writer.name, move.joining().name, 40 * MILLIS));
+        AtomicReference<Outcome> write = script.putAsync(keeps, key, "acknowledged", ConsistencyLevel.STRONG);
         script.await("the write ends", () -> write.get() != null);
         assertThat(write.get()).isInstanceOf(Outcome.Applied.class);
-        keeps.goAway();
+        keeps.takeOffline();
         new ReplicaProbe(script, loses, partition).restart();
-        script.empty(loses, partition);
+        script.discardReplica(loses, partition);
         script.heal();
 
-        script.operator.hold(false);
+        script.operator.setPaused(false);
         script.cluster.world.runForMillis(20_000);
         assertThat(script.ring().moves(partition))
                 .as("the partition still moves")
                 .isTrue();
         assertThat(script.ring().move(partition).getPhase()).isEqualTo(MovePhase.READ_NEW);
 
-        keeps.comeBack();
+        keeps.bringOnline();
         script.awaitSettled();
         assertThat(script.get(misses, key, ConsistencyLevel.STRONG)).containsExactly("acknowledged");
     }

@@ -28,7 +28,7 @@ class MovedGroupReadTest {
         // The follower never learns of the commit, and the two survivors cannot elect a leader. The replacement reaches
         // both.
         script.cut(leader, List.of(informed));
-        script.cluster.heals = true;
+        script.cluster.replacesMembers = true;
         leader.loseDisk();
         script.cluster.network.heal(leader.name, informed.name);
         script.cluster.network.heal(leader.name, ignorant.name);

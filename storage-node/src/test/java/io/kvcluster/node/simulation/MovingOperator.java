@@ -40,40 +40,40 @@ import org.jspecify.annotations.Nullable;
  */
 final class MovingOperator {
     private static final long MILLIS = 1_000_000;
-    private static final int MOST_MACHINES = 6;
+    private static final int MAX_MACHINES = 6;
 
     private final SimCluster cluster;
     private final MoveFault fault;
-    private final boolean lingers;
+    private final boolean slowMoves;
     private final RandomGenerator random;
-    private final Map<String, StoreReport> told = new TreeMap<>();
+    private final Map<String, StoreReport> lastReports = new TreeMap<>();
     private final Map<String, DrainProof> proofs = new TreeMap<>();
-    private final Set<String> heard = new TreeSet<>();
+    private final Set<String> reachableStores = new TreeSet<>();
     private final Set<String> namesThatOwnedNothing = new TreeSet<>();
     private final Set<String> unreachable = new TreeSet<>();
-    private final Set<String> doubting = new TreeSet<>();
+    private final Set<String> suspectStores = new TreeSet<>();
     private final Set<String> wereMembers = new TreeSet<>();
     private final Set<String> returnedWithRecords = new TreeSet<>();
-    private final GivingUp givingUp;
+    private final ReplacementPolicy replacementPolicy;
     private @Nullable Ring ring;
     private List<RingMachine.Wait> waits = List.of();
     private boolean changing = true;
     private boolean settled;
-    private boolean held;
-    private boolean silent;
+    private boolean paused;
+    private boolean publishingSuspended;
     private int members;
     private int factor = 3;
     private int read = 2;
     private int write = 2;
     private boolean singleLeader;
 
-    /** @param lingers whether to reconcile rarely and to change the replication factor more often than the members */
-    MovingOperator(SimCluster cluster, MoveFault fault, boolean lingers) {
+    /** @param slowMoves whether to reconcile rarely and to change the replication factor more often than the members */
+    MovingOperator(SimCluster cluster, MoveFault fault, boolean slowMoves) {
         this.cluster = cluster;
         this.fault = fault;
-        this.lingers = lingers;
+        this.slowMoves = slowMoves;
         this.random = cluster.world.newRandom("moving operator");
-        this.givingUp = new GivingUp(cluster);
+        this.replacementPolicy = new ReplacementPolicy(cluster);
         this.members = cluster.machines.size();
     }
 
@@ -90,12 +90,12 @@ final class MovingOperator {
     /**
      * For scripts: sets the member count and replication factor, with read quorum 1 and a write quorum of all replicas.
      */
-    void want(int machines, int replicas) {
-        want(machines, replicas, 1, replicas);
+    void setDesired(int machines, int replicas) {
+        setDesired(machines, replicas, 1, replicas);
     }
 
     /** For scripts: sets the member count, the replication factor and the quorums of level eventual. */
-    void want(int machines, int replicas, int reads, int writes) {
+    void setDesired(int machines, int replicas, int reads, int writes) {
         members = machines;
         factor = replicas;
         read = reads;
@@ -104,14 +104,14 @@ final class MovingOperator {
     }
 
     /** For scripts: single-leader mode with this write quorum. */
-    void wantSingleLeader(int writes) {
+    void setSingleLeaderMode(int writes) {
         singleLeader = true;
         write = writes;
         settled = false;
     }
 
     /** For scripts: leaderless mode. The quorums stay as they are. */
-    void wantLeaderless() {
+    void setLeaderlessMode() {
         singleLeader = false;
         settled = false;
     }
@@ -140,21 +140,22 @@ final class MovingOperator {
     void forceRecoveryWithout(Set<String> stores) {
         switch (ForcedRecovery.apply(Objects.requireNonNull(ring), stores)) {
             case RingCheck.Valid(Ring made) -> {
-                cluster.trace.say("operator", () -> "epoch " + made.epoch() + ": forces a recovery without " + stores);
+                cluster.trace.log("operator", () -> "epoch " + made.epoch() + ": forces a recovery without " + stores);
                 ring = made;
                 settled = false;
             }
-            case RingCheck.Invalid invalid -> cluster.bug("a forced recovery made no ring: " + invalid.message());
+            case RingCheck.Invalid invalid ->
+                cluster.reportViolation("a forced recovery made no ring: " + invalid.message());
         }
     }
 
     /** For scripts: pauses or resumes the creation of rings. */
-    void hold(boolean now) {
-        held = now;
+    void setPaused(boolean now) {
+        paused = now;
     }
 
     /** For scripts: sets whether the operator can reach the machine to collect reports and deliver rings. */
-    void reaches(SimMachine machine, boolean now) {
+    void setReachable(SimMachine machine, boolean now) {
         if (now) {
             unreachable.remove(machine.name);
         } else {
@@ -163,8 +164,8 @@ final class MovingOperator {
     }
 
     /** For scripts: suspends or resumes the delivery of rings. Rings are still created. */
-    void silent(boolean now) {
-        silent = now;
+    void suspendPublishing(boolean now) {
+        publishingSuspended = now;
     }
 
     /** Whether the ring matches the desired state. */
@@ -181,8 +182,8 @@ final class MovingOperator {
      * Whether a replacement is blocked, by a safety check or because the member may have had the only copy of
      * acknowledged writes.
      */
-    boolean holdsReplacement() {
-        return givingUp.holdsOnlyCopy()
+    boolean isReplacementBlocked() {
+        return replacementPolicy.holdsOnlyCopy()
                 || waits.stream()
                         .anyMatch(wait -> wait instanceof RingMachine.MemberWait
                                 && wait.reason().startsWith("cannot be replaced"));
@@ -193,21 +194,21 @@ final class MovingOperator {
     }
 
     private void reconcile() {
-        int pause = lingers && changing ? 300 + random.nextInt(600) : 80 + random.nextInt(120);
+        int pause = slowMoves && changing ? 300 + random.nextInt(600) : 80 + random.nextInt(120);
         cluster.world.at(pause * MILLIS, this::reconcile);
-        listen();
+        collectReports();
         if (changing) {
-            wish();
-            loseSight();
+            changeDesiredState();
+            injectUnreachability();
         }
         boot();
         Ring now = ring;
         if (now == null) {
             ring = first();
         } else {
-            givingUp.listened(now, heard);
-            givingUp.noteHealed(now, heard, doubting);
-            if (!held) {
+            replacementPolicy.recordReachability(now, reachableStores);
+            replacementPolicy.markRestoredDisks(now, reachableStores, suspectStores);
+            if (!paused) {
                 step(now);
                 removeSurplus();
             }
@@ -221,37 +222,37 @@ final class MovingOperator {
      * If healing is enabled, occasionally makes a running machine unreachable, for a time below or above the
      * replacement timeout.
      */
-    private void loseSight() {
-        if (cluster.heals && random.nextInt(90) == 0 && unreachable.isEmpty()) {
+    private void injectUnreachability() {
+        if (cluster.replacesMembers && random.nextInt(90) == 0 && unreachable.isEmpty()) {
             SimMachine machine = cluster.machines.get(random.nextInt(cluster.machines.size()));
-            cluster.trace.say("operator", () -> "loses sight of " + machine.name);
+            cluster.trace.log("operator", () -> "loses sight of " + machine.name);
             unreachable.add(machine.name);
             cluster.world.at((200 + random.nextInt(5_000)) * MILLIS, () -> unreachable.remove(machine.name));
         }
     }
 
-    private void listen() {
-        heard.clear();
-        doubting.clear();
+    private void collectReports() {
+        reachableStores.clear();
+        suspectStores.clear();
         for (SimMachine machine : cluster.machines) {
             NodeCore core = machine.core();
             boolean deaf = unreachable.contains(machine.name) || (changing && random.nextInt(8) == 0);
-            if (core != null && machine.speaks() && !machine.gone && !deaf) {
-                hear(machine, core);
+            if (core != null && machine.isResponsive() && !machine.removed && !deaf) {
+                collectReport(machine, core);
             }
         }
     }
 
-    private void hear(SimMachine machine, NodeCore core) {
+    private void collectReport(SimMachine machine, NodeCore core) {
         String storeId = core.store().identity().storeIdText();
         int incarnation = core.store().identity().incarnation();
         MoveReport moves = core.moves();
         Ring its = core.keeper().current();
-        heard.add(storeId);
+        reachableStores.add(storeId);
         if (its != null && moves.suspectReplicas(its) > 0) {
-            doubting.add(storeId);
+            suspectStores.add(storeId);
         }
-        told.put(
+        lastReports.put(
                 storeId,
                 new StoreReport(
                         storeId,
@@ -292,11 +293,11 @@ final class MovingOperator {
 
     private MemberReports reports() {
         List<StoreReport> reports = new ArrayList<>();
-        for (StoreReport last : told.values()) {
+        for (StoreReport last : lastReports.values()) {
             StoreReport report = new StoreReport(
                     last.storeId(),
                     last.incarnation(),
-                    heard.contains(last.storeId()),
+                    reachableStores.contains(last.storeId()),
                     last.epoch(),
                     last.suspectPartitions(),
                     last.diskFreeBytes(),
@@ -310,14 +311,14 @@ final class MovingOperator {
 
     // --- desired state
 
-    private void wish() {
+    private void changeDesiredState() {
         if (cluster.plan.policy() == Policy.MODES && random.nextInt(20) == 0) {
             singleLeader = !singleLeader;
             // a write acknowledged by one replica would be lost with its disk
-            boolean disksKeep = Collections.disjoint(cluster.plan.faults(), Fault.OF_DISKS);
-            write = singleLeader && disksKeep && !cluster.heals ? 1 + random.nextInt(factor) : 2;
+            boolean disksKeep = Collections.disjoint(cluster.plan.faults(), Fault.DATA_LOSS);
+            write = singleLeader && disksKeep && !cluster.replacesMembers ? 1 + random.nextInt(factor) : 2;
         }
-        if (lingers && random.nextInt(10) > 0) {
+        if (slowMoves && random.nextInt(10) > 0) {
             if (settled) {
                 factor = factor == 3 ? 2 : 3;
                 write = 2;
@@ -326,7 +327,7 @@ final class MovingOperator {
             return;
         }
         switch (random.nextInt(14)) {
-            case 0 -> members = Math.min(MOST_MACHINES, members + 1 + random.nextInt(2));
+            case 0 -> members = Math.min(MAX_MACHINES, members + 1 + random.nextInt(2));
             case 1 -> members = Math.max(3, members - 1 - random.nextInt(2));
             case 2 -> {
                 factor = random.nextInt(4) == 0 ? 2 : 3;
@@ -341,17 +342,17 @@ final class MovingOperator {
     private void boot() {
         for (int more = members - cluster.members().size(); more > 0; more--) {
             Optional<SimMachine> earlier =
-                    cluster.machines.stream().filter(machine -> machine.gone).findFirst();
-            earlier.ifPresentOrElse(SimMachine::renew, () -> {
+                    cluster.machines.stream().filter(machine -> machine.removed).findFirst();
+            earlier.ifPresentOrElse(SimMachine::recreate, () -> {
                 SimMachine added = new SimMachine(cluster, "node-" + cluster.machines.size());
-                added.copies = true;
+                added.receivesMoves = true;
                 cluster.machines.add(added);
                 added.boot();
             });
         }
     }
 
-    private DesiredRingState wanted(Ring now) {
+    private DesiredRingState desiredState(Ring now) {
         Set<String> leave = ScaleDownSelector.choose(now, members);
         List<DrainProof> drained =
                 leave.stream().filter(proofs::containsKey).map(proofs::get).toList();
@@ -359,7 +360,7 @@ final class MovingOperator {
                 .withSingleLeader(singleLeader)
                 .joining(joiners(now))
                 .leaving(leave)
-                .replacing(givingUp.wanted(now, heard))
+                .replacing(replacementPolicy.storesToReplace(now, reachableStores))
                 .withDrainProofs(drained);
     }
 
@@ -368,14 +369,17 @@ final class MovingOperator {
         List<RingChange.NewMember> join = new ArrayList<>();
         for (SimMachine machine : cluster.machines) {
             NodeCore core = machine.core();
-            if (core != null && join.size() < places(now) && isOutside(now, machine, core) && isEmpty(machine, core)) {
+            if (core != null
+                    && join.size() < missingMembers(now)
+                    && isOutside(now, machine, core)
+                    && isEmpty(machine, core)) {
                 join.add(pod(machine, core));
             }
         }
         return join;
     }
 
-    private long places(Ring now) {
+    private long missingMembers(Ring now) {
         Set<String> leave = ScaleDownSelector.choose(now, members);
         return members
                 - now.members().stream()
@@ -390,9 +394,9 @@ final class MovingOperator {
      */
     private boolean isOutside(Ring now, SimMachine machine, NodeCore core) {
         String storeId = core.store().identity().storeIdText();
-        return !machine.gone
+        return !machine.removed
                 && !now.isExcluded(storeId)
-                && heard.contains(storeId)
+                && reachableStores.contains(storeId)
                 && now.member(storeId).isEmpty()
                 && now.members().stream()
                         .noneMatch(member ->
@@ -411,7 +415,7 @@ final class MovingOperator {
                 || drain.get().getHints() > 0;
         if (holds && drain.isPresent()) {
             returnedWithRecords.add(storeId);
-            cluster.trace.say("operator", () -> machine.name + " was a member and still holds " + drain.get());
+            cluster.trace.log("operator", () -> machine.name + " was a member and still holds " + drain.get());
         }
         cluster.reachedIf(!holds && returnedWithRecords.contains(storeId), Mark.GAVE_AWAY_AFTER_ITS_RETURN);
         return !holds;
@@ -430,28 +434,29 @@ final class MovingOperator {
     // --- actions
 
     private void step(Ring now) {
-        DesiredRingState wanted = wanted(now);
+        DesiredRingState wanted = desiredState(now);
         RingMachine.MachineResult next = RingMachine.next(now, wanted, reports(), new MoveLimits(3, 3));
         settled = next instanceof RingMachine.Settled;
-        noteWaits(next);
+        recordWaits(next);
         switch (next) {
             case RingMachine.Changed changed -> {
                 if (!changing || random.nextInt(12) > 0) { // otherwise simulates a crash before the ring is written
                     Ring made = fault.published(now, changed.ring());
                     ring = made;
-                    givingUp.made(now, made);
-                    changed.steps().forEach(step -> note(now, made, step));
+                    replacementPolicy.recordReplacements(now, made);
+                    changed.steps().forEach(step -> recordStep(now, made, step));
                     made.members().forEach(member -> wereMembers.add(member.getStoreId()));
                 }
             }
-            case RingMachine.Waiting waiting -> cluster.trace.say("operator", () -> "waits: " + waiting.waits());
+            case RingMachine.Waiting waiting -> cluster.trace.log("operator", () -> "waits: " + waiting.waits());
             case RingMachine.Settled _ -> {}
-            case RingMachine.Refused refused -> cluster.bug("the machine made no ring: " + refused.problems());
+            case RingMachine.Refused refused ->
+                cluster.reportViolation("the machine made no ring: " + refused.problems());
         }
         removeDrained(now);
     }
 
-    private void noteWaits(RingMachine.MachineResult next) {
+    private void recordWaits(RingMachine.MachineResult next) {
         waits = switch (next) {
             case RingMachine.Changed changed -> changed.waits();
             case RingMachine.Waiting waiting -> waiting.waits();
@@ -464,8 +469,8 @@ final class MovingOperator {
         }
     }
 
-    private void note(Ring before, Ring made, String step) {
-        cluster.trace.say("operator", () -> "epoch " + made.epoch() + ": " + step);
+    private void recordStep(Ring before, Ring made, String step) {
+        cluster.trace.log("operator", () -> "epoch " + made.epoch() + ": " + step);
         mark(step, "is copied", Mark.COPIED);
         mark(step, "has completed its move", Mark.ARRIVED);
         mark(step, "cancels its move", Mark.CANCELLED);
@@ -509,7 +514,7 @@ final class MovingOperator {
         for (SimMachine machine : cluster.machines) {
             NodeCore core = machine.core();
             if (core != null
-                    && places(now) <= 0
+                    && missingMembers(now) <= 0
                     && isOutside(now, machine, core)
                     && now.members().stream()
                             .noneMatch(member -> member.getName().equals(machine.name))
@@ -532,8 +537,9 @@ final class MovingOperator {
             boolean left = member.getState() == MemberState.LEAVING
                     && now.member(member.getStoreId()).isEmpty();
             boolean byWrongRule = member.getState() == MemberState.LEAVING
-                    && fault.takesForDrained(
-                            heard.contains(member.getStoreId()), namesThatOwnedNothing.contains(member.getName()));
+                    && fault.treatsAsDrained(
+                            reachableStores.contains(member.getStoreId()),
+                            namesThatOwnedNothing.contains(member.getName()));
             if (left || byWrongRule) {
                 SimMachine machine = cluster.machine(member.getName());
                 NodeCore core = machine.core();
@@ -546,13 +552,13 @@ final class MovingOperator {
 
     private void publish() {
         Ring now = ring;
-        if (now == null || silent) {
+        if (now == null || publishingSuspended) {
             return;
         }
         for (SimMachine machine : List.copyOf(cluster.machines)) {
             NodeCore core = machine.core();
             boolean told = !unreachable.contains(machine.name) && !(changing && random.nextInt(3) > 0);
-            if (core == null || machine.gone || !told) {
+            if (core == null || machine.removed || !told) {
                 continue;
             }
             int late = random.nextInt(10) == 0 ? random.nextInt(400) : random.nextInt(3);

@@ -25,7 +25,7 @@ final class MovingSimulation {
     private static final long SECONDS = 1_000_000_000L;
     private static final long LIVENESS_SECONDS = 120;
     private static final int OPERATIONS = 70;
-    private static final int OPERATIONS_WHILE_IT_LINGERS = 150;
+    private static final int OPERATIONS_WITH_SLOW_MOVES = 150;
 
     private final SimCluster cluster;
     private final Clients clients;
@@ -33,11 +33,11 @@ final class MovingSimulation {
     private final Faults faults;
 
     private MovingSimulation(SimPlan plan, MoveFault fault, boolean traced) {
-        this.cluster = new SimCluster(plan, fault.rules(), traced);
-        cluster.heals = heals(plan.seed());
-        cluster.machines.forEach(machine -> machine.copies = true);
+        this.cluster = new SimCluster(plan, fault.components(), traced);
+        cluster.replacesMembers = replacesMembers(plan.seed());
+        cluster.machines.forEach(machine -> machine.receivesMoves = true);
         this.clients = new Clients(cluster);
-        this.operator = new MovingOperator(cluster, fault, lingers(plan.seed()));
+        this.operator = new MovingOperator(cluster, fault, hasSlowMoves(plan.seed()));
         this.faults = new Faults(cluster, clients::watch);
     }
 
@@ -50,7 +50,7 @@ final class MovingSimulation {
         try {
             simulation.run();
         } catch (RuntimeException | AssertionError thrown) {
-            simulation.cluster.bug("the run threw", thrown);
+            simulation.cluster.reportViolation("the run threw", thrown);
         }
         Ring ring = simulation.operator.ring();
         return Simulation.Result.of(simulation.cluster, simulation.clients, true, ring == null ? 0 : ring.epoch());
@@ -60,7 +60,7 @@ final class MovingSimulation {
     static SimPlan plan(long seed) {
         SimPlan base = SimPlan.of(seed);
         EnumSet<Fault> faults = EnumSet.copyOf(base.faults());
-        if (!heals(seed)) {
+        if (!replacesMembers(seed)) {
             faults.remove(Fault.FSYNC_ERROR); // without healing, a permanently failed store would never be replaced
         } else if (seed % 2 == 0) {
             faults.add(Fault.OUTAGE);
@@ -71,14 +71,14 @@ final class MovingSimulation {
         if (faults.isEmpty()) {
             faults.add(Fault.KILL);
         }
-        boolean lingers = lingers(seed);
+        boolean lingers = hasSlowMoves(seed);
         if (lingers) {
             faults.add(Fault.SLOW_LINK);
             faults.add(Fault.PARTITION_ONE_WAY);
         }
         return new SimPlan(
                 seed,
-                3 + (int) (seed / 4 % (heals(seed) ? 3 : 2)),
+                3 + (int) (seed / 4 % (replacesMembers(seed) ? 3 : 2)),
                 base.loops(),
                 lingers ? Policy.LAST_WRITER_WINS : base.policy(),
                 faults,
@@ -89,9 +89,9 @@ final class MovingSimulation {
                 lingers ? 2 : base.keys(),
                 6,
                 lingers ? 40 : 60 + base.thinkMillis() * 2,
-                lingers ? OPERATIONS_WHILE_IT_LINGERS : OPERATIONS,
+                lingers ? OPERATIONS_WITH_SLOW_MOVES : OPERATIONS,
                 false,
-                base.upkeep());
+                base.repairPlan());
     }
 
     /**
@@ -100,17 +100,17 @@ final class MovingSimulation {
      * one of two replicas, but on two of three. Reads therefore find values that one replica set holds and the other
      * does not.
      */
-    private static boolean lingers(long seed) {
+    private static boolean hasSlowMoves(long seed) {
         return seed % 4 == 1;
     }
 
     /** Whether unreachable members are replaced. */
-    private static boolean heals(long seed) {
-        return !lingers(seed);
+    private static boolean replacesMembers(long seed) {
+        return !hasSlowMoves(seed);
     }
 
     private void run() {
-        cluster.trace.say("plan", cluster.plan::summary);
+        cluster.trace.log("plan", cluster.plan::summary);
         cluster.machines.forEach(SimMachine::boot);
         operator.start();
         await(
@@ -128,12 +128,12 @@ final class MovingSimulation {
                 LIVENESS_SECONDS,
                 () -> convergence.obstacle().isEmpty());
         readEverything();
-        if (cluster.broken().isEmpty()) {
+        if (cluster.violation().isEmpty()) {
             new Checks(clients.operations, damaged(), clockSlackNanos())
                     .violation()
-                    .ifPresent(cluster::bug);
+                    .ifPresent(cluster::reportViolation);
         }
-        if (cluster.broken().isEmpty()) {
+        if (cluster.violation().isEmpty()) {
             new ServiceCheck(cluster, cluster.members(), Objects.requireNonNull(operator.ring()))
                     .readAndWrite(clients.keys());
         }
@@ -146,7 +146,7 @@ final class MovingSimulation {
     private Set<String> damaged() {
         Set<String> damaged = new TreeSet<>();
         cluster.machines.stream()
-                .filter(machine -> machine.emptied || machine.givenUp || !everyDiskKept())
+                .filter(machine -> machine.emptied || machine.replacedWhileUnreachable || !noDataLost())
                 .forEach(machine -> damaged.add(machine.name));
         return damaged;
     }
@@ -156,27 +156,27 @@ final class MovingSimulation {
         return (cluster.plan.clockSpreadMillis() + Simulation.RESERVED_MILLIS) * 1_000_000L;
     }
 
-    private boolean everyDiskKept() {
+    private boolean noDataLost() {
         return cluster.machines.stream().noneMatch(machine -> machine.lostData || machine.failed);
     }
 
     private void readEverything() {
-        if (cluster.broken().isPresent()) {
+        if (cluster.violation().isPresent()) {
             return;
         }
-        ConsistencyLevel level = everyDiskKept() ? ConsistencyLevel.ALL : ConsistencyLevel.QUORUM;
+        ConsistencyLevel level = noDataLost() ? ConsistencyLevel.ALL : ConsistencyLevel.QUORUM;
         IntSupplier left = clients.readAll(level, cluster.members(), _ -> {});
         await("every key was read at " + level, LIVENESS_SECONDS, () -> left.getAsInt() == 0);
     }
 
     private void await(String what, long seconds, BooleanSupplier condition) {
-        if (cluster.broken().isPresent()) {
+        if (cluster.violation().isPresent()) {
             return;
         }
         long until = cluster.world.nanos() + seconds * SECONDS;
-        while (cluster.broken().isEmpty() && !condition.getAsBoolean()) {
+        while (cluster.violation().isEmpty() && !condition.getAsBoolean()) {
             if (cluster.world.nanos() >= until) {
-                cluster.bug("no progress: after " + seconds + " s without it: " + what);
+                cluster.reportViolation("no progress: after " + seconds + " s without it: " + what);
                 return;
             }
             cluster.world.runFor(20_000_000);

@@ -6,7 +6,7 @@ import io.kvcluster.node.storage.log.Durability;
 /** The node settings that a simulation or a script may choose. */
 record NodeSetup(Durability durability, GroupSettings groups) {
     /** Raft logs are truncated early, so that short runs reach state transfers. */
-    static final NodeSetup USUAL =
+    static final NodeSetup DEFAULT =
             new NodeSetup(new Durability.Fsync(), GroupSettings.DEFAULT.withRetention(200, 1_000, 30_000));
 
     /** Writes are acknowledged before the fsync, which follows at this interval. */

@@ -26,13 +26,13 @@ final class OneDiskCheck implements KeyCheck {
         Deletes deletes = new Deletes(operations);
         for (SimOperation read : local) {
             for (SimOperation before : local) {
-                boolean counts = read.answeredRead()
+                boolean counts = read.isSuccessfulRead()
                         && before.precedes(read)
                         && before.servedBy().equals(read.servedBy());
-                long least = before.answeredRead() ? before.newestVersion() : before.version();
+                long least = before.isSuccessfulRead() ? before.newestVersion() : before.version();
                 if (counts && deletes.seenBy(read) < least) {
                     return Optional.of("key " + read.key + ": " + read.servedBy() + " no longer has what it had: "
-                            + read.told() + " although " + before.told() + " there before");
+                            + read.describe() + " although " + before.describe() + " there before");
                 }
             }
         }

@@ -24,7 +24,7 @@ class RaftMemoryTest {
     /** An admitted write and a batch of entries that is read back may exceed the budget. */
     private static final long SLACK = 4 * VALUE_BYTES;
 
-    private static final NodeSetup SMALL = NodeSetup.USUAL.with(GroupSettings.DEFAULT.withMemory(BUDGET));
+    private static final NodeSetup SMALL = NodeSetup.DEFAULT.with(GroupSettings.DEFAULT.withMemory(BUDGET));
 
     private long peak;
 
@@ -40,8 +40,8 @@ class RaftMemoryTest {
         SimMachine leader = strong.leader();
         leader.kill();
         leader.boot();
-        absent.comeBack();
-        strong.pass(3_000);
+        absent.bringOnline();
+        strong.runForMillis(3_000);
 
         keys.forEach(key -> assertThat(strong.get(key)).containsExactly(value(key)));
         strong.script.await(
@@ -65,7 +65,7 @@ class RaftMemoryTest {
         }
         assertThat(core(leader).groups().health().stalled()).isNotEmpty();
         slow.timed.forceNanos(200_000);
-        strong.pass(60_000); // the slow fsync is still under way
+        strong.runForMillis(60_000); // the slow fsync is still under way
         strong.script.await(
                 "the groups commit again", () -> core(leader).groups().report().lag() == 0);
 
@@ -80,7 +80,7 @@ class RaftMemoryTest {
 
         List<AtomicReference<Outcome>> writes = IntStream.range(0, 60)
                 .mapToObj(i -> Key.of("large-" + i))
-                .map(key -> strong.script.begin(leader, key, value(key), ConsistencyLevel.STRONG))
+                .map(key -> strong.script.putAsync(leader, key, value(key), ConsistencyLevel.STRONG))
                 .toList();
         strong.script.await("all writes end", () -> writes.stream().allMatch(write -> write.get() != null));
 
@@ -102,7 +102,7 @@ class RaftMemoryTest {
                 .toList();
         StrongScript.refused(deletes.getLast(), Reason.OVERLOADED);
         slow.timed.forceNanos(200_000);
-        strong.pass(260_000); // the slow fsync is still under way
+        strong.runForMillis(260_000); // the slow fsync is still under way
 
         strong.put(strong.key, "next");
         assertThat(strong.get(keys.getFirst())).isEmpty();
@@ -110,9 +110,9 @@ class RaftMemoryTest {
 
     @Test
     void anIdleGroupDoesNotKeepDroppedEntriesInItsLog() {
-        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.USUAL);
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
         strong.put(strong.key, value(strong.key));
-        strong.pass(3_000);
+        strong.runForMillis(3_000);
 
         for (SimMachine machine : strong.replicas()) {
             AtomicReference<RaftLog.Recovered<Integer>> kept = new AtomicReference<>();
@@ -132,7 +132,7 @@ class RaftMemoryTest {
 
     private StrongScript watched(StrongScript strong) {
         strong.script.watch(() -> strong.script.cluster.machines.stream()
-                .filter(SimMachine::speaks)
+                .filter(SimMachine::isResponsive)
                 .forEach(machine -> peak = Math.max(peak, core(machine).groups().memoryBytes())));
         return strong;
     }

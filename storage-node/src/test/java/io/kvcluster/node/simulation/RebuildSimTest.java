@@ -36,34 +36,34 @@ class RebuildSimTest {
     void aKeySurvivesOnTheJoiningReplicaAlone() {
         MoveScript script = new MoveScript(3, 3, 2, 2, MoveFault.NONE);
         script.electLeaders();
-        script.operator.want(4, 3, 2, 2);
-        MoveScript.Held move = script.heldWithAllCopied();
+        script.operator.setDesired(4, 3, 2, 2);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
         write(script, move.key(), "before");
         script.cluster.world.runForMillis(
                 2_000); // the joining replica does not vote, so it receives the entry after the commit
 
-        recover(script, move.old());
+        recover(script, move.sources());
 
         assertThat(read(script, move.key())).containsExactly("before");
         write(script, move.key(), "after");
     }
 
     @Test
-    void aWriteSurvivesThatOnlyTheJoiningReplicaHoldsWhenTheMoveTurnsBack() {
+    void aWriteOnTheJoiningReplicaAloneSurvivesARollback() {
         MoveScript script = new MoveScript(3, 3, 2, 2, MoveFault.NONE);
         script.electLeaders();
-        script.operator.want(4, 3, 2, 2);
-        MoveScript.Held move = script.held();
-        script.heldInReadNew(move.partition());
+        script.operator.setDesired(4, 3, 2, 2);
+        MoveScript.PausedMove move = script.pauseNextMove();
+        script.pauseInReadNewPhase(move.partition());
         write(script, move.key(), "old");
-        script.cut(move.leaves(), script.othersThan(move.leaves()));
+        script.cut(move.leaving(), script.othersThan(move.leaving()));
         write(script, move.key(), "new");
-        script.awaitHeld(move.joins(), move.key(), true);
+        script.awaitStored(move.joining(), move.key(), true);
         script.cluster.world.runForMillis(2_000);
-        move.stay().forEach(SimMachine::kill);
+        move.staying().forEach(SimMachine::kill);
         script.heal();
 
-        recover(script, move.stay());
+        recover(script, move.staying());
 
         assertThat(read(script, move.key())).containsExactly("new");
     }
@@ -74,7 +74,7 @@ class RebuildSimTest {
         lost.forEach(SimMachine::loseDisk);
         script.operator.forceRecoveryWithout(stores);
         lost.forEach(SimMachine::boot);
-        script.operator.hold(false);
+        script.operator.setPaused(false);
         script.await(
                 "the lost stores have left the ring",
                 () -> stores.stream()

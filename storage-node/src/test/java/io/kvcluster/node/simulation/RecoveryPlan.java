@@ -50,8 +50,8 @@ record RecoveryPlan(
         int read = majorities ? factor / 2 + 1 : 1 + random.nextInt(factor);
         int write = majorities ? factor / 2 + 1 : 1 + random.nextInt(factor);
         NodeSetup setup = disaster == Disaster.POWER_LOSS || random.nextInt(4) == 0
-                ? NodeSetup.USUAL.periodic(FSYNC_MILLIS[random.nextInt(FSYNC_MILLIS.length)])
-                : NodeSetup.USUAL;
+                ? NodeSetup.DEFAULT.periodic(FSYNC_MILLIS[random.nextInt(FSYNC_MILLIS.length)])
+                : NodeSetup.DEFAULT;
         if (singleLeader && random.nextBoolean()) {
             write = switch (disaster) { // the write quorum for which the disaster is hardest
                 case POWER_LOSS, LOG_DAMAGE, VOLUME_LOSS, CUT_OFF -> 1;
@@ -84,7 +84,7 @@ record RecoveryPlan(
                 60 + random.nextInt(80),
                 OPERATIONS,
                 false,
-                usual.upkeep());
+                usual.repairPlan());
     }
 
     /** The number of replicas that hold a committed Raft entry. */

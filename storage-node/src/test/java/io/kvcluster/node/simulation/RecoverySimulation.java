@@ -42,7 +42,7 @@ final class RecoverySimulation {
     private RecoverySimulation(RecoveryPlan plan, NodeComponents rules, boolean traced) {
         this.plan = plan;
         this.cluster = new SimCluster(plan.base(), rules, plan.setup(), traced);
-        cluster.machines.forEach(machine -> machine.copies = true);
+        cluster.machines.forEach(machine -> machine.receivesMoves = true);
         this.clients = new Clients(cluster);
         this.operator = new MovingOperator(cluster, MoveFault.NONE, false);
         this.faults = new Faults(cluster, clients::watch);
@@ -54,14 +54,14 @@ final class RecoverySimulation {
         try {
             simulation.run();
         } catch (RuntimeException | AssertionError thrown) {
-            simulation.cluster.bug("the run threw", thrown);
+            simulation.cluster.reportViolation("the run threw", thrown);
         }
         Ring ring = simulation.operator.ring();
         return Simulation.Result.of(simulation.cluster, simulation.clients, true, ring == null ? 0 : ring.epoch());
     }
 
     private void run() {
-        cluster.trace.say("plan", plan::summary);
+        cluster.trace.log("plan", plan::summary);
         start();
         Losses losses = new Losses(cluster, plan, ring());
         Disasters disasters = new Disasters(cluster, plan, operator, losses);
@@ -69,7 +69,7 @@ final class RecoverySimulation {
         disasters.prepare();
         faults.start();
         clients.start();
-        disasters.strike();
+        disasters.inject();
         cluster.await("every client is done", clients::finished);
         cluster.loadEnds();
         stopFaults(disasters, administrator);
@@ -89,9 +89,9 @@ final class RecoverySimulation {
     }
 
     private void start() {
-        operator.want(cluster.machines.size(), plan.factor(), plan.read(), plan.write());
+        operator.setDesired(cluster.machines.size(), plan.factor(), plan.read(), plan.write());
         if (plan.singleLeader()) {
-            operator.wantSingleLeader(plan.write());
+            operator.setSingleLeaderMode(plan.write());
         }
         operator.settle();
         cluster.machines.forEach(SimMachine::boot);
@@ -113,7 +113,7 @@ final class RecoverySimulation {
             case QUORUM_CHANGE -> {
                 faults.stop(Optional.of(victims.getFirst()));
                 writeWithLoweredQuorum(victims.getFirst(), disasters.write());
-                victims.getFirst().comeBack();
+                victims.getFirst().bringOnline();
             }
         }
     }
@@ -125,7 +125,7 @@ final class RecoverySimulation {
                     cluster.machines.stream().filter(machine -> machine != down).toList();
             IntSupplier left = clients.probe(ServiceCheck.keysOfEachPartition(ring(), "reg-probe-"), up);
             awaitClients("every partition commits with the lowered write quorum", left);
-            cluster.reachedIf(cluster.broken().isEmpty(), Mark.WROTE_WITH_LOWERED_QUORUM);
+            cluster.reachedIf(cluster.violation().isEmpty(), Mark.WROTE_WITH_LOWERED_QUORUM);
         }
     }
 
@@ -139,7 +139,7 @@ final class RecoverySimulation {
     }
 
     private void readEveryKey() {
-        if (cluster.broken().isEmpty()) {
+        if (cluster.violation().isEmpty()) {
             IntSupplier left = clients.readAll(ConsistencyLevel.QUORUM, cluster.members(), _ -> {});
             awaitClients("every key was read", left);
         }
@@ -155,9 +155,10 @@ final class RecoverySimulation {
             return disasters.allDisksAreFull();
         });
         service().readAndDelete(clients.keys());
-        cluster.reachedIf(cluster.broken().isEmpty() && disasters.allDisksAreFull(), Mark.DELETED_WHILE_ALL_DISKS_FULL);
+        cluster.reachedIf(
+                cluster.violation().isEmpty() && disasters.allDisksAreFull(), Mark.DELETED_WHILE_ALL_DISKS_FULL);
         service().readAndDelete(disasters.fillers()); // last, because it frees space
-        cluster.machines.forEach(machine -> machine.fill(false));
+        cluster.machines.forEach(machine -> machine.setDiskFull(false));
     }
 
     /** Keys that are deleted after a forced recovery stay deleted, even if excluded members return after the tombstones are collected. */
@@ -169,7 +170,7 @@ final class RecoverySimulation {
         cluster.world.runForMillis(LATE_MILLIS);
         service().delete(deleted);
         if (plan.disaster() == Disaster.CUT_OFF) {
-            cluster.world.runForMillis(plan.base().upkeep().coverLagMillis());
+            cluster.world.runForMillis(plan.base().repairPlan().coverLagMillis());
             repairFor(RETURN_MILLIS);
             returnExcluded();
         }
@@ -178,7 +179,7 @@ final class RecoverySimulation {
     }
 
     private void repairFor(long millis) {
-        for (int round = 0; round < 2 && cluster.broken().isEmpty(); round++) {
+        for (int round = 0; round < 2 && cluster.violation().isEmpty(); round++) {
             cluster.machines.stream()
                     .map(SimMachine::core)
                     .filter(Objects::nonNull)
@@ -194,10 +195,10 @@ final class RecoverySimulation {
     private void returnExcluded() {
         List<SimMachine> excluded =
                 cluster.machines.stream().filter(machine -> machine.excluded).toList();
-        cluster.trace.say("network", () -> "reconnects the excluded members");
+        cluster.trace.log("network", () -> "reconnects the excluded members");
         cluster.network.isolate(List.of());
         boolean operatorReaches = cluster.random.nextBoolean();
-        excluded.forEach(machine -> operator.reaches(machine, operatorReaches));
+        excluded.forEach(machine -> operator.setReachable(machine, operatorReaches));
         repairFor(RETURN_MILLIS);
         for (SimMachine machine : excluded) {
             for (String key : ServiceCheck.keysOfEachPartition(ring(), "second-cluster-")) {
@@ -206,7 +207,7 @@ final class RecoverySimulation {
                         Key.of(key), new byte[1], new byte[0], 0, RequestContexts.of(ConsistencyLevel.ONE, deadline));
                 machine.submit(put, outcome -> {
                     if (outcome instanceof Outcome.Applied) {
-                        cluster.bug(
+                        cluster.reportViolation(
                                 machine.name + " was excluded and has returned, but acknowledges a write of " + key);
                     }
                 });
@@ -220,7 +221,7 @@ final class RecoverySimulation {
     }
 
     private void checkHistory(Losses losses, Administrator administrator) {
-        if (cluster.broken().isPresent()) {
+        if (cluster.violation().isPresent()) {
             return;
         }
         List<SimOperation> checked = new ArrayList<>();
@@ -232,14 +233,14 @@ final class RecoverySimulation {
             }
             lossy.add(operation);
             if (operation.invoked < losses.firstNanos()) {
-                checked.add(operation.completed < losses.firstNanos() ? operation : operation.unanswered());
+                checked.add(operation.completed < losses.firstNanos() ? operation : operation.withoutOutcome());
             }
         }
         long clockSlackNanos = (plan.base().clockSpreadMillis() + Simulation.RESERVED_MILLIS) * MILLIS;
         new Checks(checked, Set.of(), clockSlackNanos)
                 .violation()
                 .or(() -> Checks.inventedValue(lossy))
-                .ifPresent(violation -> cluster.bug(violation + " (" + losses + ")"));
+                .ifPresent(violation -> cluster.reportViolation(violation + " (" + losses + ")"));
     }
 
     /** Writes that a Raft group committed may be lost only if the data was destroyed and an administrator accepted the loss. */
@@ -252,7 +253,7 @@ final class RecoverySimulation {
 
     /** These marks count only runs that passed every check. */
     private void markOutcome() {
-        if (cluster.broken().isPresent()) {
+        if (cluster.violation().isPresent()) {
             return;
         }
         boolean forced = ring().recoveryEpoch() > 0;

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Anti-entropy repair finishes, and keeps the data, when no other healthy replica can help. */
 class RepairLivenessTest {
-    private static final SimPlan.Upkeep EAGER = new SimPlan.Upkeep(200, 1_000, 3 * 3_600_000, 100);
+    private static final SimPlan.RepairPlan EAGER = new SimPlan.RepairPlan(200, 1_000, 3 * 3_600_000, 100);
 
     /**
      * The watermark of a single replica rises without repair sessions. It exceeds the range of the first session if the
@@ -23,7 +23,7 @@ class RepairLivenessTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 25, 50, 75})
     void theOnlyReplicaKeepsItsDataWhenItsPartitionMoves(int repairTickPhaseMillis) {
-        NodeSetup keepsEntries = NodeSetup.USUAL.with(GroupSettings.DEFAULT);
+        NodeSetup keepsEntries = NodeSetup.DEFAULT.with(GroupSettings.DEFAULT);
         MoveScript script = new MoveScript(1, 1, 1, 1, EAGER, MoveFault.NONE, keepsEntries);
         SimMachine first = script.cluster.machines.getFirst();
         List<Key> keys = IntStream.range(0, SimCluster.PARTITIONS)
@@ -36,14 +36,14 @@ class RepairLivenessTest {
 
         script.cluster.world.runForMillis(repairTickPhaseMillis);
         SimMachine second = new SimMachine(script.cluster, "node-1");
-        second.copies = true;
+        second.receivesMoves = true;
         script.cluster.machines.add(second);
-        script.operator.want(2, 1);
+        script.operator.setDesired(2, 1);
         second.boot();
-        script.heldInCopy();
+        script.pauseInCopyPhase();
         script.cluster.world.runForMillis(2_000);
         assertThat(first.emptied).as("the only replica discarded its data").isFalse();
-        script.operator.hold(false);
+        script.operator.setPaused(false);
         script.awaitSettled();
 
         for (Key key : keys) {
@@ -65,10 +65,10 @@ class RepairLivenessTest {
         script.damage(damaged, "destroyed");
         emptied.lostData = true;
 
-        script.empty(emptied, 0);
+        script.discardReplica(emptied, 0);
 
         script.awaitSettled();
         assertThat(script.get(emptied, keys.getLast(), ConsistencyLevel.ALL)).containsExactly("intact");
-        script.awaitHeld(damaged, keys.getFirst(), false);
+        script.awaitStored(damaged, keys.getFirst(), false);
     }
 }

@@ -50,7 +50,7 @@ final class Replicas {
     }
 
     /** Describes the first suspect replica, if any. */
-    Optional<String> doubt() {
+    Optional<String> firstSuspect() {
         if (!allUp()) {
             return Optional.of("a machine is not up");
         }
@@ -94,7 +94,8 @@ final class Replicas {
     private Optional<String> difference(int partition, SimMachine one, SimMachine other) {
         TreeMap<Key, RecordMeta> left = contents(one, partition);
         TreeMap<Key, RecordMeta> right = contents(other, partition);
-        boolean collected = collected(left, right, other, partition) | collected(right, left, one, partition);
+        boolean collected =
+                removeCollected(left, right, other, partition) | removeCollected(right, left, one, partition);
         boolean roots = collected
                 || replica(one, partition).repair().tree().root()
                         == replica(other, partition).repair().tree().root();
@@ -115,7 +116,7 @@ final class Replicas {
      * Collection stops while a machine is absent, so one replica may keep a tombstone that another has already
      * collected. Removes such tombstones from the comparison, and returns whether there were any.
      */
-    private boolean collected(
+    private boolean removeCollected(
             TreeMap<Key, RecordMeta> held, TreeMap<Key, RecordMeta> there, SimMachine other, int partition) {
         long watermark = replica(other, partition).repair().repairedUpTo();
         return cluster.serving().size() < cluster.machines.size()
@@ -139,7 +140,7 @@ final class Replicas {
     private List<IndexRow> rows(SimMachine machine, int partition) {
         NodeCore core = core(machine);
         SimLoop loop = (SimLoop) core.loops().get(partition % core.loops().size());
-        return loop.seen(() -> core.store().scan(partition, Optional.empty(), MANY)) instanceof Scan.Page page
+        return loop.inspect(() -> core.store().scan(partition, Optional.empty(), MANY)) instanceof Scan.Page page
                 ? page.rows()
                 : List.of();
     }

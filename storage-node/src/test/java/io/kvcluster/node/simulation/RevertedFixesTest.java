@@ -22,7 +22,7 @@ class RevertedFixesTest {
     void aPromotionWithoutATimestamp() {
         assertFails(
                 PlantedFault.PROMOTE_ABSENT_KEY_WITHOUT_TIMESTAMP,
-                () -> new StaleTakeoverRecordTest().theTakeoverOfAnAbsentKeyDoesNotReplaceALaterWrite());
+                () -> new StalePromotionRecordTest().thePromotionOfAnAbsentKeyDoesNotReplaceALaterWrite());
     }
 
     @Test

@@ -25,20 +25,20 @@ class SearchWhileMovingTest {
     @Test
     void anOldRingHidesNoKey() {
         MoveScript script = new MoveScript(4, 3, 2, 2, MoveFault.NONE);
-        script.operator.want(5, 3, 2, 2);
-        MoveScript.Held move = script.heldWithAllCopied();
-        SimMachine searches = move.leaves();
-        SimMachine lacks = move.stay().getFirst();
-        SimMachine writes = move.stay().getLast();
+        script.operator.setDesired(5, 3, 2, 2);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
+        SimMachine searches = move.leaving();
+        SimMachine lacks = move.staying().getFirst();
+        SimMachine writes = move.staying().getLast();
         long before = script.ring().epoch();
-        script.operator.reaches(searches, false);
+        script.operator.setReachable(searches, false);
         script.cut(searches, script.othersThan(searches));
-        script.operator.hold(false);
+        script.operator.setPaused(false);
         script.await(
                 "the partition has moved",
-                () -> !script.ring().moves(move.partition()) && script.everybodyElseUses(script.ring(), searches));
-        script.operator.hold(true);
-        script.cut(lacks, List.of(writes, move.joins()));
+                () -> !script.ring().moves(move.partition()) && script.allOtherNodesUse(script.ring(), searches));
+        script.operator.setPaused(true);
+        script.cut(lacks, List.of(writes, move.joining()));
         assertThat(script.put(writes, move.key(), "new", ConsistencyLevel.QUORUM))
                 .isInstanceOf(Outcome.Applied.class);
         assertThat(Objects.requireNonNull(searches.ring()).epoch()).isEqualTo(before);

@@ -2,7 +2,7 @@ package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.PlantedFault;
-import io.kvcluster.node.repair.ForgetsByTimer;
+import io.kvcluster.node.repair.TimerTombstoneCollection;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.Store;
 
@@ -35,7 +35,7 @@ enum SeededFault {
         return switch (this) {
             case ACKNOWLEDGE_BEFORE_FSYNC -> earlyRecords(true);
             case READ_BEFORE_FSYNC -> earlyRecords(false);
-            case DROP_TOMBSTONES_BY_TIMER -> ForgetsByTimer.RULES;
+            case DROP_TOMBSTONES_BY_TIMER -> TimerTombstoneCollection.COMPONENTS;
             default -> NodeComponents.PRODUCTION;
         };
     }

@@ -102,7 +102,7 @@ final class ServiceCheck {
     }
 
     private void run(String what, Runnable start) {
-        if (cluster.broken().isPresent()) {
+        if (cluster.violation().isPresent()) {
             return;
         }
         cluster.withoutMarks(() -> {
@@ -193,7 +193,8 @@ final class ServiceCheck {
             SimMachine node = last ? nodeFor(level) : replicas.get(replica);
             send("get", level, node, request -> new Command.Get(key, request), outcome -> {
                 if (((Outcome.Read) outcome).siblings().stream().anyMatch(sibling -> !sibling.deleted())) {
-                    cluster.bug("key " + name + " was deleted, but " + node.name + " returns a value at " + level);
+                    cluster.reportViolation(
+                            "key " + name + " was deleted, but " + node.name + " returns a value at " + level);
                 } else if (last) {
                     unfinished.remove(name);
                 } else {
@@ -213,8 +214,9 @@ final class ServiceCheck {
                         ? 0
                         : read.siblings().getFirst().version();
                 if (found < written) {
-                    cluster.bug("key " + name + ": a read at " + level + " returns version " + Long.toHexString(found)
-                            + " after version " + Long.toHexString(written) + " was acknowledged");
+                    cluster.reportViolation(
+                            "key " + name + ": a read at " + level + " returns version " + Long.toHexString(found)
+                                    + " after version " + Long.toHexString(written) + " was acknowledged");
                 }
                 then.accept(read.contextToken());
             });
@@ -253,11 +255,11 @@ final class ServiceCheck {
                 ended[0] = true;
                 String asked = verb + " at " + level + " on " + node.name + ", partition " + partition;
                 if (outcome instanceof Outcome.Read || outcome instanceof Outcome.Applied) {
-                    cluster.trace.say("service", () -> name + ": " + asked + " succeeds");
+                    cluster.trace.log("service", () -> name + ": " + asked + " succeeds");
                     then.accept(outcome);
                     return;
                 }
-                cluster.trace.say("service", () -> name + ": " + asked + ": " + outcome);
+                cluster.trace.log("service", () -> name + ": " + asked + ": " + outcome);
                 unfinished.put(name, asked + ": " + outcome);
                 if (level == ConsistencyLevel.STRONG && waitsForMissingMember(outcome)) {
                     unfinished.remove(name);

@@ -19,7 +19,7 @@ final class SetCheck implements KeyCheck {
             }
         }
         for (SimOperation read : operations) {
-            if (!read.answeredRead()) {
+            if (!read.isSuccessfulRead()) {
                 continue;
             }
             Set<String> seen = new HashSet<>(read.elements());
@@ -28,12 +28,12 @@ final class SetCheck implements KeyCheck {
                     .sorted()
                     .findFirst();
             if (invented.isPresent()) {
-                return Optional.of("key " + read.key + ": nobody put " + invented.get() + ": " + read.told());
+                return Optional.of("key " + read.key + ": nobody put " + invented.get() + ": " + read.describe());
             }
             for (SimOperation before : operations) {
                 if (before.precedes(read) && !seen.containsAll(promised(before, read))) {
-                    return Optional.of(
-                            "key " + read.key + ": lost: " + read.told() + " although " + before.told() + " before");
+                    return Optional.of("key " + read.key + ": lost: " + read.describe() + " although "
+                            + before.describe() + " before");
                 }
             }
         }
@@ -44,7 +44,7 @@ final class SetCheck implements KeyCheck {
         if (before.acknowledged()) {
             return Set.of(before.value());
         }
-        return before.answeredRead() && before.isRegister() && read.isRegister()
+        return before.isSuccessfulRead() && before.isRegister() && read.isRegister()
                 ? Set.copyOf(before.elements())
                 : Set.of();
     }

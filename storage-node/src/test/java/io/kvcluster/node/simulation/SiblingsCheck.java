@@ -27,32 +27,32 @@ final class SiblingsCheck implements KeyCheck {
             }
         }
         return operations.stream()
-                .filter(SimOperation::answeredRead)
-                .map(read -> tooMuch(read, puts, operations).or(() -> tooLittle(read, puts, operations)))
+                .filter(SimOperation::isSuccessfulRead)
+                .map(read -> unexpectedValue(read, puts, operations).or(() -> missingValue(read, puts, operations)))
                 .flatMap(Optional::stream)
                 .findFirst();
     }
 
-    private Optional<String> tooMuch(SimOperation read, Map<String, SimOperation> puts, List<SimOperation> operations) {
+    private Optional<String> unexpectedValue(
+            SimOperation read, Map<String, SimOperation> puts, List<SimOperation> operations) {
         for (String name : read.names()) {
             SimOperation put = puts.get(name);
             if (put == null || !put.mayHaveHappened()) {
-                return Optional.of("key " + read.key + ": " + read.told() + ": nobody put " + name);
+                return Optional.of("key " + read.key + ": " + read.describe() + ": nobody put " + name);
             }
-            Optional<SimOperation> over =
-                    put.acknowledged() ? acknowledgedOver(put, read, operations) : Optional.empty();
+            Optional<SimOperation> over = put.acknowledged() ? coveringWrite(put, read, operations) : Optional.empty();
             if (over.isPresent()) {
-                return Optional.of("key " + read.key + ": resurrected: " + read.told() + " although "
-                        + over.get().asked() + " had replaced " + put.asked());
+                return Optional.of("key " + read.key + ": resurrected: " + read.describe() + " although "
+                        + over.get().describeRequest() + " had replaced " + put.describeRequest());
             }
         }
         return Optional.empty();
     }
 
-    private Optional<String> tooLittle(
+    private Optional<String> missingValue(
             SimOperation read, Map<String, SimOperation> puts, List<SimOperation> operations) {
         List<String> found = read.names();
-        return !read.meetsEveryQuorum()
+        return !read.usesOverlappingQuorums()
                 ? Optional.empty()
                 : puts.values().stream()
                         .filter(put -> put.acknowledged()
@@ -60,18 +60,18 @@ final class SiblingsCheck implements KeyCheck {
                                 && !found.contains(put.value())
                                 && neverReplaced(put, read, operations))
                         .findFirst()
-                        .map(put -> "key " + read.key + ": lost: " + read.told() + " although " + put.asked()
-                                + " was acknowledged and no write that may have happened had seen it");
+                        .map(put ->
+                                "key " + read.key + ": lost: " + read.describe() + " although " + put.describeRequest()
+                                        + " was acknowledged and no write that may have happened had seen it");
     }
 
     /** A write, acknowledged before the read began, whose context covers the put. */
-    private Optional<SimOperation> acknowledgedOver(
-            SimOperation put, SimOperation read, List<SimOperation> operations) {
+    private Optional<SimOperation> coveringWrite(SimOperation put, SimOperation read, List<SimOperation> operations) {
         Dot dot = dotOf(put);
         return operations.stream()
                 .filter(write -> write.acknowledged()
-                        && write.meetsEveryQuorum()
-                        && read.meetsEveryQuorum()
+                        && write.usesOverlappingQuorums()
+                        && read.usesOverlappingQuorums()
                         && write.precedes(read)
                         && context(write.context, write.key).covers(dot))
                 .findFirst();
@@ -96,7 +96,8 @@ final class SiblingsCheck implements KeyCheck {
                     .filter(entry -> entry.hlc() == applied.version())
                     .map(Context.Entry::actor)
                     .findFirst()
-                    .orElseThrow(() -> new AssertionError(put.asked() + ": its context does not cover itself"));
+                    .orElseThrow(
+                            () -> new AssertionError(put.describeRequest() + ": its context does not cover itself"));
             return new Dot(applied.version(), actor);
         });
     }

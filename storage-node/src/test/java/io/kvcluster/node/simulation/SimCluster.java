@@ -44,7 +44,7 @@ final class SimCluster {
     static final long RESERVE_BYTES = 2 * SEGMENT_BYTES + INDEX_RESERVE_BYTES;
 
     final SimPlan plan;
-    final NodeComponents rules;
+    final NodeComponents components;
     final NodeSetup setup;
     final SimWorld world;
     final RandomGenerator random;
@@ -53,30 +53,30 @@ final class SimCluster {
     final List<SimMachine> machines = new ArrayList<>();
     final Set<Mark> marks = EnumSet.noneOf(Mark.class);
     final PossibleLeaders possibleLeaders = new PossibleLeaders();
-    private final Wire wire;
-    private final RandomGenerator resolverChance;
+    private final FrameObserver wire;
+    private final RandomGenerator resolverRandom;
     /** Whether unreachable members and failed disks are replaced. A replaced member that returns joins again. */
-    boolean heals;
+    boolean replacesMembers;
 
     private boolean underLoad = true;
-    private Optional<String> broken = Optional.empty();
+    private Optional<String> violation = Optional.empty();
 
-    SimCluster(SimPlan plan, NodeComponents rules, boolean traced) {
-        this(plan, rules, NodeSetup.USUAL, traced);
+    SimCluster(SimPlan plan, NodeComponents components, boolean traced) {
+        this(plan, components, NodeSetup.DEFAULT, traced);
     }
 
-    SimCluster(SimPlan plan, NodeComponents rules, NodeSetup setup, boolean traced) {
+    SimCluster(SimPlan plan, NodeComponents components, NodeSetup setup, boolean traced) {
         this.setup = setup;
         this.plan = plan;
-        this.rules = rules;
+        this.components = components;
         this.world = new SimWorld(plan.seed());
         this.random = world.newRandom("happenings");
         this.trace = new Trace(traced, world::nanos);
         this.network = new SimNetwork<>(world);
-        this.wire = new Wire(this);
-        this.resolverChance = world.newRandom("resolver");
+        this.wire = new FrameObserver(this);
+        this.resolverRandom = world.newRandom("resolver");
         network.lossPerMillion(plan.lossPerMillion());
-        network.watch(wire::arrives);
+        network.watch(wire::onFrame);
         for (int i = 0; i < plan.nodes(); i++) {
             machines.add(new SimMachine(this, "node-" + i));
         }
@@ -93,12 +93,12 @@ final class SimCluster {
     // --- node dependencies and settings
 
     /** Returns the simulated dependencies of a node. */
-    NodeCore.Dependencies worldOf(String machine, SimEnvironment environment, Consumer<Runnable> door) {
+    NodeCore.Dependencies dependencies(String machine, SimEnvironment environment, Consumer<Runnable> door) {
         return new NodeCore.Dependencies(
                 environment,
                 IndexFactory.heap(),
                 network.join(machine, door),
-                Map.of(UnionResolver.NAME, new UnionResolver(resolverChance)));
+                Map.of(UnionResolver.NAME, new UnionResolver(resolverRandom)));
     }
 
     /**
@@ -122,9 +122,9 @@ final class SimCluster {
                         1,
                         256,
                         new HintBounds(
-                                plan.upkeep().hints(),
+                                plan.repairPlan().hints(),
                                 64 << 10,
-                                2 * plan.upkeep().hints(),
+                                2 * plan.repairPlan().hints(),
                                 128 << 10),
                         StoreConfig.of(PARTITIONS, setup.durability(), 0).compaction()),
                 peerConfig(),
@@ -134,10 +134,10 @@ final class SimCluster {
     }
 
     private RepairConfig repairConfig() {
-        SimPlan.Upkeep upkeep = plan.upkeep();
+        SimPlan.RepairPlan upkeep = plan.repairPlan();
         return new RepairConfig(
                 Duration.ofMillis(100),
-                Duration.ofMillis(upkeep.exchangeEveryMillis()),
+                Duration.ofMillis(upkeep.repairIntervalMillis()),
                 Duration.ofMillis(500),
                 Duration.ofMillis(200),
                 Duration.ofSeconds(2),
@@ -168,17 +168,18 @@ final class SimCluster {
     }
 
     NodeCore.Listeners listeners(SimMachine machine) {
-        Hears hears = new Hears(this, machine);
-        return new NodeCore.Listeners(hears, hears, hears, hears, hears, membership -> heard(machine, membership));
+        SimNodeListener hears = new SimNodeListener(this, machine);
+        return new NodeCore.Listeners(
+                hears, hears, hears, hears, hears, membership -> onMembershipChange(machine, membership));
     }
 
-    private void heard(SimMachine machine, Membership membership) {
-        trace.say(machine.name, () -> "stands: " + membership);
+    private void onMembershipChange(SimMachine machine, Membership membership) {
+        trace.log(machine.name, () -> "stands: " + membership);
         switch (membership) {
             case Membership.Waiting _ -> {}
-            case Membership.Member _ -> reachedIf(machine.lives() > 1, Mark.RING_OF_LAST_LIFE);
+            case Membership.Member _ -> reachedIf(machine.starts() > 1, Mark.RING_OF_LAST_LIFE);
             case Membership.NotInRing _ -> reached(Mark.STORE_THAT_NO_RING_NAMES);
-            case Membership.Forked forked -> bug(machine.name + " sees a fork: " + forked.reason());
+            case Membership.Forked forked -> reportViolation(machine.name + " sees a fork: " + forked.reason());
         }
     }
 
@@ -205,8 +206,8 @@ final class SimCluster {
     }
 
     /** Whether no process has exited yet. Until then, coordinators know of every write that a replica missed. */
-    boolean isUnbroken() {
-        return machines.stream().allMatch(machine -> machine.lives() == 1 && machine.isUp());
+    boolean noProcessHasExited() {
+        return machines.stream().allMatch(machine -> machine.starts() == 1 && machine.isUp());
     }
 
     void reached(Mark mark) {
@@ -227,21 +228,21 @@ final class SimCluster {
     }
 
     /** Records a violation. Only the first is kept, because later ones are usually its consequences. */
-    void bug(String what) {
-        if (broken.isEmpty()) {
-            broken = Optional.of(what);
+    void reportViolation(String what) {
+        if (violation.isEmpty()) {
+            violation = Optional.of(what);
             machines.forEach(SimMachine::traceStorage);
-            trace.say("VIOLATION", () -> what);
+            trace.log("VIOLATION", () -> what);
         }
     }
 
-    void bug(String what, Throwable thrown) {
+    void reportViolation(String what, Throwable thrown) {
         StackTraceElement[] at = thrown.getStackTrace();
-        bug(what + " " + thrown + (at.length == 0 ? "" : " at " + at[0]));
+        reportViolation(what + " " + thrown + (at.length == 0 ? "" : " at " + at[0]));
     }
 
-    Optional<String> broken() {
-        return broken;
+    Optional<String> violation() {
+        return violation;
     }
 
     void await(String what, BooleanSupplier condition) {
@@ -258,19 +259,19 @@ final class SimCluster {
     }
 
     void await(String what, long seconds, BooleanSupplier condition, Supplier<String> details) {
-        if (broken.isPresent()) {
+        if (violation.isPresent()) {
             return;
         }
         long until = world.nanos() + seconds * 1_000_000_000L;
-        while (broken.isEmpty() && !condition.getAsBoolean()) {
+        while (violation.isEmpty() && !condition.getAsBoolean()) {
             if (world.nanos() >= until) {
-                bug("no progress within " + seconds + " s: " + what + "; " + details.get());
+                reportViolation("no progress within " + seconds + " s: " + what + "; " + details.get());
                 return;
             }
             world.runFor(STEP_NANOS);
-            look();
+            pollMarks();
         }
-        trace.say("world", () -> what);
+        trace.log("world", () -> what);
     }
 
     /** Whether every machine that can serve uses the ring of this epoch and has links to all the others. */
@@ -294,14 +295,14 @@ final class SimCluster {
     }
 
     /** Records the marks that can be detected only by polling. */
-    void look() {
-        machines.forEach(SimMachine::look);
+    void pollMarks() {
+        machines.forEach(SimMachine::pollMarks);
     }
 
     /** Machines that were neither removed nor excluded. */
     List<SimMachine> members() {
         return machines.stream()
-                .filter(machine -> !machine.gone && !machine.excluded)
+                .filter(machine -> !machine.removed && !machine.excluded)
                 .toList();
     }
 

@@ -38,30 +38,30 @@ final class SimMachine {
     TimedDisk timed;
     private int boots;
     private int disks;
-    private int lives;
+    private int starts;
     private boolean powerIsOff;
-    private boolean away;
+    private boolean offline;
 
     /** The store refuses to start after repeated disk errors. The operator would replace it. */
     boolean failed;
 
     /** Number of fsync failures injected, including pending ones. */
-    int failedForces;
+    int fsyncFailures;
 
     /** Durable data was lost on this machine at some point. */
     boolean lostData;
 
     /** Data was lost and has not been restored yet. No other disk may be lost until it is. */
-    boolean unhealed;
+    boolean awaitsRestore;
 
     /** How many times the cluster has recovered from a lost disk of this machine. */
-    int healed;
+    int restoredDisks;
 
     /** The current disk has flipped bits. */
     boolean damaged;
 
     /** The store was replaced while unreachable, so writes that only it held may be lost. */
-    boolean givenUp;
+    boolean replacedWhileUnreachable;
 
     /** The machine has a new store that is not in the ring. */
     boolean diskLost;
@@ -70,34 +70,34 @@ final class SimMachine {
     boolean emptied;
 
     /** The machine was drained and removed, with its disk. */
-    boolean gone;
+    boolean removed;
 
     /** It keeps running with a store that a forced recovery excluded; another machine takes its place. */
     boolean excluded;
 
     /** The machine may receive partitions by moves, so suspect replicas are expected. */
-    boolean copies;
+    boolean receivesMoves;
 
     /** Writes that lost to an older value because a Raft group owned the key. */
     int discardedWrites;
 
     private boolean suspected;
 
-    private @Nullable Life life;
+    private @Nullable NodeProcess process;
 
     /** One process, from start to exit. */
-    private static final class Life {
+    private static final class NodeProcess {
         final SimEnvironment environment;
-        final SimLoop door;
+        final SimLoop frontendLoop;
 
         @Nullable NodeCore core;
 
         boolean stopping;
         boolean paused;
 
-        Life(SimEnvironment environment) {
+        NodeProcess(SimEnvironment environment) {
             this.environment = environment;
-            this.door = environment.newLoop("door", Integer.MAX_VALUE);
+            this.frontendLoop = environment.newLoop("door", Integer.MAX_VALUE);
         }
     }
 
@@ -119,43 +119,43 @@ final class SimMachine {
     // --- process lifecycle
 
     boolean isUp() {
-        return life != null;
+        return process != null;
     }
 
     /** Whether a process is running, has opened its store and is not paused. */
-    boolean speaks() {
-        return life != null && life.core != null && !life.paused;
+    boolean isResponsive() {
+        return process != null && process.core != null && !process.paused;
     }
 
     /** Returns the number of processes started on this machine. */
-    int lives() {
-        return lives;
+    int starts() {
+        return starts;
     }
 
     /** Null while no process runs, or its store is being opened. */
     @Nullable NodeCore core() {
-        return life == null ? null : life.core;
+        return process == null ? null : process.core;
     }
 
     void boot() {
-        if (life != null || failed || away || gone) {
+        if (process != null || failed || offline || removed) {
             return;
         }
         powerIsOff = false;
-        lives++;
-        Life mine = new Life(new SimEnvironment(
-                cluster.world, clock, timed, name + "#" + lives, name + " boot " + boots, this::died));
-        life = mine;
+        starts++;
+        NodeProcess mine = new NodeProcess(new SimEnvironment(
+                cluster.world, clock, timed, name + "#" + starts, name + " boot " + boots, this::died));
+        process = mine;
         mine.environment.newLoop("main", 1).post(() -> start(mine));
     }
 
-    private void start(Life mine) {
-        cluster.trace.say(name, () -> "starts, life " + lives);
+    private void start(NodeProcess mine) {
+        cluster.trace.log(name, () -> "starts, life " + starts);
         try {
             NodeCore core = new NodeCore(
-                    cluster.worldOf(name, mine.environment, mine.door::post),
+                    cluster.dependencies(name, mine.environment, mine.frontendLoop::post),
                     cluster.settings(name),
-                    new WatchedRules(cluster.rules, this),
+                    new TracingComponents(cluster.components, this),
                     cluster.listeners(this),
                     () -> mine.core != null && mine.core.keeper().membership() instanceof Membership.Member);
             mine.core = core;
@@ -164,12 +164,12 @@ final class SimMachine {
         } catch (StoreException refused) {
             refusedToStart(refused);
         } catch (IOException unreadable) {
-            cluster.bug(name + " cannot start: " + unreadable);
+            cluster.reportViolation(name + " cannot start: " + unreadable);
         }
     }
 
     private void recovered(RecoveryReport report, NodeCore core) {
-        cluster.trace.say(
+        cluster.trace.log(
                 name,
                 () -> "has opened store " + core.store().identity().storeIdText() + " incarnation "
                         + core.store().identity().incarnation() + ": "
@@ -179,28 +179,29 @@ final class SimMachine {
                         + (report.suspectPartitions() > 0 ? ", suspect partitions " + report.suspectPartitions() : ""));
         cluster.reachedIf(report.tailRecords() > 0, Mark.TAIL_COPIED);
         cluster.reachedIf(report.tailLost(), Mark.TAIL_CUT);
-        cluster.reachedIf(report.clean() && lives > 1, Mark.START_AFTER_CLEAN_STOP);
+        cluster.reachedIf(report.clean() && starts > 1, Mark.START_AFTER_CLEAN_STOP);
         cluster.reachedIf(core.store().identity().incarnation() > 1, Mark.NEW_INCARNATION);
         cluster.reachedIf(report.suspectPartitions() > 0 && lostData, Mark.PARTITIONS_SUSPECT);
-        if (report.suspectPartitions() > 0 && !lostData && !emptied && !copies) {
-            cluster.bug(name + " has suspect partitions although nothing was damaged: " + report);
+        if (report.suspectPartitions() > 0 && !lostData && !emptied && !receivesMoves) {
+            cluster.reportViolation(name + " has suspect partitions although nothing was damaged: " + report);
         }
     }
 
     private void refusedToStart(StoreException refused) {
-        cluster.trace.say(name, () -> "refuses to start: " + refused.getMessage());
+        cluster.trace.log(name, () -> "refuses to start: " + refused.getMessage());
         end();
-        disk.processEnded();
+        disk.onProcessExit();
         switch (refused.kind()) {
             case FAILED -> {
                 failed = true;
                 cluster.reached(Mark.STORE_FAILED);
-                if (cluster.heals) {
+                if (cluster.replacesMembers) {
                     cluster.world.at((100 + cluster.random.nextInt(2_000)) * 1_000_000L, this::replaceFailedDisk);
                 }
             }
             case IO -> cluster.world.at(200_000_000, this::boot);
-            case LOCKED, NEWER_FORMAT, DAMAGED -> cluster.bug(name + " refuses to start: " + refused.getMessage());
+            case LOCKED, NEWER_FORMAT, DAMAGED ->
+                cluster.reportViolation(name + " refuses to start: " + refused.getMessage());
         }
     }
 
@@ -209,17 +210,19 @@ final class SimMachine {
         switch (how) {
             case PowerCut _ -> {
                 cluster.reached(
-                        life != null && life.core == null ? Mark.POWER_CUT_IN_RECOVERY : Mark.POWER_CUT_IN_A_CALL);
+                        process != null && process.core == null
+                                ? Mark.POWER_CUT_IN_RECOVERY
+                                : Mark.POWER_CUT_IN_A_CALL);
                 cutPower();
                 bootAfter(300);
             }
             case ProcessHalted halted -> {
-                cluster.trace.say(name, () -> "ends itself, " + halted.getMessage());
+                cluster.trace.log(name, () -> "ends itself, " + halted.getMessage());
                 cluster.reached(Mark.FSYNC_FAILED);
                 processGone();
                 bootAfter(100);
             }
-            default -> cluster.bug(name + ": a task threw", how);
+            default -> cluster.reportViolation(name + ": a task threw", how);
         }
     }
 
@@ -229,8 +232,8 @@ final class SimMachine {
 
     /** Simulates kill -9. The machine keeps running, so data in the page cache survives. */
     void kill() {
-        if (life != null) {
-            cluster.trace.say(name, () -> "is killed");
+        if (process != null) {
+            cluster.trace.log(name, () -> "is killed");
             processGone();
         }
     }
@@ -238,7 +241,7 @@ final class SimMachine {
     private void processGone() {
         end();
         cluster.network.kill(name);
-        disk.processEnded();
+        disk.onProcessExit();
     }
 
     /**
@@ -247,14 +250,14 @@ final class SimMachine {
      * @param torn whether to cut it instead when a multi-page fsync begins
      */
     void cutPowerInACall(int call, boolean torn) {
-        int mine = lives;
+        int mine = starts;
         if (torn) {
             disk.cutAtTornWrite(1);
         } else {
             disk.cutAfter(call);
         }
         cluster.world.at(150_000_000, () -> {
-            if (life != null && lives == mine && !powerIsOff) {
+            if (process != null && starts == mine && !powerIsOff) {
                 cutPower();
                 bootAfter(300);
             }
@@ -264,22 +267,22 @@ final class SimMachine {
     /** Cuts the power after the delay. Data in an unfinished fsync may or may not survive. */
     void losePowerAfter(long nanos) {
         TimedDisk mine = timed;
-        mine.powerGoesAfter(nanos);
+        mine.schedulePowerCut(nanos);
         cluster.world.at(nanos, () -> {
-            mine.powerStays();
+            mine.cancelPowerCut();
             losePower();
         });
     }
 
     void losePower() {
-        if (life != null) {
+        if (process != null) {
             cutPower();
             bootAfter(300);
         }
     }
 
     private void cutPower() {
-        cluster.trace.say(name, () -> "loses power");
+        cluster.trace.log(name, () -> "loses power");
         powerIsOff = true;
         end();
         cluster.network.vanish(name);
@@ -294,18 +297,18 @@ final class SimMachine {
     /** Removes the machine and its disk. */
     void remove() {
         kill();
-        cluster.trace.say(name, () -> "is taken away");
-        gone = true;
+        cluster.trace.log(name, () -> "is taken away");
+        removed = true;
         diskLost = false;
     }
 
     /** Starts a new machine with the same name and an empty disk. */
-    void renew() {
-        gone = false;
+    void recreate() {
+        removed = false;
         failed = false;
-        failedForces = 0;
+        fsyncFailures = 0;
         damaged = false;
-        disk = new SimulatedDisk(cluster.world.newRandom(name + " disk " + lives));
+        disk = new SimulatedDisk(cluster.world.newRandom(name + " disk " + starts));
         disk.capacity(SimCluster.DISK_BYTES);
         timed = timedDisk();
         boot();
@@ -313,7 +316,7 @@ final class SimMachine {
 
     private void replaceFailedDisk() {
         failed = false;
-        failedForces = 0;
+        fsyncFailures = 0;
         cluster.reached(Mark.FAILED_DISK_REPLACED);
         loseDisk();
         boot();
@@ -322,13 +325,13 @@ final class SimMachine {
     /** Kills the process and replaces the disk with an empty one. */
     void loseDisk() {
         kill();
-        cluster.trace.say(name, () -> "has a new, empty disk");
+        cluster.trace.log(name, () -> "has a new, empty disk");
         cluster.reached(Mark.DISK_LOST);
         cluster.reachedIf(
-                cluster.machines.stream().anyMatch(machine -> machine.healed > 0),
+                cluster.machines.stream().anyMatch(machine -> machine.restoredDisks > 0),
                 Mark.ANOTHER_DISK_LOST_AFTER_HEALING);
         lostData = true;
-        unhealed = true;
+        awaitsRestore = true;
         damaged = false;
         diskLost = true;
         disk = new SimulatedDisk(cluster.world.newRandom(name + " next disk" + (disks++ == 0 ? "" : " " + disks)));
@@ -337,17 +340,17 @@ final class SimMachine {
     }
 
     private void end() {
-        Life ended = life;
-        life = null;
+        NodeProcess ended = process;
+        process = null;
         if (ended != null) {
             ended.environment.kill();
         }
     }
 
-    /** Kills the process and prevents restarts until {@link #comeBack}. */
-    void goAway() {
-        cluster.trace.say(name, () -> "goes away");
-        away = true;
+    /** Kills the process and prevents restarts until {@link #bringOnline}. */
+    void takeOffline() {
+        cluster.trace.log(name, () -> "goes away");
+        offline = true;
         kill();
     }
 
@@ -357,46 +360,46 @@ final class SimMachine {
         return core == null ? null : core.keeper().current();
     }
 
-    boolean isAway() {
-        return away;
+    boolean isOffline() {
+        return offline;
     }
 
-    void comeBack() {
-        away = false;
+    void bringOnline() {
+        offline = false;
         boot();
     }
 
     void pause() {
-        if (life != null) {
-            cluster.trace.say(name, () -> "is paused");
-            life.paused = true;
-            life.environment.pause();
+        if (process != null) {
+            cluster.trace.log(name, () -> "is paused");
+            process.paused = true;
+            process.environment.pause();
         }
     }
 
     void resume() {
-        if (life != null) {
-            cluster.trace.say(name, () -> "goes on");
-            life.paused = false;
-            life.environment.resume();
+        if (process != null) {
+            cluster.trace.log(name, () -> "goes on");
+            process.paused = false;
+            process.environment.resume();
         }
     }
 
     /** Simulates SIGTERM: a graceful shutdown, followed by a restart. */
     void stop() {
-        Life mine = life;
+        NodeProcess mine = process;
         if (mine == null || mine.core == null || mine.stopping) {
             return;
         }
         mine.stopping = true;
-        cluster.trace.say(name, () -> "stops in order");
+        cluster.trace.log(name, () -> "stops in order");
         NodeCore core = mine.core;
-        mine.door.post(() -> core.prepareShutdown(() -> mine.door.post(() -> {
+        mine.frontendLoop.post(() -> core.prepareShutdown(() -> mine.frontendLoop.post(() -> {
             core.stopServing();
             core.close(() -> cluster.world.at(0, () -> {
-                if (life == mine) {
+                if (process == mine) {
                     cluster.reached(Mark.CLEAN_STOP);
-                    cluster.trace.say(name, () -> "has stopped");
+                    cluster.trace.log(name, () -> "has stopped");
                     processGone();
                     bootAfter(600);
                 }
@@ -404,8 +407,8 @@ final class SimMachine {
         })));
     }
 
-    void fill(boolean full) {
-        cluster.trace.say(name, () -> full ? "has a full disk" : "has space again");
+    void setDiskFull(boolean full) {
+        cluster.trace.log(name, () -> full ? "has a full disk" : "has space again");
         disk.capacity(SimCluster.DISK_BYTES);
         if (full) {
             disk.capacity(SimCluster.DISK_BYTES - disk.freeBytes() + FULL);
@@ -429,12 +432,12 @@ final class SimMachine {
         // Skip the active segment, where damage may be mistaken for a torn tail.
         String file = "log/" + files.get(cluster.random.nextInt(files.size() - 1));
         int offset = cluster.random.nextInt(disk.content(file).length);
-        cluster.trace.say(name, () -> "bit " + offset + " of " + file + " turns");
+        cluster.trace.log(name, () -> "bit " + offset + " of " + file + " turns");
         cluster.reached(Mark.SEGMENT_DAMAGED);
         lostData = true;
-        unhealed = true;
+        awaitsRestore = true;
         damaged = true;
-        disk.flip(file, offset, cluster.random.nextInt(8));
+        disk.flipBit(file, offset, cluster.random.nextInt(8));
     }
 
     // --- inspection
@@ -456,7 +459,7 @@ final class SimMachine {
     void traceStorage() {
         NodeCore core = core();
         if (core != null) {
-            cluster.trace.say(name, () -> {
+            cluster.trace.log(name, () -> {
                 StorageReport report = core.store().report();
                 return "has " + disk.freeBytes() + " bytes free, "
                         + report.log().logBytes() + " in its log, live "
@@ -467,7 +470,7 @@ final class SimMachine {
     }
 
     /** Records the marks for which the node emits no event. */
-    void look() {
+    void pollMarks() {
         NodeCore core = core();
         if (core == null) {
             return;
@@ -488,24 +491,25 @@ final class SimMachine {
 
     /** Submits a prefix search, like {@link #submit}. The process must be running. */
     void find(KeyFinder.Query question, Consumer<KeyFinder.Result> done) {
-        Life mine = Objects.requireNonNull(life);
+        NodeProcess mine = Objects.requireNonNull(process);
         NodeCore core = Objects.requireNonNull(mine.core);
-        mine.door.post(() -> core.finder().find(question, answer -> cluster.world.at(0, () -> done.accept(answer))));
+        mine.frontendLoop.post(() ->
+                core.finder().find(question, answer -> cluster.world.at(0, () -> done.accept(answer))));
     }
 
     /** Submits a client command to the process. The response is lost if the process exits. */
     void submit(Command command, Consumer<Outcome> done) {
-        Life mine = life;
+        NodeProcess mine = process;
         if (mine == null || mine.core == null) {
             done.accept(new Outcome.NotApplied(Reason.STARTING, true, "connection refused"));
             return;
         }
         NodeCore core = mine.core;
-        mine.door.post(() -> core.handler()
+        mine.frontendLoop.post(() -> core.handler()
                 .handle(
                         command,
                         outcome -> cluster.world.at(0, () -> {
-                            if (life == mine) {
+                            if (process == mine) {
                                 done.accept(outcome);
                             }
                         })));

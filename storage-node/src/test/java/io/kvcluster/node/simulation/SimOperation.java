@@ -76,7 +76,7 @@ final class SimOperation {
     }
 
     /** The same request without its outcome. */
-    SimOperation unanswered() {
+    SimOperation withoutOutcome() {
         return new SimOperation(id, client, new Request(key, action, level, context, ttlMillis, ifVersion), invoked);
     }
 
@@ -92,7 +92,7 @@ final class SimOperation {
         return outcome instanceof Outcome.Applied;
     }
 
-    boolean answeredRead() {
+    boolean isSuccessfulRead() {
         return outcome instanceof Outcome.Read;
     }
 
@@ -130,7 +130,7 @@ final class SimOperation {
     }
 
     /** Whether the level uses overlapping read and write quorums. The ring's default level always does. */
-    boolean meetsEveryQuorum() {
+    boolean usesOverlappingQuorums() {
         return switch (level) {
             case null -> true;
             case EVENTUAL, QUORUM, ALL, STRONG -> true;
@@ -220,7 +220,7 @@ final class SimOperation {
         };
     }
 
-    String asked() {
+    String describeRequest() {
         String what = switch (action) {
             case Action.Get _ -> "get";
             case Action.Put put -> "put " + put.value();
@@ -232,7 +232,7 @@ final class SimOperation {
                 + (ifVersion == null ? "" : " if version " + Long.toHexString(ifVersion));
     }
 
-    String heard() {
+    String describeOutcome() {
         return switch (outcome) {
             case null -> "nothing";
             case Outcome.Applied applied -> "applied, version " + Long.toHexString(applied.version());
@@ -243,7 +243,7 @@ final class SimOperation {
     }
 
     /** Describes the request and its outcome. */
-    String told() {
-        return asked() + " " + heard();
+    String describe() {
+        return describeRequest() + " " + describeOutcome();
     }
 }

@@ -81,7 +81,7 @@ final class SimOperator {
                     "zone-" + members.size() % 3));
         }
         Ring first = first(cluster, members, 3, 2, 2);
-        cluster.trace.say("operator", () -> "makes the first ring: " + first);
+        cluster.trace.log("operator", () -> "makes the first ring: " + first);
         return first;
     }
 
@@ -140,7 +140,7 @@ final class SimOperator {
         });
         return switch (made) {
             case RingCheck.Valid(Ring ring) -> {
-                cluster.trace.say("operator", () -> "makes " + ring);
+                cluster.trace.log("operator", () -> "makes " + ring);
                 yield ring;
             }
             case RingCheck.Invalid invalid -> throw new IllegalStateException(invalid.message());
@@ -157,7 +157,7 @@ final class SimOperator {
                 core.keeper().offer(now.table(), "the operator", decision -> {
                     if (decision instanceof RingDecision.Adopted adopted) {
                         cluster.reached(Mark.RING_FROM_OPERATOR);
-                        cluster.trace.say(machine.name, () -> "uses " + adopted.ring() + " of the operator");
+                        cluster.trace.log(machine.name, () -> "uses " + adopted.ring() + " of the operator");
                     }
                 });
             }

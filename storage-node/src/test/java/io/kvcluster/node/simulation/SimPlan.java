@@ -19,7 +19,7 @@ import java.util.Set;
  * @param lossPerMillion rate of frames that need a retransmission
  * @param keys number of keys; fewer keys mean more contention
  * @param thinkMillis maximum pause between two operations of a client
- * @param leaveOneAway whether one machine stays down for a while after the faults, during which the others must make
+ * @param leaveOneOffline whether one machine stays down for a while after the faults, during which the others must make
  *     progress
  */
 record SimPlan(
@@ -36,8 +36,8 @@ record SimPlan(
         int clients,
         int thinkMillis,
         int operationsPerClient,
-        boolean leaveOneAway,
-        Upkeep upkeep) {
+        boolean leaveOneOffline,
+        RepairPlan repairPlan) {
     /** Maximum simulated clock skew. A cluster is guaranteed to work with up to 2 s. */
     static final int MAX_CLOCK_SPREAD_MILLIS = 1_500;
 
@@ -46,27 +46,29 @@ record SimPlan(
     /**
      * Settings of anti-entropy repair and hinted handoff.
      *
-     * @param exchangeEveryMillis interval between periodic repair sessions
+     * @param repairIntervalMillis interval between periodic repair sessions
      * @param coverLagMillis repair covers only records older than this
      * @param hintWindowMillis hints older than this are discarded
      * @param hints maximum number of hints per target machine
      */
-    record Upkeep(int exchangeEveryMillis, int coverLagMillis, int hintWindowMillis, int hints) {
+    record RepairPlan(int repairIntervalMillis, int coverLagMillis, int hintWindowMillis, int hints) {
         /** An interval long enough that a run has only triggered repair sessions, as with the production setting. */
-        static final int SELDOM = 600_000;
+        static final int LONG_INTERVAL_MILLIS = 600_000;
 
-        static final Upkeep USUAL = new Upkeep(SELDOM, 64_000, 3 * 3_600_000, 100);
+        static final RepairPlan DEFAULT = new RepairPlan(LONG_INTERVAL_MILLIS, 64_000, 3 * 3_600_000, 100);
 
         /**
          * Draws random settings. As in production, the cover lag is at least the longest deadline plus twice the clock
          * skew, so repair covers no record that a request in flight may have seen. Otherwise a read could be stale if
          * its first response is old and its second follows a tombstone collection.
          */
-        static Upkeep of(Random random, int clockSpreadMillis) {
+        static RepairPlan of(Random random, int clockSpreadMillis) {
             int least = LONGEST_DEADLINE_MILLIS + 2 * clockSpreadMillis;
             boolean eager = random.nextInt(3) == 0;
-            return new Upkeep(
-                    eager ? 50 + random.nextInt(200) : random.nextBoolean() ? SELDOM : 100 + random.nextInt(2_000),
+            return new RepairPlan(
+                    eager
+                            ? 50 + random.nextInt(200)
+                            : random.nextBoolean() ? LONG_INTERVAL_MILLIS : 100 + random.nextInt(2_000),
                     least + random.nextInt(eager ? 50 : 500),
                     random.nextInt(3) == 0 ? 500 + random.nextInt(1_000) : 3 * 3_600_000,
                     random.nextInt(3) == 0 ? 1 + random.nextInt(4) : 100);
@@ -103,11 +105,11 @@ record SimPlan(
                 THINK_MILLIS[random.nextInt(THINK_MILLIS.length)],
                 30,
                 random.nextInt(4) == 0,
-                Upkeep.of(random, clockSpreadMillis));
+                RepairPlan.of(random, clockSpreadMillis));
     }
 
     /** Returns this plan with a different policy. */
-    SimPlan under(Policy other) {
+    SimPlan withPolicy(Policy other) {
         return new SimPlan(
                 seed,
                 nodes,
@@ -122,8 +124,8 @@ record SimPlan(
                 clients,
                 thinkMillis,
                 operationsPerClient,
-                leaveOneAway,
-                upkeep);
+                leaveOneOffline,
+                repairPlan);
     }
 
     private static Policy policy(int dice) {
@@ -139,8 +141,9 @@ record SimPlan(
         return nodes + " nodes, " + loops + " loops, " + policy + ", clocks " + clockSpreadMillis + " ms apart, drift "
                 + driftPerMillion + " ppm, loss " + lossPerMillion + " ppm, " + clients + " clients on " + keys
                 + " keys with pauses up to " + thinkMillis + " ms, faults " + faults + " every " + faultEveryMillis
-                + " ms" + (leaveOneAway ? ", one away at the end" : "") + ", exchanges every "
-                + upkeep.exchangeEveryMillis() + " ms, cover lag " + upkeep.coverLagMillis() + " ms, hint window "
-                + upkeep.hintWindowMillis() + " ms, " + upkeep.hints() + " hints";
+                + " ms" + (leaveOneOffline ? ", one away at the end" : "") + ", exchanges every "
+                + repairPlan.repairIntervalMillis() + " ms, cover lag " + repairPlan.coverLagMillis()
+                + " ms, hint window "
+                + repairPlan.hintWindowMillis() + " ms, " + repairPlan.hints() + " hints";
     }
 }

@@ -40,7 +40,7 @@ final class SimRuns {
     /** The available simulations. */
     enum Kind {
         /** Fixed members. */
-        STILL(Mark.still()) {
+        STILL(Mark.withoutMoves()) {
             @Override
             Simulation.Result run(long seed, boolean traced) {
                 return traced ? Simulation.traced(seed) : Simulation.run(seed);
@@ -51,7 +51,7 @@ final class SimRuns {
             @Override
             Simulation.Result run(long seed, boolean traced) {
                 return Simulation.run(
-                        SimPlan.of(seed).under(Policy.GROUPS),
+                        SimPlan.of(seed).withPolicy(Policy.GROUPS),
                         NodeComponents.PRODUCTION,
                         Simulation.Sabotage.NOTHING,
                         traced);
@@ -68,14 +68,16 @@ final class SimRuns {
         MOVING_GROUPS(Mark.groups()) {
             @Override
             Simulation.Result run(long seed, boolean traced) {
-                return MovingSimulation.run(MovingSimulation.plan(seed).under(Policy.GROUPS), MoveFault.NONE, traced);
+                return MovingSimulation.run(
+                        MovingSimulation.plan(seed).withPolicy(Policy.GROUPS), MoveFault.NONE, traced);
             }
         },
         /** Changing members, with switches between leaderless and single-leader mode. */
         MODES(Mark.modes()) {
             @Override
             Simulation.Result run(long seed, boolean traced) {
-                return MovingSimulation.run(MovingSimulation.plan(seed).under(Policy.MODES), MoveFault.NONE, traced);
+                return MovingSimulation.run(
+                        MovingSimulation.plan(seed).withPolicy(Policy.MODES), MoveFault.NONE, traced);
             }
         },
         /** One disaster per run, and the recovery from it. */
@@ -130,11 +132,11 @@ final class SimRuns {
      * @param known seeds that found it before; they are tried first, and save the search until a code change alters
      *     their schedule
      */
-    static boolean showsFault(long seeds, LongFunction<Simulation.Result> run, long... known) {
-        return oneShows(seeds, seed -> run.apply(seed).violation().isPresent(), known);
+    static boolean detectsFault(long seeds, LongFunction<Simulation.Result> run, long... known) {
+        return anySeedMatches(seeds, seed -> run.apply(seed).violation().isPresent(), known);
     }
 
-    static boolean oneShows(long seeds, LongPredicate shows, long... known) {
+    static boolean anySeedMatches(long seeds, LongPredicate shows, long... known) {
         return LongStream.of(known).parallel().anyMatch(shows)
                 || LongStream.range(FIRST_SEED, FIRST_SEED + seeds).parallel().anyMatch(shows);
     }
@@ -208,7 +210,7 @@ final class SimRuns {
         boolean good = true;
         for (Kind kind : kinds) {
             good &= switch (args[1]) {
-                case "SEEDS" -> many(kind, args.length > 3 ? Long.parseLong(args[3]) : FIRST_SEED, number);
+                case "SEEDS" -> runSeeds(kind, args.length > 3 ? Long.parseLong(args[3]) : FIRST_SEED, number);
                 case "SEED" -> replay(kind, number);
                 case "FAULTS" -> faults(kind, number, args.length > 3 ? args[3] : "");
                 default -> throw new IllegalArgumentException(args[1] + ": must be SEEDS, SEED or FAULTS");
@@ -217,7 +219,7 @@ final class SimRuns {
         System.exit(good ? 0 : 1);
     }
 
-    private static boolean many(Kind kind, long first, long seeds) {
+    private static boolean runSeeds(Kind kind, long first, long seeds) {
         SimRuns runs = of(kind, first, seeds, seed -> kind.run(seed, false), System.out::println);
         System.out.println(runs.summary());
         return runs.failures().isEmpty() && runs.unreached().isEmpty();

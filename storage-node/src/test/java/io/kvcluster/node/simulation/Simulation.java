@@ -41,13 +41,13 @@ final class Simulation {
             int answered = 0;
             int unknown = 0;
             for (SimOperation operation : clients.operations) {
-                answered += operation.acknowledged() || operation.answeredRead() ? 1 : 0;
+                answered += operation.acknowledged() || operation.isSuccessfulRead() ? 1 : 0;
                 unknown += operation.outcome instanceof Outcome.Unknown ? 1 : 0;
             }
             return new Result(
                     cluster.plan,
                     moves,
-                    cluster.broken(),
+                    cluster.violation(),
                     EnumSet.copyOf(cluster.marks.isEmpty() ? EnumSet.noneOf(Mark.class) : cluster.marks),
                     clients.operations.size(),
                     answered,
@@ -79,7 +79,7 @@ final class Simulation {
         if (sabotage == Sabotage.NO_FSYNC) {
             cluster.machines.forEach(machine -> machine.disk.ignoreForceOf("log/"));
         } else if (sabotage == Sabotage.SECOND_FSYNC) {
-            cluster.machines.forEach(machine -> machine.disk.repeatFailedForces());
+            cluster.machines.forEach(machine -> machine.disk.retryFailedForces());
         }
     }
 
@@ -104,13 +104,13 @@ final class Simulation {
         try {
             simulation.run();
         } catch (RuntimeException | AssertionError thrown) {
-            simulation.cluster.bug("the run threw", thrown);
+            simulation.cluster.reportViolation("the run threw", thrown);
         }
         return Result.of(simulation.cluster, simulation.clients, false, simulation.operator.epoch());
     }
 
     private void run() {
-        cluster.trace.say("plan", plan::summary);
+        cluster.trace.log("plan", plan::summary);
         cluster.machines.forEach(SimMachine::boot);
         operator.start();
         faults.start();
@@ -119,12 +119,12 @@ final class Simulation {
         cluster.loadEnds();
         operator.settle();
         new Ending(cluster, operator, clients, faults).run();
-        if (cluster.broken().isEmpty()) {
+        if (cluster.violation().isEmpty()) {
             new Checks(clients.operations, damaged(), clockSlackNanos())
                     .violation()
-                    .ifPresent(cluster::bug);
+                    .ifPresent(cluster::reportViolation);
         }
-        if (cluster.broken().isEmpty()) {
+        if (cluster.violation().isEmpty()) {
             new ServiceCheck(cluster, cluster.serving(), operator.ring()).readAndWrite(clients.keys());
         }
     }

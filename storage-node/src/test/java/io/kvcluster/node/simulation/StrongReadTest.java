@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 /** When an operation that only reads a key writes to the Raft log, and when it must not. */
 class StrongReadTest {
     @Test
-    void aReadAtANodeWithoutAReplicaDoesNotTakeTheKeyOver() {
-        StrongScript strong = StrongScript.leaderless(2, 1, 2, NodeSetup.USUAL);
-        SimMachine outsider = MoveScript.in(strong.script.cluster.machines, strong.replicas());
+    void aReadAtANodeWithoutAReplicaDoesNotPromoteTheKey() {
+        StrongScript strong = StrongScript.leaderless(2, 1, 2, NodeSetup.DEFAULT);
+        SimMachine outsider = MoveScript.firstNotIn(strong.script.cluster.machines, strong.replicas());
         Key owned = strong.keys(1).getFirst();
         strong.put(owned, "owned");
         long before = core(strong.leader()).groups().report().keysPromoted();
@@ -38,7 +38,7 @@ class StrongReadTest {
 
     @Test
     void aMismatchCausedByExpiryHoldsUnderALeaderWhoseClockIsBehind() {
-        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.USUAL);
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
         SimMachine leader = strong.leader();
         Outcome written = strong.script.outcome(
                 leader,
@@ -48,17 +48,17 @@ class StrongReadTest {
                         new byte[0],
                         500,
                         RequestContexts.of(ConsistencyLevel.STRONG, leader.clock.nanos() + 1_000_000_000)));
-        strong.pass(600);
+        strong.runForMillis(600);
 
         refused(
                 strong.script.putIfVersion(leader, strong.key, "too late", ((Outcome.Applied) written).version()),
                 Reason.VERSION_MISMATCH);
 
         // A tombstone stays deleted regardless of the next leader's clock.
-        assertThat(shown(strong, leader).siblings()).singleElement().matches(SiblingMeta::tombstone);
+        assertThat(visibleMeta(strong, leader).siblings()).singleElement().matches(SiblingMeta::tombstone);
     }
 
-    private static RecordMeta shown(StrongScript strong, SimMachine machine) {
+    private static RecordMeta visibleMeta(StrongScript strong, SimMachine machine) {
         AtomicReference<RecordMeta> shown = new AtomicReference<>();
         core(machine)
                 .loops()

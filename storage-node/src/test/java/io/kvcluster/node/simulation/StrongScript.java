@@ -31,7 +31,7 @@ final class StrongScript {
 
     static StrongScript singleLeader(int replicas, int write, NodeSetup setup) {
         MoveScript script = new MoveScript(Math.max(3, replicas), replicas, replicas / 2 + 1, replicas / 2 + 1, setup);
-        script.operator.wantSingleLeader(write);
+        script.operator.setSingleLeaderMode(write);
         script.awaitSettled();
         script.cluster.world.runForMillis(12_000); // leadership returns to the first replica
         return new StrongScript(script);
@@ -77,11 +77,11 @@ final class StrongScript {
 
     /** Stops the machine, and waits until the others consider it down. */
     void takeDown(SimMachine machine) {
-        machine.goAway();
-        pass(1_000);
+        machine.takeOffline();
+        runForMillis(1_000);
     }
 
-    void pass(int millis) {
+    void runForMillis(int millis) {
         script.cluster.world.runForMillis(millis);
     }
 

@@ -73,7 +73,7 @@ class SurvivorRecordsTest {
     @Test
     void aSuspectSurvivorReturnsRecordsAndStillRefusesReads() {
         SimMachine survivor = soleSurvivor();
-        script.doubt(survivor, PARTITION);
+        script.markSuspect(survivor, PARTITION);
 
         assertThat(page(survivor, Optional.empty()).source().suspect()).isTrue();
         assertThat(value(onlyRecord(survivor))).isEqualTo("surviving value");
@@ -94,7 +94,7 @@ class SurvivorRecordsTest {
     void aDamagedRecordIsReportedAsUnreadable() {
         SimMachine survivor = soleSurvivor();
         survivor.stop();
-        script.await("it has restarted", () -> survivor.lives() == 2 && survivor.ring() != null);
+        script.await("it has restarted", () -> survivor.starts() == 2 && survivor.ring() != null);
         script.damage(survivor, "surviving value");
 
         assertThat(onlyRecord(survivor).unreadable()).isTrue();
@@ -103,15 +103,15 @@ class SurvivorRecordsTest {
     private SimMachine soleSurvivor() {
         SimMachine survivor = script.cluster.machines.getFirst();
         applied(script.put(survivor, key, "surviving value", ConsistencyLevel.ALL));
-        script.operator.hold(true);
+        script.operator.setPaused(true);
         script.othersThan(survivor).forEach(SimMachine::kill);
         return survivor;
     }
 
     private SimMachine singleLeader() {
-        script.operator.wantSingleLeader(2);
+        script.operator.setSingleLeaderMode(2);
         script.awaitSettled();
-        script.operator.hold(true);
+        script.operator.setPaused(true);
         script.cluster.world.runForMillis(10_000);
         return script.leader(PARTITION);
     }

@@ -23,7 +23,7 @@ class TombstoneCollectionTest {
             3,
             2,
             2,
-            new SimPlan.Upkeep(SimPlan.Upkeep.SELDOM, COVER_LAG_MILLIS, 3 * 3_600_000, 100),
+            new SimPlan.RepairPlan(SimPlan.RepairPlan.LONG_INTERVAL_MILLIS, COVER_LAG_MILLIS, 3 * 3_600_000, 100),
             MoveFault.NONE);
 
     private final List<SimMachine> replicas = List.copyOf(script.cluster.machines);
@@ -34,13 +34,13 @@ class TombstoneCollectionTest {
     @Test
     void collectionResumesAfterThePartitionGainedAReplicaDuringAProbe() {
         SimMachine joining = new SimMachine(script.cluster, "node-3");
-        joining.copies = true;
+        joining.receivesMoves = true;
         script.cluster.machines.add(joining);
-        script.operator.want(4, 3, 2, 2);
+        script.operator.setDesired(4, 3, 2, 2);
         joining.boot();
         script.awaitSettled();
-        script.operator.want(4, 4, 2, 3);
-        int partition = script.madeAndNotTold();
+        script.operator.setDesired(4, 4, 2, 3);
+        int partition = script.pauseBeforePublishing();
         List<SimMachine> holders = script.machines(script.ring().replicas(partition));
         SimMachine collector = holders.getFirst();
         Key key = script.keyOf(partition);
@@ -51,14 +51,14 @@ class TombstoneCollectionTest {
         script.othersThan(collector)
                 .forEach(other -> script.cluster.network.slow(other.name, collector.name, 300 * MILLIS));
         script.cluster.world.runForMillis(101);
-        script.operator.silent(false);
+        script.operator.suspendPublishing(false);
         script.cluster.world.runForMillis(1_000);
         script.heal();
-        script.operator.hold(false);
+        script.operator.setPaused(false);
         script.awaitSettled();
 
         raiseWatermark(script.cluster.machines, partition, List.of(collector));
-        script.cluster.machines.forEach(replica -> script.awaitHeld(replica, key, false));
+        script.cluster.machines.forEach(replica -> script.awaitStored(replica, key, false));
     }
 
     @Test
@@ -72,12 +72,12 @@ class TombstoneCollectionTest {
         // The last replica waits for a probe response while the others collect the release record.
         raiseWatermark(replicas, 0, replicas);
         script.cluster.network.slow(second.name, last.name, 900 * MILLIS);
-        script.awaitHeld(first, key, false);
+        script.awaitStored(first, key, false);
         RepairableReplica side =
                 Objects.requireNonNull(second.core()).replicas().get(0).repair();
         side.loop().post(() -> side.collect(Optional.empty(), 100));
-        script.awaitHeld(second, key, false);
-        script.awaitHeld(last, key, true);
+        script.awaitStored(second, key, false);
+        script.awaitStored(last, key, true);
 
         assertThat(script.put(first, key, "new", ConsistencyLevel.QUORUM)).isInstanceOf(Outcome.Applied.class);
 
@@ -98,7 +98,7 @@ class TombstoneCollectionTest {
         AtomicInteger millis = new AtomicInteger();
         script.await("the watermark rises", () -> {
             if (millis.getAndIncrement() % 2_000 == 0) {
-                holders.forEach(machine -> script.exchangeNow(machine, partition));
+                holders.forEach(machine -> script.triggerRepair(machine, partition));
             }
             return observed.stream().anyMatch(machine -> script.repairedUpToMillis(machine, partition) > written);
         });

@@ -11,21 +11,21 @@ import java.util.function.Supplier;
  * enabled.
  */
 final class Trace {
-    private final boolean kept;
+    private final boolean enabled;
     private final LongSupplier nanos;
     private final List<String> lines = new ArrayList<>();
 
-    Trace(boolean kept, LongSupplier nanos) {
-        this.kept = kept;
+    Trace(boolean enabled, LongSupplier nanos) {
+        this.enabled = enabled;
         this.nanos = nanos;
     }
 
-    boolean isKept() {
-        return kept;
+    boolean isEnabled() {
+        return enabled;
     }
 
-    void say(String who, Supplier<String> what) {
-        if (kept) {
+    void log(String who, Supplier<String> what) {
+        if (enabled) {
             long micros = nanos.getAsLong() / 1_000;
             lines.add(String.format(
                     Locale.ROOT, "%6d.%03d ms  %-9s %s", micros / 1_000, micros % 1_000, who, what.get()));

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 /** Merges sets of names into their union. It occasionally throws, as user code may. */
 final class UnionResolver implements ConflictResolver {
     static final String NAME = "union";
-    private static final int ONE_THROWS_OF = 20;
+    private static final int THROWS_ONE_IN = 20;
 
     private final RandomGenerator random;
 
@@ -28,7 +28,7 @@ final class UnionResolver implements ConflictResolver {
 
     @Override
     public byte[] merge(byte[] key, byte[] left, byte[] right) {
-        if (random.nextInt(ONE_THROWS_OF) == 0) {
+        if (random.nextInt(THROWS_ONE_IN) == 0) {
             throw new IllegalStateException("on purpose");
         }
         TreeSet<String> union = new TreeSet<>(names(new String(left, StandardCharsets.UTF_8)));

@@ -9,25 +9,25 @@ import java.util.Optional;
  * must also reflect writes acknowledged at any level.
  */
 final class VersionOrderCheck implements KeyCheck {
-    private final boolean everyDiskKept;
+    private final boolean noDataLost;
 
-    VersionOrderCheck(boolean everyDiskKept) {
-        this.everyDiskKept = everyDiskKept;
+    VersionOrderCheck(boolean noDataLost) {
+        this.noDataLost = noDataLost;
     }
 
     @Override
     public Optional<String> violation(List<SimOperation> operations) {
         Deletes deletes = new Deletes(operations);
         for (SimOperation read : operations) {
-            if (!read.answeredRead() || !read.meetsEveryQuorum()) {
+            if (!read.isSuccessfulRead() || !read.usesOverlappingQuorums()) {
                 continue;
             }
-            boolean everythingCounts = read.client.equals(Clients.LAST) && everyDiskKept;
+            boolean everythingCounts = read.client.equals(Clients.LAST) && noDataLost;
             for (SimOperation write : operations) {
-                boolean promised = write.acknowledged() && (write.meetsEveryQuorum() || everythingCounts);
+                boolean promised = write.acknowledged() && (write.usesOverlappingQuorums() || everythingCounts);
                 if (promised && write.precedes(read) && deletes.seenBy(read) < write.version()) {
-                    return Optional.of("key " + read.key + ": lost or resurrected: " + read.told() + " although "
-                            + write.told() + " before");
+                    return Optional.of("key " + read.key + ": lost or resurrected: " + read.describe() + " although "
+                            + write.describe() + " before");
                 }
             }
         }

@@ -17,13 +17,14 @@ final class VersionsCheck implements KeyCheck {
         for (SimOperation write : operations) {
             SimOperation twin = write.acknowledged() ? writes.put(write.version(), write) : null;
             if (twin != null) {
-                return Optional.of("one version for two writes: " + twin.told() + " and " + write.told());
+                return Optional.of("one version for two writes: " + twin.describe() + " and " + write.describe());
             }
         }
-        return shownTwice(operations, writes).or(() -> shrinking(operations));
+        return twoValuesForOneVersion(operations, writes).or(() -> decreasingVersions(operations));
     }
 
-    private static Optional<String> shownTwice(List<SimOperation> operations, Map<Long, SimOperation> writes) {
+    private static Optional<String> twoValuesForOneVersion(
+            List<SimOperation> operations, Map<Long, SimOperation> writes) {
         Map<Long, String> values = new HashMap<>();
         writes.forEach((version, write) -> values.put(version, write.isDelete() ? "a delete" : write.value()));
         for (SimOperation read : operations) {
@@ -31,21 +32,21 @@ final class VersionsCheck implements KeyCheck {
                 String other = values.putIfAbsent(shown.getKey(), shown.getValue());
                 if (other != null && !other.equals(shown.getValue())) {
                     return Optional.of("version " + Long.toHexString(shown.getKey()) + " of " + read.key
-                            + " is that of " + other + " and, by " + read.told() + ", of " + shown.getValue());
+                            + " is that of " + other + " and, by " + read.describe() + ", of " + shown.getValue());
                 }
             }
         }
         return Optional.empty();
     }
 
-    private static Optional<String> shrinking(List<SimOperation> operations) {
+    private static Optional<String> decreasingVersions(List<SimOperation> operations) {
         List<SimOperation> registers = operations.stream()
                 .filter(operation -> operation.acknowledged() && operation.isRegister())
                 .toList();
         for (SimOperation before : registers) {
             for (SimOperation after : registers) {
                 if (before.precedes(after) && before.version() >= after.version()) {
-                    return Optional.of("versions shrink: " + before.told() + ", then " + after.told());
+                    return Optional.of("versions shrink: " + before.describe() + ", then " + after.describe());
                 }
             }
         }

@@ -34,37 +34,37 @@ final class CompactionRun {
     private final RetentionRule.Factory rule;
     private SimulatedDisk disk;
     private SimulatedStore node;
-    private int lives;
+    private int starts;
     private int cuts;
     private long segmentsRemoved;
     private long lastRemoved;
-    private final Map<Integer, History> histories = new HashMap<>();
-    private final Map<Long, Shelf> shelves = new HashMap<>();
+    private final Map<Integer, KeyModel> histories = new HashMap<>();
+    private final Map<Long, HintModel> hintModels = new HashMap<>();
 
     /** The model of one key. Versions ascend, and each is a value or a tombstone. */
-    private static final class History {
+    private static final class KeyModel {
         private int issued;
         private int acknowledged;
         /**
          * Highest version that may have been collected or dropped. The key may be absent if this is at least the
          * acknowledged version.
          */
-        private int mayBeGone;
+        private int possiblyRemovedUpTo;
         /** Highest version that a durable partition drop removed. */
-        private int gone;
+        private int droppedUpTo;
 
         private final TreeSet<Integer> tombstones = new TreeSet<>();
     }
 
-    private static final class Shelf {
-        private final TreeMap<Long, String> kept = new TreeMap<>();
-        private long doneIssued;
+    private static final class HintModel {
+        private final TreeMap<Long, String> pending = new TreeMap<>();
+        private long acknowledgeRequestedUpTo;
     }
 
-    private static final class Broken extends RuntimeException {
+    private static final class Violation extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        private Broken(String what) {
+        private Violation(String what) {
             super(what);
         }
     }
@@ -85,43 +85,43 @@ final class CompactionRun {
     }
 
     /** Runs up to {@code maxLives} processes in sequence and returns the first violation, if any. */
-    Optional<String> until(int maxLives) {
+    Optional<String> runUntilStarts(int maxLives) {
         try {
-            while (lives < maxLives) {
-                life();
+            while (starts < maxLives) {
+                runOneProcess();
             }
             return Optional.empty();
-        } catch (Broken broken) {
-            return Optional.of("in life " + lives + ": " + broken.getMessage());
+        } catch (Violation broken) {
+            return Optional.of("in life " + starts + ": " + broken.getMessage());
         }
     }
 
-    private void life() {
-        if (lives > 0 && random.nextInt(3) > 0) {
+    private void runOneProcess() {
+        if (starts > 0 && random.nextInt(3) > 0) {
             disk.cutAfter(random.nextInt(random.nextInt(3) == 0 ? 100 : 1_500));
         }
         lastRemoved = 0;
         try {
-            node = SimulatedStore.ready(
-                    seed * 1_000 + lives, disk, "boot-" + cuts, SimulatedStore.config(new Durability.Fsync()), rule);
+            node = SimulatedStore.openReady(
+                    seed * 1_000 + starts, disk, "boot-" + cuts, SimulatedStore.config(new Durability.Fsync()), rule);
             if (node.store.report().suspectPartitions() > 0) {
-                throw new Broken("suspect partitions without corruption");
+                throw new Violation("suspect partitions without corruption");
             }
             check();
-            load();
-            work();
+            loadColdKeys();
+            runWorkload();
             check();
             if (random.nextInt(3) == 0) {
                 node.close();
             }
-            disk.processEnded();
+            disk.onProcessExit();
         } catch (StoreException refused) {
-            throw new Broken("start refused: " + refused.getMessage());
+            throw new Violation("start refused: " + refused.getMessage());
         } catch (PowerCut gone) {
             cuts++;
             disk = disk.afterPowerCut();
         }
-        lives++;
+        starts++;
         segmentsRemoved += lastRemoved;
     }
 
@@ -129,8 +129,8 @@ final class CompactionRun {
      * Writes the cold keys in the first process. Their segments stay mostly live, so a cold value that is deleted later
      * remains on disk for a long time.
      */
-    private void load() {
-        for (int key = HOT; lives == 0 && key < KEYS; key++) {
+    private void loadColdKeys() {
+        for (int key = HOT; starts == 0 && key < KEYS; key++) {
             write(key, false);
             if (key % 20 == 0) {
                 node.environment.runFor(10_000_000);
@@ -138,13 +138,13 @@ final class CompactionRun {
         }
     }
 
-    private void work() {
+    private void runWorkload() {
         for (int step = 40 + random.nextInt(80); step > 0; step--) {
             switch (random.nextInt(14)) {
                 case 0 -> node.environment.runFor(random.nextInt(4_000) * 1_000_000L);
                 case 1 -> deleteAndCollect(HOT + random.nextInt(KEYS - HOT));
-                case 2 -> keep(TARGETS[random.nextInt(2)]);
-                case 3 -> giveUp(TARGETS[random.nextInt(2)]);
+                case 2 -> storeHint(TARGETS[random.nextInt(2)]);
+                case 3 -> acknowledgeHints(TARGETS[random.nextInt(2)]);
                 case 4 -> drop(random.nextInt(SimulatedStore.PARTITIONS));
                 case 5 -> collect(random.nextInt(HOT));
                 default -> {
@@ -166,12 +166,12 @@ final class CompactionRun {
         return key % SimulatedStore.PARTITIONS;
     }
 
-    private History of(int key) {
-        return histories.computeIfAbsent(key, absent -> new History());
+    private KeyModel keyModel(int key) {
+        return histories.computeIfAbsent(key, absent -> new KeyModel());
     }
 
     private void write(int key, boolean tombstone) {
-        History history = of(key);
+        KeyModel history = keyModel(key);
         int version = ++history.issued;
         if (tombstone) {
             history.tombstones.add(version);
@@ -187,22 +187,22 @@ final class CompactionRun {
     }
 
     private void deleteAndCollect(int key) {
-        int before = of(key).acknowledged;
+        int before = keyModel(key).acknowledged;
         write(key, true);
         node.environment.runFor(20_000_000);
-        if (of(key).acknowledged > before) {
+        if (keyModel(key).acknowledged > before) {
             collect(key);
         }
     }
 
     /** Removes the key from the index if its current record is a tombstone. */
     private void collect(int key) {
-        History history = of(key);
-        node.on(partition(key), () -> {
+        KeyModel history = keyModel(key);
+        node.runOnLoop(partition(key), () -> {
             if (node.store.lookup(partition(key), name(key)) instanceof Lookup.Found found
                     && history.tombstones.contains(version(found))
                     && node.store.removeFromIndex(partition(key), name(key), found.at())) {
-                history.mayBeGone = Math.max(history.mayBeGone, version(found));
+                history.possiblyRemovedUpTo = Math.max(history.possiblyRemovedUpTo, version(found));
             }
         });
     }
@@ -214,45 +214,47 @@ final class CompactionRun {
         Map<Integer, Integer> hidden = new HashMap<>();
         node.loop(partition).post(() -> {
             for (int key = partition; key < KEYS; key += SimulatedStore.PARTITIONS) {
-                hidden.put(key, of(key).issued);
+                hidden.put(key, keyModel(key).issued);
             }
             node.store.dropPartition(partition, result -> {
                 if (result instanceof AppendResult.Durable) {
-                    hidden.forEach((key, version) -> of(key).gone = Math.max(of(key).gone, version));
+                    hidden.forEach(
+                            (key, version) -> keyModel(key).droppedUpTo = Math.max(keyModel(key).droppedUpTo, version));
                 }
             });
-            hidden.forEach((key, version) -> of(key).mayBeGone = Math.max(of(key).mayBeGone, version));
+            hidden.forEach((key, version) ->
+                    keyModel(key).possiblyRemovedUpTo = Math.max(keyModel(key).possiblyRemovedUpTo, version));
         });
         node.environment.runUntil(() -> !hidden.isEmpty());
     }
 
-    private Shelf shelf(long target) {
-        return shelves.computeIfAbsent(target, absent -> new Shelf());
+    private HintModel hintModel(long target) {
+        return hintModels.computeIfAbsent(target, absent -> new HintModel());
     }
 
-    private void keep(long target) {
+    private void storeHint(long target) {
         String text = "hint " + random.nextInt(1_000_000);
         node.store.hints().append(target, 1, Key.of("h"), text.getBytes(), 1, node.loops[0], result -> {
             if (result instanceof HintLog.AppendResult.Stored(long id)) {
-                shelf(target).kept.put(id, text);
+                hintModel(target).pending.put(id, text);
             }
         });
     }
 
-    private void giveUp(long target) {
-        Shelf shelf = shelf(target);
-        if (shelf.kept.isEmpty()) {
+    private void acknowledgeHints(long target) {
+        HintModel shelf = hintModel(target);
+        if (shelf.pending.isEmpty()) {
             return;
         }
-        long upTo = random.nextBoolean() ? shelf.kept.firstKey() : shelf.kept.lastKey();
-        shelf.doneIssued = Math.max(shelf.doneIssued, upTo);
+        long upTo = random.nextBoolean() ? shelf.pending.firstKey() : shelf.pending.lastKey();
+        shelf.acknowledgeRequestedUpTo = Math.max(shelf.acknowledgeRequestedUpTo, upTo);
         node.store
                 .hints()
                 .acknowledge(
                         target,
                         upTo,
                         node.loops[1],
-                        () -> shelf.kept.headMap(upTo, true).clear());
+                        () -> shelf.pending.headMap(upTo, true).clear());
     }
 
     // --- checks against the model ---
@@ -268,45 +270,45 @@ final class CompactionRun {
     }
 
     private void check(int key) {
-        History history = of(key);
-        int shown = shown(key);
-        if (shown == 0 && history.mayBeGone < history.acknowledged) {
-            throw new Broken("key " + key + " is absent after version " + history.acknowledged);
+        KeyModel history = keyModel(key);
+        int shown = storedVersion(key);
+        if (shown == 0 && history.possiblyRemovedUpTo < history.acknowledged) {
+            throw new Violation("key " + key + " is absent after version " + history.acknowledged);
         }
         if (shown != 0 && (shown < history.acknowledged || shown > history.issued)) {
-            throw new Broken("key " + key + " shows version " + shown + " after " + history.acknowledged);
+            throw new Violation("key " + key + " shows version " + shown + " after " + history.acknowledged);
         }
-        if (shown != 0 && shown <= history.gone) {
-            throw new Broken("key " + key + " shows version " + shown + ", dropped up to " + history.gone);
+        if (shown != 0 && shown <= history.droppedUpTo) {
+            throw new Violation("key " + key + " shows version " + shown + ", dropped up to " + history.droppedUpTo);
         }
         history.acknowledged = Math.max(history.acknowledged, shown);
     }
 
-    private int shown(int key) {
+    private int storedVersion(int key) {
         AtomicReference<Integer> answer = new AtomicReference<>();
-        node.loop(partition(key)).post(() -> look(key, answer));
+        node.loop(partition(key)).post(() -> readVersion(key, answer));
         node.environment.runUntil(() -> answer.get() != null);
         return answer.get();
     }
 
-    private void look(int key, AtomicReference<Integer> answer) {
+    private void readVersion(int key, AtomicReference<Integer> answer) {
         switch (node.store.lookup(partition(key), name(key))) {
             case Lookup.Absent() -> answer.set(0);
-            case Lookup.Unavailable(String why) -> throw new Broken("key " + key + ": " + why);
+            case Lookup.Unavailable(String why) -> throw new Violation("key " + key + ": " + why);
             case Lookup.Found found ->
                 node.store.read(partition(key), name(key), found.at(), read -> {
                     int version = version(found);
-                    byte[] expected = of(key).tombstones.contains(version) ? new byte[0] : value(key, version);
+                    byte[] expected = keyModel(key).tombstones.contains(version) ? new byte[0] : value(key, version);
                     switch (read) {
                         case ReadResult.Bytes(byte[] record) -> {
                             if (!ByteBuffer.wrap(record).equals(ByteBuffer.wrap(expected))) {
-                                throw new Broken("key " + key + " version " + version + " has other bytes");
+                                throw new Violation("key " + key + " version " + version + " has other bytes");
                             }
                             answer.set(version);
                         }
-                        case ReadResult.Gone() -> look(key, answer);
-                        case ReadResult.Corrupt(String why) -> throw new Broken("key " + key + ": " + why);
-                        case ReadResult.Overloaded() -> throw new Broken("key " + key + ": overloaded");
+                        case ReadResult.Gone() -> readVersion(key, answer);
+                        case ReadResult.Corrupt(String why) -> throw new Violation("key " + key + ": " + why);
+                        case ReadResult.Overloaded() -> throw new Violation("key " + key + ": overloaded");
                     }
                 });
         }
@@ -324,13 +326,16 @@ final class CompactionRun {
         }
         Map<Long, String> shown = new TreeMap<>();
         page.get().hints().forEach(hint -> shown.put(hint.id(), new String(hint.record())));
-        shelf(target).kept.tailMap(shelf(target).doneIssued, false).forEach((id, text) -> {
-            if (!text.equals(shown.get(id))) {
-                throw new Broken("hint " + id + " shows " + shown.get(id) + " instead of " + text);
-            }
-        });
+        hintModel(target)
+                .pending
+                .tailMap(hintModel(target).acknowledgeRequestedUpTo, false)
+                .forEach((id, text) -> {
+                    if (!text.equals(shown.get(id))) {
+                        throw new Violation("hint " + id + " shows " + shown.get(id) + " instead of " + text);
+                    }
+                });
         if (!page.get().lost().isEmpty()) {
-            throw new Broken("hints are lost");
+            throw new Violation("hints are lost");
         }
     }
 

@@ -57,17 +57,17 @@ class EarlierStoreTest {
     private Store store;
 
     @Test
-    void afterAnOrderlyEndItsIndexIsUsed() throws Exception {
+    void reusesIndexAfterGracefulShutdown() throws Exception {
         unpack();
         open();
         assertThat(store.recovery().clean()).isTrue();
         assertThat(store.report().indexRebuilds()).isZero();
-        everythingIsThere();
+        assertAllDataPresent();
         close();
     }
 
     @Test
-    void withoutMarkerIndexOrIndexFilesOfSegmentsItIsReadFromTheLog() throws Exception {
+    void rebuildsFromLogWithoutCleanMarkerOrSegmentIndexFiles() throws Exception {
         unpack();
         Files.delete(directory.resolve("clean"));
         try (var files = Files.list(directory.resolve("log"))) {
@@ -79,10 +79,10 @@ class EarlierStoreTest {
         open();
         assertThat(store.recovery().clean()).isFalse();
         assertThat(store.report().indexRebuilds()).isPositive();
-        everythingIsThere();
+        assertAllDataPresent();
         close();
         open();
-        everythingIsThere();
+        assertAllDataPresent();
         close();
     }
 
@@ -131,13 +131,13 @@ class EarlierStoreTest {
         environment.close();
     }
 
-    private <T> T ask(Consumer<Consumer<T>> question) throws Exception {
+    private <T> T callOnLoop(Consumer<Consumer<T>> question) throws Exception {
         CompletableFuture<T> answer = new CompletableFuture<>();
         loop.post(() -> question.accept(answer::complete));
         return answer.get(60, TimeUnit.SECONDS);
     }
 
-    private void everythingIsThere() throws Exception {
+    private void assertAllDataPresent() throws Exception {
         assertThat(store.identity().clusterId()).isEqualTo("earlier");
         assertThat(store.hlcFloor()).isGreaterThanOrEqualTo(5_000_000);
         assertThat(store.repairedUpTo(2)).isEqualTo(777);
@@ -149,7 +149,7 @@ class EarlierStoreTest {
             assertThat(read(key % 8, key)).as("key %d", key).isEqualTo(record(key, key % 10 == 0 ? 0 : 7));
         }
         Key dropped = Key.of("key-" + KEYS);
-        assertThat(this.<Lookup>ask(done -> done.accept(store.lookup(8, dropped))))
+        assertThat(this.<Lookup>callOnLoop(done -> done.accept(store.lookup(8, dropped))))
                 .isInstanceOf(Lookup.Absent.class);
         assertThat(hints(0x22)).containsExactly(record(2, 9), record(4, 9));
         assertThat(hints(0x23)).containsExactly(record(1, 9), record(3, 9), record(5, 9));
@@ -157,7 +157,7 @@ class EarlierStoreTest {
 
     private KeyRecord read(int partition, int key) throws Exception {
         Key name = Key.of("key-" + key);
-        ReadResult read = ask(done -> {
+        ReadResult read = callOnLoop(done -> {
             Lookup.Found found = (Lookup.Found) store.lookup(partition, name);
             assertThat(RecordCodec.decodeMeta(found.meta())).isNotNull();
             store.read(partition, name, found.at(), done);
@@ -166,7 +166,7 @@ class EarlierStoreTest {
     }
 
     private List<KeyRecord> hints(long target) throws Exception {
-        HintLog.PageResult page = ask(done -> store.hints().page(target, 0, 100, loop, done));
+        HintLog.PageResult page = callOnLoop(done -> store.hints().page(target, 0, 100, loop, done));
         return ((HintLog.Page) page)
                 .hints().stream().map(hint -> RecordCodec.decode(hint.record())).toList();
     }

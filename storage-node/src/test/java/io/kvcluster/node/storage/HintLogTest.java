@@ -30,7 +30,7 @@ class HintLogTest {
 
     @BeforeEach
     void open() throws StoreException {
-        node = SimulatedStore.ready(disk);
+        node = SimulatedStore.openReady(disk);
         awaitRecovered();
     }
 
@@ -39,7 +39,7 @@ class HintLogTest {
     }
 
     private void kill() throws StoreException {
-        disk.processEnded();
+        disk.onProcessExit();
         open();
     }
 
@@ -64,7 +64,7 @@ class HintLogTest {
         return result.get();
     }
 
-    private List<String> all(long target, int pageSize) {
+    private List<String> readAllHints(long target, int pageSize) {
         List<String> found = new ArrayList<>();
         long after = 0;
         while (true) {
@@ -79,29 +79,29 @@ class HintLogTest {
         }
     }
 
-    private void done(long target, long upTo) {
+    private void acknowledge(long target, long upTo) {
         boolean[] durable = {false};
         node.store.hints().acknowledge(target, upTo, node.loops[0], () -> durable[0] = true);
         node.environment.runUntil(() -> durable[0]);
     }
 
-    private void fillALog() {
+    private void appendHintsAcrossSegments() {
         for (int i = 0; i < 7; i++) {
             append(A, i % 4, "a" + i, "record " + i);
             append(B, i % 4, "b" + i, "record " + i);
-            node.fillOther(1);
+            node.fillOtherPartitions(1);
         }
     }
 
     @Test
-    void hintsAreShownPerTargetInTheOrderInWhichTheyCame() {
+    void returnsHintsPerTargetInAppendOrder() {
         append(A, 1, "x", "1");
         append(B, 2, "y", "2");
         append(A, 3, "x", "3");
 
-        assertThat(all(A, 1)).containsExactly("1 x=1", "3 x=3");
-        assertThat(all(B, 100)).containsExactly("2 y=2");
-        assertThat(all(77, 100)).isEmpty();
+        assertThat(readAllHints(A, 1)).containsExactly("1 x=1", "3 x=3");
+        assertThat(readAllHints(B, 100)).containsExactly("2 y=2");
+        assertThat(readAllHints(77, 100)).isEmpty();
         HintLog.Target of = node.store.hints().report().targets().get(A);
         assertThat(of.hints()).isEqualTo(2);
         assertThat(of.oldestHlc()).isEqualTo(77);
@@ -111,60 +111,60 @@ class HintLogTest {
     }
 
     @Test
-    void theyAreFoundAgainAfterAnOrderlyEndAKillAndAPowerCutInAnySegment() throws StoreException {
-        fillALog();
-        List<String> a = all(A, 3);
+    void recoversHintsAfterShutdownKillAndPowerCut() throws StoreException {
+        appendHintsAcrossSegments();
+        List<String> a = readAllHints(A, 3);
         assertThat(a).hasSize(7);
         HintLog.Report before = node.store.hints().report();
 
         node.close();
         kill();
         assertThat(node.store.recovery().clean()).isTrue();
-        assertThat(all(A, 3)).isEqualTo(a);
+        assertThat(readAllHints(A, 3)).isEqualTo(a);
         assertThat(node.store.hints().report()).isEqualTo(before);
 
         kill();
-        assertThat(all(A, 100)).isEqualTo(a);
+        assertThat(readAllHints(A, 100)).isEqualTo(a);
         powerCut();
-        assertThat(all(A, 1)).isEqualTo(a);
-        assertThat(all(B, 1)).hasSize(7);
+        assertThat(readAllHints(A, 1)).isEqualTo(a);
+        assertThat(readAllHints(B, 1)).hasSize(7);
         assertThat(node.store.hints().report()).isEqualTo(before);
     }
 
     @Test
-    void whatIsDoneStaysDoneAndLaterHintsStay() throws StoreException {
-        fillALog();
+    void acknowledgementIsDurableAndKeepsLaterHints() throws StoreException {
+        appendHintsAcrossSegments();
         Page page = (Page) page(A, 0, 5);
-        done(A, page.upTo());
+        acknowledge(A, page.upTo());
         append(A, 0, "later", "8");
 
         List<String> rest = List.of("1 a5=record 5", "2 a6=record 6", "0 later=8");
-        assertThat(all(A, 2)).isEqualTo(rest);
-        assertThat(all(B, 9)).hasSize(7);
+        assertThat(readAllHints(A, 2)).isEqualTo(rest);
+        assertThat(readAllHints(B, 9)).hasSize(7);
         powerCut();
-        assertThat(all(A, 2)).isEqualTo(rest);
+        assertThat(readAllHints(A, 2)).isEqualTo(rest);
         assertThat(node.store.hints().report().targets().get(A).hints()).isEqualTo(3);
     }
 
     @Test
-    void aDroppedTargetHasNoHintsUntilNewOnesCome() throws StoreException {
-        fillALog();
+    void discardAllRemovesOnlyExistingHintsOfTarget() throws StoreException {
+        appendHintsAcrossSegments();
         boolean[] dropped = {false};
         node.store.hints().discardAll(A, node.loops[0], () -> dropped[0] = true);
         node.environment.runUntil(() -> dropped[0]);
-        assertThat(all(A, 10)).isEmpty();
+        assertThat(readAllHints(A, 10)).isEmpty();
         append(A, 0, "new", "1");
         kill();
 
-        assertThat(all(A, 10)).containsExactly("0 new=1");
+        assertThat(readAllHints(A, 10)).containsExactly("0 new=1");
         assertThat(node.store.hints().report().targets().keySet()).containsExactlyInAnyOrder(A, B);
-        done(A, Long.MAX_VALUE);
-        done(A, Long.MAX_VALUE);
+        acknowledge(A, Long.MAX_VALUE);
+        acknowledge(A, Long.MAX_VALUE);
         assertThat(node.store.hints().report().targets().keySet()).containsExactly(B);
     }
 
     @Test
-    void aBoundRefusesWritesNothingAndHoldsAfterARestart() throws StoreException {
+    void enforcesHintCountLimitsAcrossRestart() throws StoreException {
         for (int i = 0; i < 20; i++) {
             assertThat(append(A, 0, "a" + i, "r")).isInstanceOf(AppendResult.Stored.class);
         }
@@ -176,13 +176,13 @@ class HintLogTest {
 
         kill();
         assertThat(append(B, 0, "more", "r")).isEqualTo(new AppendResult.Full("totalHints 30"));
-        assertThat(all(A, 7)).hasSize(20);
-        done(A, ((Page) page(A, 0, 1)).upTo());
+        assertThat(readAllHints(A, 7)).hasSize(20);
+        acknowledge(A, ((Page) page(A, 0, 1)).upTo());
         assertThat(append(A, 0, "more", "r")).isInstanceOf(AppendResult.Stored.class);
     }
 
     @Test
-    void bytesAreBoundedPerTargetAndInTotalAndSoAreThoseOnTheirWay() {
+    void enforcesByteLimitsIncludingInFlightHints() {
         List<AppendResult> results = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             node.store.hints().append(A, 0, Key.of("k"), new byte[2_000], 1, node.loops[0], results::add);
@@ -199,7 +199,7 @@ class HintLogTest {
     }
 
     @Test
-    void aFullDiskRefusesAHintAndTheBoundIsNotUsedUp() {
+    void hintsRefusedByFullDiskDoNotCountTowardsLimit() {
         disk.capacity(disk.totalBytes() - disk.freeBytes());
         node.environment.runFor(2_000_000_000);
         for (int i = 0; i < 30; i++) {
@@ -212,13 +212,13 @@ class HintLogTest {
     }
 
     @Test
-    void aDamagedHintIsNamedByItsPartitionAndTheOthersAreShown() {
+    void reportsPartitionOfDamagedHintAndReturnsOtherHints() {
         append(A, 1, "x", "whole");
         AppendResult.Stored damaged = (AppendResult.Stored) append(A, 2, "x", "to be damaged");
         append(A, 3, "x", "whole too");
         byte[] log = disk.content(LogFiles.segment(1));
         int at = new String(log, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf("to be damaged");
-        disk.flip(LogFiles.segment(1), at, 1);
+        disk.flipBit(LogFiles.segment(1), at, 1);
 
         Page page = (Page) page(A, 0, 10);
         assertThat(page.hints()).extracting(HintLog.Hint::partition).containsExactly(1, 3);
@@ -227,7 +227,7 @@ class HintLogTest {
     }
 
     @Test
-    void pagesEndAtTheirBytesAndLimitsAreChecked() throws StoreException {
+    void rejectsInvalidPageSizeAndHintBounds() throws StoreException {
         assertThatThrownBy(() -> node.store.hints().page(A, 0, 0, node.loops[0], page -> {}))
                 .hasMessage("maxHints 0 is invalid: must be between 1 and 10000");
         assertThatThrownBy(() -> new HintBounds(0, 1, 1, 1)).hasMessageContaining("hints.targetHints 0");
@@ -235,7 +235,7 @@ class HintLogTest {
 
     @Test
     void hintsAreNeitherRecordsNorKeys() throws StoreException {
-        fillALog();
+        appendHintsAcrossSegments();
         kill();
         for (int partition = 0; partition < 4; partition++) {
             assertThat(node.keys(partition, 100)).noneMatch(key -> key.matches("[ab]\\d"));

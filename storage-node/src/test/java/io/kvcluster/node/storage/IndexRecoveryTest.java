@@ -35,24 +35,24 @@ import org.junit.jupiter.api.Test;
  */
 class IndexRecoveryTest {
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(13));
-    private final Moody moody = new Moody(disk);
+    private final FaultyIndexFactory faultyIndexes = new FaultyIndexFactory(disk);
 
     /** Creates heap indexes that simulate persistence across restarts and fail on demand. */
-    private static final class Moody implements IndexFactory {
+    private static final class FaultyIndexFactory implements IndexFactory {
         private final SimulatedDisk disk;
         private final List<String> created = new ArrayList<>();
-        private final Map<String, Index> kept = new HashMap<>();
+        private final Map<String, Index> indexesByFile = new HashMap<>();
         private boolean openThrows;
         private boolean createThrows;
         private int throwAfterCalls = Integer.MAX_VALUE;
         private boolean loadThrows;
         private int opens;
 
-        private Moody(SimulatedDisk disk) {
+        private FaultyIndexFactory(SimulatedDisk disk) {
             this.disk = disk;
         }
 
-        private void call() {
+        private void failIfDue() {
             if (--throwAfterCalls <= 0) {
                 throwAfterCalls = Integer.MAX_VALUE;
                 throw new IllegalStateException("a page of the tree is damaged");
@@ -76,8 +76,8 @@ class IndexRecoveryTest {
                 throw new AssertionError(failed);
             }
             Index index = IndexFactory.heap().create("heap");
-            kept.put(file, index);
-            return new Fragile(index);
+            indexesByFile.put(file, index);
+            return new FaultyIndex(index);
         }
 
         @Override
@@ -86,31 +86,31 @@ class IndexRecoveryTest {
             if (openThrows) {
                 throw new IllegalStateException("header is damaged");
             }
-            return kept.getOrDefault(file, IndexFactory.heap().create("heap"));
+            return indexesByFile.getOrDefault(file, IndexFactory.heap().create("heap"));
         }
 
-        private final class Fragile implements Index {
+        private final class FaultyIndex implements Index {
             private final Index index;
 
-            private Fragile(Index index) {
+            private FaultyIndex(Index index) {
                 this.index = index;
             }
 
             @Override
             public IndexEntry get(int partition, Key key) {
-                call();
+                failIfDue();
                 return index.get(partition, key);
             }
 
             @Override
             public Location put(int partition, Key key, IndexEntry entry) {
-                call();
+                failIfDue();
                 return index.put(partition, key, entry);
             }
 
             @Override
             public List<IndexRow> page(int partition, Optional<Key> after, int limit) {
-                call();
+                failIfDue();
                 return index.page(partition, after, limit);
             }
 
@@ -119,7 +119,7 @@ class IndexRecoveryTest {
 
             @Override
             public void remove(int partition, Key key) {
-                call();
+                failIfDue();
                 index.remove(partition, key);
             }
 
@@ -143,20 +143,20 @@ class IndexRecoveryTest {
     }
 
     private void restart() {
-        disk.processEnded();
+        disk.onProcessExit();
     }
 
-    private static void seconds(SimulatedStore node, int seconds) {
+    private static void runForSeconds(SimulatedStore node, int seconds) {
         node.environment.runFor(TimeUnit.SECONDS.toNanos(seconds));
     }
 
     @Test
     void anIndexThatThrowsOnALookupIsDiscardedAndRebuiltWithEverythingThatWasAcknowledged() throws Exception {
-        SimulatedStore node = SimulatedStore.ready(disk, moody);
+        SimulatedStore node = SimulatedStore.openReady(disk, faultyIndexes);
         int keys = node.fillSegments(3);
         List<AppendResult> onTheirWay = new ArrayList<>();
-        moody.throwAfterCalls = 1;
-        node.on(0, () -> {
+        faultyIndexes.throwAfterCalls = 1;
+        node.runOnLoop(0, () -> {
             node.store.append(0, Key.of("on its way"), "meta of 1".getBytes(), "1".getBytes(), 1, onTheirWay::add);
             assertThat(node.store.lookup(0, Key.of("key-0"))).isInstanceOf(Lookup.Unavailable.class);
             node.store.append(0, Key.of("refused"), new byte[0], new byte[0], 1, onTheirWay::add);
@@ -166,7 +166,7 @@ class IndexRecoveryTest {
                 .as("the other loop's index is intact")
                 .isEqualTo(SimulatedStore.value(1));
 
-        seconds(node, 3);
+        runForSeconds(node, 3);
         node.awaitReady();
         assertThat(onTheirWay).hasSize(2);
         assertThat(node.value(0, "on its way")).isEqualTo("1");
@@ -181,15 +181,15 @@ class IndexRecoveryTest {
     void anIndexThatThrowsAtAnyCallLosesNothing() throws Exception {
         for (int calls = 1; calls < 60; calls += 4) {
             SimulatedDisk fresh = new SimulatedDisk(new SplittableRandom(calls));
-            Moody failing = new Moody(fresh);
+            FaultyIndexFactory failing = new FaultyIndexFactory(fresh);
             failing.throwAfterCalls = calls;
-            SimulatedStore node = SimulatedStore.ready(fresh, failing);
+            SimulatedStore node = SimulatedStore.openReady(fresh, failing);
             int written = 0;
             for (int key = 0; key < 40; key++) {
                 AppendResult result = node.append(key % 2, "key-" + key, "value " + key);
                 if (result instanceof AppendResult.Refused(Refusal why)) {
                     assertThat(why).isEqualTo(Refusal.RECOVERING);
-                    seconds(node, 2);
+                    runForSeconds(node, 2);
                     node.awaitReady();
                     key--;
                 } else {
@@ -197,13 +197,13 @@ class IndexRecoveryTest {
                 }
                 node.keys(3, 5);
             }
-            seconds(node, 2);
+            runForSeconds(node, 2);
             node.awaitReady();
             assertThat(written).isEqualTo(40);
             for (int key = 0; key < 40; key++) {
                 String value = node.value(key % 2, "key-" + key);
                 if (value.equals("cannot say")) {
-                    seconds(node, 2);
+                    runForSeconds(node, 2);
                     node.awaitReady();
                     value = node.value(key % 2, "key-" + key);
                 }
@@ -213,34 +213,34 @@ class IndexRecoveryTest {
     }
 
     @Test
-    void anIndexThatCannotBeMadeOrFilledIsTriedAgainUntilItCan() throws Exception {
-        SimulatedStore node = SimulatedStore.ready(disk, moody);
+    void retriesIndexCreationAndLoadUntilTheySucceed() throws Exception {
+        SimulatedStore node = SimulatedStore.openReady(disk, faultyIndexes);
         node.append(0, "a", "1");
         restart();
-        moody.createThrows = true;
+        faultyIndexes.createThrows = true;
         SimulatedStore again =
-                SimulatedStore.open(2, disk, "boot", SimulatedStore.config(new Durability.Fsync()), moody);
-        seconds(again, 10);
+                SimulatedStore.open(2, disk, "boot", SimulatedStore.config(new Durability.Fsync()), faultyIndexes);
+        runForSeconds(again, 10);
         assertThat(again.store.report().indexReady()).isFalse();
         assertThat(again.append(0, "b", "2")).isEqualTo(new AppendResult.Refused(Refusal.RECOVERING));
 
-        moody.createThrows = false;
-        moody.loadThrows = true;
-        seconds(again, 10);
+        faultyIndexes.createThrows = false;
+        faultyIndexes.loadThrows = true;
+        runForSeconds(again, 10);
         again.awaitReady();
         assertThat(again.value(0, "a")).isEqualTo("1");
-        assertThat(moody.loadThrows).isFalse();
+        assertThat(faultyIndexes.loadThrows).isFalse();
     }
 
     @Test
-    void anIndexThatOpensIsUsedAtOnceAndNotRebuilt() throws Exception {
-        SimulatedStore node = SimulatedStore.ready(disk, moody);
+    void usesIntactIndexImmediatelyWithoutRebuild() throws Exception {
+        SimulatedStore node = SimulatedStore.openReady(disk, faultyIndexes);
         node.append(0, "a", "1");
         node.append(1, "b", "2");
         node.close();
         restart();
 
-        SimulatedStore again = SimulatedStore.ready(disk, moody);
+        SimulatedStore again = SimulatedStore.openReady(disk, faultyIndexes);
         assertThat(again.environment.clock().nanos())
                 .as("startup did not wait for the open timeout")
                 .isZero();
@@ -248,7 +248,7 @@ class IndexRecoveryTest {
         assertThat(again.value(1, "b")).isEqualTo("2");
         assertThat(again.store.report().indexRebuilds()).isZero();
         assertThat(again.store.report().keys()).isEqualTo(2);
-        seconds(again, 60);
+        runForSeconds(again, 60);
         assertThat(again.value(0, "a"))
                 .as("the open timeout has no effect once the index is open")
                 .isEqualTo("1");
@@ -257,15 +257,15 @@ class IndexRecoveryTest {
 
     @Test
     void twoIndexesThatBreakTogetherAreRebuiltOneAfterTheOther() throws Exception {
-        SimulatedStore node = SimulatedStore.ready(disk, moody);
+        SimulatedStore node = SimulatedStore.openReady(disk, faultyIndexes);
         int keys = node.fillSegments(3);
         for (int partition = 0; partition < 2; partition++) {
-            moody.throwAfterCalls = 1;
+            faultyIndexes.throwAfterCalls = 1;
             assertThat(node.lookup(partition, Key.of("key-0"))).isInstanceOf(Lookup.Unavailable.class);
         }
         assertThat(node.store.report().availablePartitions()).isZero();
 
-        seconds(node, 3);
+        runForSeconds(node, 3);
         node.awaitReady();
         for (int key = 0; key < keys; key++) {
             assertThat(node.value(key % 4, "key-" + key)).isEqualTo(SimulatedStore.value(key));
@@ -274,32 +274,33 @@ class IndexRecoveryTest {
     }
 
     @Test
-    void aLogThatCannotBeReadForAMomentIsReadAgain() throws Exception {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void retriesRebuildAfterTransientLogReadError() throws Exception {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.append(0, "a", "1");
         restart();
         SimulatedStore again = SimulatedStore.open(2, disk, "boot", new Durability.Fsync());
         disk.failReads("log/", 1);
 
-        seconds(again, 4);
+        runForSeconds(again, 4);
         assertThat(again.store.report().indexReady()).isFalse();
-        seconds(again, 4);
+        runForSeconds(again, 4);
         assertThat(again.store.report().indexReady()).isTrue();
         assertThat(again.value(0, "a")).isEqualTo("1");
     }
 
     @Test
-    void suspicionComesBeforeTheFirstPartitionBecomesAvailable() throws Exception {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void persistsSuspectMarksBeforeAnyPartitionIsAvailable() throws Exception {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.fillSegments(3);
         Location at = ((Lookup.Found) node.lookup(0, Key.of("key-0"))).at();
-        disk.flip(LogFiles.segment(at.segment()), at.offset() + 40L, 2);
+        disk.flipBit(LogFiles.segment(at.segment()), at.offset() + 40L, 2);
         disk.delete(LogFiles.index(at.segment()));
         restart();
         List<Boolean> suspected = new ArrayList<>();
-        Listening listening = new Listening(partition -> suspected.add(disk.exists(SuspectPartitions.NAME)));
+        RecordingListener listening =
+                new RecordingListener(partition -> suspected.add(disk.exists(SuspectPartitions.NAME)));
 
-        SimulatedStore again = SimulatedStore.opening(disk, listening);
+        SimulatedStore again = SimulatedStore.openWithListener(disk, listening);
         // With the log-files worker stopped, only the index rebuild reads the segment.
         again.environment.stopWorkers("log-files");
         again.awaitReady();
@@ -309,12 +310,12 @@ class IndexRecoveryTest {
     }
 
     @Test
-    void aLongRebuildTellsItsProgressOnceASecond() throws Exception {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void reportsRebuildProgressOncePerSecond() throws Exception {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.fillSegments(3);
         restart();
-        Listening listening = new Listening(partition -> {});
-        SimulatedStore again = SimulatedStore.opening(disk, listening, TimeUnit.SECONDS.toNanos(10));
+        RecordingListener listening = new RecordingListener(partition -> {});
+        SimulatedStore again = SimulatedStore.openWithListener(disk, listening, TimeUnit.SECONDS.toNanos(10));
         again.awaitReady();
 
         assertThat(listening.progress)
@@ -323,11 +324,11 @@ class IndexRecoveryTest {
     }
 
     /** Records recovery progress and forwards partition availability to a callback. */
-    private static final class Listening implements StoreListener {
+    private static final class RecordingListener implements StoreListener {
         private final List<RecoveryProgress> progress = new ArrayList<>();
         private final IntConsumer available;
 
-        private Listening(IntConsumer available) {
+        private RecordingListener(IntConsumer available) {
             this.available = available;
         }
 
@@ -347,50 +348,50 @@ class IndexRecoveryTest {
 
     @Test
     void anIndexThatDoesNotOpenIsRebuilt() throws Exception {
-        SimulatedStore node = SimulatedStore.ready(disk, moody);
+        SimulatedStore node = SimulatedStore.openReady(disk, faultyIndexes);
         node.append(0, "a", "1");
         node.close();
         restart();
-        moody.openThrows = true;
+        faultyIndexes.openThrows = true;
 
-        SimulatedStore again = SimulatedStore.ready(disk, moody);
-        assertThat(moody.opens).isEqualTo(2);
+        SimulatedStore again = SimulatedStore.openReady(disk, faultyIndexes);
+        assertThat(faultyIndexes.opens).isEqualTo(2);
         assertThat(again.store.recovery().indexFound()).isTrue();
         assertThat(again.value(0, "a")).isEqualTo("1");
         assertThat(again.store.report().indexRebuilds()).isEqualTo(2);
     }
 
     @Test
-    void anIndexThatOpensSlowerThanItsLimitIsLeftBehindAndRebuilt() throws Exception {
-        SimulatedStore node = SimulatedStore.ready(disk, moody);
+    void abandonsAndRebuildsIndexAfterOpenTimeout() throws Exception {
+        SimulatedStore node = SimulatedStore.openReady(disk, faultyIndexes);
         node.append(0, "a", "1");
         node.close();
         restart();
         SimulatedStore again =
-                SimulatedStore.open(2, disk, "boot", SimulatedStore.config(new Durability.Fsync()), moody);
+                SimulatedStore.open(2, disk, "boot", SimulatedStore.config(new Durability.Fsync()), faultyIndexes);
         again.environment.stopWorkers("index-open");
 
-        seconds(again, 19);
+        runForSeconds(again, 19);
         assertThat(again.store.report().indexReady()).isFalse();
-        seconds(again, 5);
+        runForSeconds(again, 5);
         assertThat(again.store.report().indexReady()).isTrue();
         assertThat(again.value(0, "a")).isEqualTo("1");
         again.environment.startWorkers("index-open");
-        seconds(again, 5);
+        runForSeconds(again, 5);
         assertThat(again.value(0, "a")).as("the late index is not used").isEqualTo("1");
     }
 
     @Test
     void partitionsBecomeAvailableOneByOne() throws Exception {
-        SimulatedStore node = SimulatedStore.ready(disk);
+        SimulatedStore node = SimulatedStore.openReady(disk);
         for (int key = 0; key < 40; key++) {
             node.append(key % 4, "key-" + key, "value " + key);
         }
         restart();
         List<Integer> available = new ArrayList<>();
         List<Integer> seen = new ArrayList<>();
-        Listening listener = new Listening(available::add);
-        SimulatedStore again = SimulatedStore.opening(disk, listener);
+        RecordingListener listener = new RecordingListener(available::add);
+        SimulatedStore again = SimulatedStore.openWithListener(disk, listener);
         again.environment.runUntil(() -> {
             seen.add(again.store.report().availablePartitions());
             return again.store.report().indexReady();
@@ -400,7 +401,7 @@ class IndexRecoveryTest {
     }
 
     @Test
-    void progressTellsTheSecondsThatAreLeft() {
+    void progressEstimatesRemainingSeconds() {
         RecoveryProgress progress =
                 RecoveryProgress.of(RecoveryProgress.Phase.READING_SEGMENTS, 2, 8, TimeUnit.SECONDS.toNanos(4));
         assertThat(progress.secondsLeft()).isEqualTo(12);
@@ -414,7 +415,7 @@ class IndexRecoveryTest {
     }
 
     @Test
-    void runsLargerThanTheirShareOfMemoryGoThroughFiles() throws Exception {
+    void spillsRunsToFilesAboveMemoryBudget() throws Exception {
         disk.makeDirectory(PartitionRuns.DIRECTORY);
         PartitionRuns runs = new PartitionRuns(disk, partition -> partition != 2, 4096);
         SplittableRandom random = new SplittableRandom(17);

@@ -33,7 +33,7 @@ class IndexSpaceTest {
     private boolean damaged;
 
     /** Creates heap indexes that each have a growing file, to use disk space like a file-based index. */
-    private final class InFiles implements IndexFactory {
+    private final class FileBackedIndexFactory implements IndexFactory {
         @Override
         public boolean isPersistent() {
             return false;
@@ -46,16 +46,16 @@ class IndexSpaceTest {
 
         @Override
         public Index create(String name) {
-            return new InFile(name);
+            return new FileBackedIndex(name);
         }
     }
 
-    private final class InFile implements Index {
+    private final class FileBackedIndex implements Index {
         private final Index index = IndexFactory.heap().create("heap");
         private final Disk.DiskFile file;
         private int puts;
 
-        InFile(String name) {
+        FileBackedIndex(String name) {
             try {
                 file = disk.create(name, FIRST_BYTES);
             } catch (IOException full) {
@@ -103,7 +103,7 @@ class IndexSpaceTest {
             return new Load() {
                 @Override
                 public void put(Key key, IndexEntry entry) {
-                    InFile.this.put();
+                    FileBackedIndex.this.put();
                     load.put(key, entry);
                 }
 
@@ -129,8 +129,8 @@ class IndexSpaceTest {
     }
 
     @Test
-    void theOldFilesGoBeforeTheNewOnesAreMade() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk, new InFiles());
+    void deletesOldIndexFilesBeforeCreatingNewOnes() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk, new FileBackedIndexFactory());
         for (int key = 0; key < 300; key++) {
             node.append(key % 4, "key-" + key, "1");
         }
@@ -148,8 +148,8 @@ class IndexSpaceTest {
     }
 
     @Test
-    void anIndexThatCannotGrowIsTriedAgainWithoutTakingMore() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk, new InFiles());
+    void retriesIndexThatCannotGrowWithoutLeakingFiles() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk, new FileBackedIndexFactory());
         long before = used();
         disk.capacity(
                 before + SimulatedStore.config(new Durability.Fsync()).log().reserveBytes() + (200 << 10));
@@ -172,7 +172,7 @@ class IndexSpaceTest {
     }
 
     @Test
-    void theReserveIsForTheGrowthOfAllLoops() {
+    void reserveCoversIndexGrowthOfAllLoops() {
         for (int loops = 1; loops <= 64; loops++) {
             StoreConfig config = StoreConfig.of(64, new Durability.Fsync(), 1, loops);
             assertThat(config.indexReserveBytes()).isGreaterThanOrEqualTo(IndexFactory.mapDbGrowthBytes(loops));

@@ -64,14 +64,14 @@ final class KilledWriter {
                     store.append(partition, key(key), meta(said), value, said, result -> {
                         inFlight.release();
                         if (result instanceof AppendResult.Durable) {
-                            say(out, key + " " + said + "\n");
+                            printLine(out, key + " " + said + "\n");
                         }
                     }));
         }
     }
 
     /** Called concurrently by both loops. PrintStream does not interleave the text of separate calls. */
-    private static void say(PrintStream out, String line) {
+    private static void printLine(PrintStream out, String line) {
         out.print(line);
         out.flush();
     }

@@ -20,25 +20,25 @@ import java.util.function.Consumer;
  * loop, as if it had waited for an fsync, so callers see the same pending state as with the real store.
  */
 public final class MemoryRecordStore implements RecordStore {
-    private record Held(byte[] meta, byte[] record, Location at, long lsn) {}
+    private record StoredRecord(byte[] meta, byte[] record, Location at, long lsn) {}
 
     private final Loop loop;
-    private final Map<Integer, TreeMap<Key, Held>> partitions = new HashMap<>();
+    private final Map<Integer, TreeMap<Key, StoredRecord>> partitions = new HashMap<>();
     private final Map<Integer, Long> repaired = new HashMap<>();
-    private final Map<Integer, Long> copies = new HashMap<>();
+    private final Map<Integer, Long> copyEpochs = new HashMap<>();
     private final Set<Integer> suspects = new HashSet<>();
     private final Set<Integer> beingRebuilt = new HashSet<>();
     private final long hlcFloor;
-    private boolean stampsForgotten;
+    private boolean writesDiscarded;
     private long lastLsn;
     /** If true, reads complete in a later task of the event loop, like disk reads. */
     public boolean delayReads;
     /** Highest reserved HLC timestamp. After a restart, timestamps would start above it. */
     public long reservedHlc;
     /** If present, every append is refused immediately with this reason. */
-    public Optional<Refusal> refusing = Optional.empty();
+    public Optional<Refusal> immediateRefusal = Optional.empty();
     /** If present, every append is accepted and then refused with this reason, as if writing its batch had failed. */
-    public Optional<Refusal> refusingLater = Optional.empty();
+    public Optional<Refusal> delayedRefusal = Optional.empty();
 
     public MemoryRecordStore(Loop loop, long hlcFloor) {
         this.loop = loop;
@@ -47,15 +47,15 @@ public final class MemoryRecordStore implements RecordStore {
     }
 
     /** Makes the partition's index available again. */
-    public void rebuilt(int partition) {
+    public void finishRebuild(int partition) {
         beingRebuilt.remove(partition);
     }
 
-    public void suspectAll(int partition) {
+    public void markSuspectNow(int partition) {
         suspects.add(partition);
     }
 
-    private TreeMap<Key, Held> of(int partition) {
+    private TreeMap<Key, StoredRecord> recordsOf(int partition) {
         return partitions.computeIfAbsent(partition, p -> new TreeMap<>());
     }
 
@@ -64,7 +64,7 @@ public final class MemoryRecordStore implements RecordStore {
         if (beingRebuilt.contains(partition)) {
             return new Lookup.Unavailable("the index is being rebuilt");
         }
-        Held held = of(partition).get(key);
+        StoredRecord held = recordsOf(partition).get(key);
         return held == null ? new Lookup.Absent() : new Lookup.Found(held.meta, held.at, held.lsn);
     }
 
@@ -75,7 +75,7 @@ public final class MemoryRecordStore implements RecordStore {
 
     @Override
     public void read(int partition, Key key, Location at, Consumer<ReadResult> done) {
-        Held held = of(partition).get(key);
+        StoredRecord held = recordsOf(partition).get(key);
         ReadResult result =
                 held != null && held.at.equals(at) ? new ReadResult.Bytes(held.record) : new ReadResult.Gone();
         if (delayReads) {
@@ -94,29 +94,30 @@ public final class MemoryRecordStore implements RecordStore {
             long hlc,
             SpacePriority priority,
             Consumer<AppendResult> done) {
-        if (refusing.isPresent()) {
-            done.accept(new AppendResult.Refused(refusing.get()));
+        if (immediateRefusal.isPresent()) {
+            done.accept(new AppendResult.Refused(immediateRefusal.get()));
             return;
         }
-        if (refusingLater.isPresent()) {
-            Refusal why = refusingLater.get();
+        if (delayedRefusal.isPresent()) {
+            Refusal why = delayedRefusal.get();
             loop.post(() -> done.accept(new AppendResult.Refused(why)));
             return;
         }
         long lsn = ++lastLsn;
         loop.post(() -> {
-            of(partition).put(key, new Held(meta, record, new Location(1, (int) lsn, record.length), lsn));
+            recordsOf(partition)
+                    .put(key, new StoredRecord(meta, record, new Location(1, (int) lsn, record.length), lsn));
             done.accept(new AppendResult.Durable(lsn));
         });
     }
 
     @Override
     public void markWritesDiscarded() {
-        stampsForgotten = true;
+        writesDiscarded = true;
     }
 
-    public boolean stampsForgotten() {
-        return stampsForgotten;
+    public boolean writesDiscarded() {
+        return writesDiscarded;
     }
 
     @Override
@@ -133,7 +134,7 @@ public final class MemoryRecordStore implements RecordStore {
         if (beingRebuilt.contains(partition)) {
             return new Scan.Unavailable("the index is being rebuilt");
         }
-        var rest = after.map(key -> of(partition).tailMap(key, false)).orElse(of(partition));
+        var rest = after.map(key -> recordsOf(partition).tailMap(key, false)).orElse(recordsOf(partition));
         List<IndexRow> rows = rest.entrySet().stream()
                 .limit(limit)
                 .map(e -> new IndexRow(e.getKey(), e.getValue().meta, e.getValue().at, e.getValue().lsn))
@@ -143,17 +144,17 @@ public final class MemoryRecordStore implements RecordStore {
 
     @Override
     public long keyCount(int partition) {
-        return of(partition).size();
+        return recordsOf(partition).size();
     }
 
     @Override
     public boolean removeFromIndex(int partition, Key key, Location at) {
-        Held held = of(partition).get(key);
-        boolean lies = held != null && held.at.equals(at);
-        if (lies) {
-            of(partition).remove(key);
+        StoredRecord held = recordsOf(partition).get(key);
+        boolean isCurrent = held != null && held.at.equals(at);
+        if (isCurrent) {
+            recordsOf(partition).remove(key);
         }
-        return lies;
+        return isCurrent;
     }
 
     @Override
@@ -163,13 +164,13 @@ public final class MemoryRecordStore implements RecordStore {
 
     @Override
     public long lastCopyEpoch(int partition) {
-        return copies.getOrDefault(partition, 0L);
+        return copyEpochs.getOrDefault(partition, 0L);
     }
 
     @Override
     public void beginCopy(int partition, long move, Loop caller, Runnable durable) {
         loop.post(() -> {
-            copies.merge(partition, move, Math::max);
+            copyEpochs.merge(partition, move, Math::max);
             caller.post(durable);
         });
     }

@@ -39,33 +39,33 @@ final class PowerCutRun {
     private SimulatedStore node;
     private int cuts;
     private int starts;
-    private int copied;
-    private int cut;
+    private int tailsCopied;
+    private int tailsTruncated;
     private long compacted;
 
     /** Issued and confirmed versions by key. */
-    private final Map<Integer, Promise> promises = new HashMap<>();
+    private final Map<Integer, KeyModel> keyModels = new HashMap<>();
 
-    private final Set<Stamp> given = new HashSet<>();
+    private final Set<IssuedTimestamp> issuedTimestamps = new HashSet<>();
     private long reserved;
     private long reservationAcknowledged;
-    private long nextStamp;
+    private long nextTimestamp;
     private long reportedLsn;
     private int incarnation;
     private boolean incarnationWasUsed;
 
-    private record Stamp(int incarnation, long hlc) {}
+    private record IssuedTimestamp(int incarnation, long hlc) {}
 
-    private static final class Promise {
+    private static final class KeyModel {
         private int issued;
-        private int acknowledgedOrShown;
+        private int acknowledgedOrRead;
     }
 
     /** The store violated a guarantee. */
-    private static final class Broken extends RuntimeException {
+    private static final class Violation extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        private Broken(String what) {
+        private Violation(String what) {
             super(what);
         }
     }
@@ -77,7 +77,7 @@ final class PowerCutRun {
         this.disk = new SimulatedDisk(random.split());
     }
 
-    void removeTheLogsFsync() {
+    void disableLogFsync() {
         disk.ignoreForceOf(LogFiles.DIRECTORY);
     }
 
@@ -89,27 +89,27 @@ final class PowerCutRun {
         return compacted;
     }
 
-    int recoveriesThatCopied() {
-        return copied;
+    int recoveriesThatCopiedTail() {
+        return tailsCopied;
     }
 
-    int recoveriesThatCut() {
-        return cut;
+    int recoveriesThatLostTail() {
+        return tailsTruncated;
     }
 
     /** Runs until {@code maxCuts} power cuts have occurred and returns the first violation, if any. */
-    Optional<String> until(int maxCuts) {
+    Optional<String> runUntilCuts(int maxCuts) {
         try {
             while (cuts < maxCuts) {
-                life();
+                runOneProcess();
             }
             return Optional.empty();
-        } catch (Broken broken) {
+        } catch (Violation broken) {
             return Optional.of("after " + cuts + " cuts: " + broken.getMessage());
         }
     }
 
-    private void life() {
+    private void runOneProcess() {
         if (random.nextBoolean()) {
             disk.cutAtTornWrite(1 + random.nextInt(20));
         } else {
@@ -121,7 +121,7 @@ final class PowerCutRun {
             if (random.nextInt(4) == 0) {
                 throw new PowerCut();
             }
-            work();
+            runWorkload();
         } catch (PowerCut gone) {
             cuts++;
             disk = disk.afterPowerCut();
@@ -133,74 +133,74 @@ final class PowerCutRun {
             node = SimulatedStore.open(
                     seed * 1_000 + starts, disk, "boot-" + cuts, SimulatedStore.config(durability, EAGER));
         } catch (StoreException refused) {
-            throw new Broken("start refused: " + refused.getMessage());
+            throw new Violation("start refused: " + refused.getMessage());
         }
         starts++;
         RecoveryReport report = node.store.recovery();
-        copied += report.tailRecords() > 0 ? 1 : 0;
-        cut += report.tailLost() ? 1 : 0;
+        tailsCopied += report.tailRecords() > 0 ? 1 : 0;
+        tailsTruncated += report.tailLost() ? 1 : 0;
         int now = node.store.identity().incarnation();
         if (now < incarnation || (incarnationWasUsed && !report.clean() && now == incarnation)) {
-            throw new Broken("incarnation " + now + " after " + incarnation);
+            throw new Violation("incarnation " + now + " after " + incarnation);
         }
         incarnationWasUsed = now == incarnation && incarnationWasUsed;
         incarnation = now;
         if (node.store.report().durableLsn() < reportedLsn) {
-            throw new Broken("durable LSN " + node.store.report().durableLsn() + " after " + reportedLsn);
+            throw new Violation("durable LSN " + node.store.report().durableLsn() + " after " + reportedLsn);
         }
         if (node.store.hlcFloor() < reservationAcknowledged) {
-            throw new Broken("HLC floor " + node.store.hlcFloor() + " below reservation " + reservationAcknowledged);
+            throw new Violation("HLC floor " + node.store.hlcFloor() + " below reservation " + reservationAcknowledged);
         }
-        nextStamp = node.store.hlcFloor() + 1;
+        nextTimestamp = node.store.hlcFloor() + 1;
         reserved = node.store.hlcFloor();
         node.awaitReady();
         if (durability instanceof Durability.Fsync && node.store.report().suspectPartitions() > 0) {
-            throw new Broken("suspect partitions without corruption");
+            throw new Violation("suspect partitions without corruption");
         }
     }
 
     private void check() {
         for (int key = 0; key < KEYS; key++) {
-            Promise promise = promises.computeIfAbsent(key, absent -> new Promise());
-            int found = look(key);
-            if (found < promise.acknowledgedOrShown) {
-                throw new Broken("key " + key + ": version " + found + " after " + promise.acknowledgedOrShown);
+            KeyModel promise = keyModels.computeIfAbsent(key, absent -> new KeyModel());
+            int found = readVersion(key);
+            if (found < promise.acknowledgedOrRead) {
+                throw new Violation("key " + key + ": version " + found + " after " + promise.acknowledgedOrRead);
             }
             if (found > promise.issued) {
-                throw new Broken("key " + key + ": version " + found + " was never written");
+                throw new Violation("key " + key + ": version " + found + " was never written");
             }
-            promise.acknowledgedOrShown = found;
+            promise.acknowledgedOrRead = found;
         }
         reportedLsn = Math.max(reportedLsn, node.store.report().durableLsn());
     }
 
     /** Returns the stored version of the key, or 0 if it is absent. Also verifies the value. */
-    private int look(int key) {
+    private int readVersion(int key) {
         Lookup lookup = node.lookup(key % SimulatedStore.PARTITIONS, name(key));
         if (lookup instanceof Lookup.Absent) {
             return 0;
         }
         if (!(lookup instanceof Lookup.Found found)) {
-            throw new Broken("key " + key + ": " + lookup);
+            throw new Violation("key " + key + ": " + lookup);
         }
         int version = ByteBuffer.wrap(found.meta()).getInt();
         ReadResult read = node.read(key % SimulatedStore.PARTITIONS, name(key), found.at());
         if (read instanceof ReadResult.Gone) {
-            return look(key);
+            return readVersion(key);
         }
         if (!(read instanceof ReadResult.Bytes(byte[] record))
                 || !ByteBuffer.wrap(record).equals(value(key, version))) {
-            throw new Broken("key " + key + " version " + version + ": " + read);
+            throw new Violation("key " + key + " version " + version + ": " + read);
         }
         return version;
     }
 
-    private void work() {
+    private void runWorkload() {
         List<Integer> pending = new ArrayList<>();
         int operations = 20 + random.nextInt(400);
         for (int i = 0; i < operations; i++) {
             switch (random.nextInt(8)) {
-                case 0 -> show(random.nextInt(KEYS));
+                case 0 -> readAndCheck(random.nextInt(KEYS));
                 case 1 -> node.environment.runFor(random.nextInt(random.nextInt(8) == 0 ? 2_500 : 80) * 1_000_000L);
                 case 2 -> reserve();
                 default -> {
@@ -221,21 +221,21 @@ final class PowerCutRun {
         } else {
             node.environment.runUntil(pending::isEmpty);
         }
-        disk.processEnded();
+        disk.onProcessExit();
     }
 
-    private void show(int key) {
-        Promise promise = promises.get(key);
-        int before = promise.acknowledgedOrShown;
-        int shown = look(key);
+    private void readAndCheck(int key) {
+        KeyModel promise = keyModels.get(key);
+        int before = promise.acknowledgedOrRead;
+        int shown = readVersion(key);
         if (shown < before) {
-            throw new Broken("key " + key + " shows version " + shown + " after " + before);
+            throw new Violation("key " + key + " shows version " + shown + " after " + before);
         }
-        promise.acknowledgedOrShown = Math.max(promise.acknowledgedOrShown, shown);
+        promise.acknowledgedOrRead = Math.max(promise.acknowledgedOrRead, shown);
     }
 
     private void reserve() {
-        long upTo = Math.max(reserved, nextStamp) + RESERVED;
+        long upTo = Math.max(reserved, nextTimestamp) + RESERVED;
         node.store.reserveHlc(upTo, node.loops[0], () -> {
             reserved = Math.max(reserved, upTo);
             reservationAcknowledged = Math.max(reservationAcknowledged, upTo);
@@ -243,15 +243,15 @@ final class PowerCutRun {
     }
 
     private void write(int key, List<Integer> pending) {
-        if (nextStamp > reserved) {
+        if (nextTimestamp > reserved) {
             return;
         }
-        Stamp stamp = new Stamp(incarnation, nextStamp++);
+        IssuedTimestamp stamp = new IssuedTimestamp(incarnation, nextTimestamp++);
         incarnationWasUsed = true;
-        if (!given.add(stamp)) {
-            throw new Broken(stamp + " was given twice");
+        if (!issuedTimestamps.add(stamp)) {
+            throw new Violation(stamp + " was given twice");
         }
-        Promise promise = promises.get(key);
+        KeyModel promise = keyModels.get(key);
         int version = ++promise.issued;
         pending.add(version);
         byte[] meta = ByteBuffer.allocate(4).putInt(version).array();
@@ -261,7 +261,7 @@ final class PowerCutRun {
                         partition, name(key), meta, value(key, version).array(), stamp.hlc, result -> {
                             pending.remove((Integer) version);
                             if (result instanceof AppendResult.Durable(long lsn)) {
-                                promise.acknowledgedOrShown = Math.max(promise.acknowledgedOrShown, version);
+                                promise.acknowledgedOrRead = Math.max(promise.acknowledgedOrRead, version);
                             }
                         }));
     }

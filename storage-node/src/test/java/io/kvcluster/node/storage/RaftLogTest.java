@@ -25,7 +25,7 @@ class RaftLogTest {
 
     @BeforeEach
     void open() throws StoreException {
-        node = SimulatedStore.ready(disk);
+        node = SimulatedStore.openReady(disk);
     }
 
     private void powerCut() throws StoreException {
@@ -33,7 +33,7 @@ class RaftLogTest {
         open();
     }
 
-    private Recovered<byte[]> kept(int partition) {
+    private Recovered<byte[]> load(int partition) {
         AtomicReference<Recovered<byte[]>> kept = new AtomicReference<>();
         node.loop(partition).post(() -> node.store.raftLog().load(partition, bytes -> bytes, kept::set));
         node.environment.runUntil(() -> kept.get() != null);
@@ -66,44 +66,44 @@ class RaftLogTest {
     }
 
     @Test
-    void stateAndEntriesAreThereAgainAfterAnEndAndAPowerCut() throws StoreException {
+    void recoversStateAndEntriesAfterShutdownAndPowerCut() throws StoreException {
         write(P, write("term 1", 0, 0, "a", "b"));
         write(P, entries(0, 2, "c"));
         write(2, write("term 7", 0, 0));
-        assertThat(text(kept(P))).isEqualTo("term 1 1[a, b, c]");
+        assertThat(text(load(P))).isEqualTo("term 1 1[a, b, c]");
 
         node.close();
         open();
-        assertThat(text(kept(P))).isEqualTo("term 1 1[a, b, c]");
+        assertThat(text(load(P))).isEqualTo("term 1 1[a, b, c]");
         powerCut();
-        assertThat(text(kept(P))).isEqualTo("term 1 1[a, b, c]");
-        assertThat(text(kept(2))).isEqualTo("term 7 []");
-        assertThat(text(kept(3))).isEqualTo("nothing []");
+        assertThat(text(load(P))).isEqualTo("term 1 1[a, b, c]");
+        assertThat(text(load(2))).isEqualTo("term 7 []");
+        assertThat(text(load(3))).isEqualTo("nothing []");
     }
 
     @Test
-    void laterEntriesMakeOthersVoid() throws StoreException {
+    void laterWritesTruncateEarlierEntries() throws StoreException {
         write(P, write("term 1", 0, 0, "a", "b", "c", "d"));
         write(P, write("term 2", 0, 1, "B"));
         powerCut();
-        assertThat(text(kept(P))).isEqualTo("term 2 1[a, B]");
+        assertThat(text(load(P))).isEqualTo("term 2 1[a, B]");
 
         write(P, write("term 3", 0, 1));
         powerCut();
-        assertThat(text(kept(P))).isEqualTo("term 3 1[a]");
+        assertThat(text(load(P))).isEqualTo("term 3 1[a]");
 
         write(P, entries(1, 1, "B2", "C2"));
         powerCut();
-        assertThat(text(kept(P))).isEqualTo("term 3 2[B2, C2]");
+        assertThat(text(load(P))).isEqualTo("term 3 2[B2, C2]");
     }
 
     @Test
-    void aGroupThatThisStoreLeftIsForgotten() throws StoreException {
+    void discardedRaftLogIsNotRecovered() throws StoreException {
         write(P, write("term 1", 0, 0, "a", "b"));
         node.loop(P).post(() -> node.store.raftLog().discard(P));
         write(2, write("term 1", 0, 0));
         powerCut();
-        assertThat(text(kept(P))).isEqualTo("nothing []");
+        assertThat(text(load(P))).isEqualTo("nothing []");
     }
 
     private boolean exists(String segment) {
@@ -111,7 +111,7 @@ class RaftLogTest {
     }
 
     @Test
-    void compactionKeepsWhatCountsAndNothingComesBack() throws StoreException {
+    void compactionKeepsLiveEntriesAndRestoresNoTruncatedOnes() throws StoreException {
         write(P, write("term 1", 0, 0, "old 1", "old 2", "old 3"));
         write(P, write("term 2", 0, 1, "new 2"));
         write(2, write("term 1", 0, 0, "a"));
@@ -119,14 +119,14 @@ class RaftLogTest {
         assertThat(disk.content(first)).isNotEmpty();
         for (long index : LongStream.rangeClosed(3, 200).toArray()) {
             write(P, entries(Math.max(0, index - 5), index - 1, "new " + index));
-            node.fillOther(1);
+            node.fillOtherPartitions(1);
         }
         node.environment.runUntil(() -> !exists(first));
 
-        assertThat(text(kept(P))).isEqualTo("term 2 196[new 196, new 197, new 198, new 199, new 200]");
-        assertThat(text(kept(2))).isEqualTo("term 1 1[a]");
+        assertThat(text(load(P))).isEqualTo("term 2 196[new 196, new 197, new 198, new 199, new 200]");
+        assertThat(text(load(2))).isEqualTo("term 1 1[a]");
         powerCut();
-        assertThat(text(kept(P))).isEqualTo("term 2 196[new 196, new 197, new 198, new 199, new 200]");
-        assertThat(text(kept(2))).isEqualTo("term 1 1[a]");
+        assertThat(text(load(P))).isEqualTo("term 2 196[new 196, new 197, new 198, new 199, new 200]");
+        assertThat(text(load(2))).isEqualTo("term 1 1[a]");
     }
 }

@@ -27,7 +27,7 @@ class RecordCacheTest {
     }
 
     @Test
-    void whatWasNotUsedGoesFirstAndTheBoundHolds() {
+    void evictsUnreadRecordsFirstAndStaysWithinLimit() {
         fill(0, 16);
         assertThat(cache.getIfPresent(at(0))).isNotNull();
         fill(16, 17);
@@ -38,7 +38,7 @@ class RecordCacheTest {
     }
 
     @Test
-    void whatIsUsedIsSparedOnce() {
+    void readRecordSurvivesOnlyOneEviction() {
         fill(0, 16);
         assertThat(cache.getIfPresent(at(0))).isNotNull();
         fill(16, 48);
@@ -46,7 +46,7 @@ class RecordCacheTest {
     }
 
     @Test
-    void whatTookThePlaceOfSomethingUsedIsSparedToo() {
+    void replacementOfReadRecordSurvivesEviction() {
         fill(0, 1);
         assertThat(cache.getIfPresent(at(0))).isNotNull();
         cache.replace(at(0), at(1), new byte[RECORD]);
@@ -57,7 +57,7 @@ class RecordCacheTest {
     }
 
     @Test
-    void whatIsTakenOutOrReplacedGivesItsBytesBack() {
+    void invalidatedOrReplacedRecordFreesItsBytes() {
         cache.put(at(1), new byte[RECORD]);
         cache.put(at(1), new byte[10]);
         cache.invalidate(at(2));
@@ -67,14 +67,14 @@ class RecordCacheTest {
     }
 
     @Test
-    void whatIsLargerThanASlabIsNotKept() {
+    void doesNotCacheRecordLargerThanSlab() {
         cache.put(at(1), new byte[BYTES / 8]);
         assertThat(cache.getIfPresent(at(1))).isNull();
         assertThat(cache.bytes()).isZero();
     }
 
     @Test
-    void aCacheOfNoBytesKeepsNothing() {
+    void tinyCacheStaysWithinLimit() {
         for (int bytes = 0; bytes < 200; bytes += 8) {
             RecordCache small = new RecordCache(bytes);
             small.put(at(1), new byte[0]);
@@ -87,7 +87,7 @@ class RecordCacheTest {
      * A hit returns the last record put at that location, and the cache stays within its size limit after every step.
      */
     @Test
-    void answersWhatWasPutOrNothing() {
+    void returnsLastPutRecordOrMisses() {
         SplittableRandom random = new SplittableRandom(5);
         Map<Location, byte[]> put = new HashMap<>();
         int hits = 0;

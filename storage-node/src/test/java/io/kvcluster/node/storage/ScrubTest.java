@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 /** A scrub reads from disk, so it finds damage that the cache hides. */
 class ScrubTest {
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(9));
-    private final List<String> told = new ArrayList<>();
+    private final List<String> reportedCorrupt = new ArrayList<>();
     private SimulatedStore node;
 
     @BeforeEach
     void open() throws StoreException {
-        node = SimulatedStore.opening(disk, new StoreListener() {
+        node = SimulatedStore.openWithListener(disk, new StoreListener() {
             @Override
             public void progress(RecoveryProgress progress) {}
 
@@ -32,7 +32,7 @@ class ScrubTest {
 
             @Override
             public void corruptRecord(int partition, Key key, Location at) {
-                told.add(partition + " " + key);
+                reportedCorrupt.add(partition + " " + key);
             }
 
             @Override
@@ -45,7 +45,7 @@ class ScrubTest {
         return node.await(partition, done -> node.store.scrub(partition, after, limit, done));
     }
 
-    private List<String> whole(int partition, int limit, List<String> corrupt) {
+    private List<String> scrubPartition(int partition, int limit, List<String> corrupt) {
         List<String> found = new ArrayList<>();
         Optional<Key> after = Optional.empty();
         do {
@@ -58,28 +58,28 @@ class ScrubTest {
     }
 
     @Test
-    void itFindsADamagedRecordThatTheCacheStillShows() {
+    void findsDamagedRecordThatIsStillCached() {
         int keys = node.fillSegments(2);
         node.append(0, "in cache", "value");
         Location at = ((Lookup.Found) node.lookup(0, Key.of("in cache"))).at();
-        disk.flip(LogFiles.segment(at.segment()), at.offset() + at.length() - 2L, 3);
+        disk.flipBit(LogFiles.segment(at.segment()), at.offset() + at.length() - 2L, 3);
         assertThat(node.value(0, "in cache")).isEqualTo("value");
 
         List<String> corrupt = new ArrayList<>();
-        assertThat(whole(0, 4, corrupt)).hasSize((keys + 3) / 4).doesNotContain("in cache");
+        assertThat(scrubPartition(0, 4, corrupt)).hasSize((keys + 3) / 4).doesNotContain("in cache");
         assertThat(corrupt).containsExactly("in cache");
-        assertThat(told).containsExactly("0 in cache");
-        assertThat(whole(1, 1_000, corrupt)).hasSize((keys + 2) / 4);
+        assertThat(reportedCorrupt).containsExactly("0 in cache");
+        assertThat(scrubPartition(1, 1_000, corrupt)).hasSize((keys + 2) / 4);
         assertThat(corrupt).hasSize(1);
     }
 
     @Test
-    void anEmptyPartitionIsThroughAtOnce() {
+    void emptyPartitionCompletesInOneSlice() {
         assertThat(slice(3, Optional.empty(), 10)).isEqualTo(new Scrub.Slice(List.of(), List.of(), Optional.empty()));
     }
 
     @Test
-    void recordsThatCompactionMovesMeanwhileAreReadWhereTheyLieThen() {
+    void followsRecordsRelocatedByConcurrentCompaction() {
         int keys = node.fillSegments(2);
         for (int version = 0; version < 8; version++) {
             for (int key = 0; key < keys; key += key % 5 == 0 ? 2 : 1) {
@@ -101,14 +101,14 @@ class ScrubTest {
     }
 
     @Test
-    void aRepairedRecordIsWholeAgain() {
+    void overwrittenDamagedRecordIsIntact() {
         node.append(2, "k", "1");
         Location at = ((Lookup.Found) node.lookup(2, Key.of("k"))).at();
-        disk.flip(LogFiles.segment(at.segment()), at.offset() + 40L, 3);
+        disk.flipBit(LogFiles.segment(at.segment()), at.offset() + 40L, 3);
         List<String> corrupt = new ArrayList<>();
-        assertThat(whole(2, 10, corrupt)).isEmpty();
+        assertThat(scrubPartition(2, 10, corrupt)).isEmpty();
         node.append(2, "k", "2");
-        assertThat(whole(2, 10, new ArrayList<>())).containsExactly("k");
+        assertThat(scrubPartition(2, 10, new ArrayList<>())).containsExactly("k");
         assertThat(corrupt).containsExactly("k");
     }
 }

@@ -31,8 +31,8 @@ class ShardReadsTest {
     }
 
     @Test
-    void aPartitionThatNobodyReadsHereLeavesTheCacheToOthersUntilItsFirstRead() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void stopsCachingWritesOfUnreadPartitionUntilNextRead() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         write(node, 0, 1);
         assertThat(hits(node, 0, 1)).as("a new store caches writes").isEqualTo(KEYS);
         for (int version = 2; version <= 10; version++) {

@@ -81,7 +81,7 @@ final class SimulatedStore {
     }
 
     /** Opens the store with the given compaction retention rule, which may be deliberately faulty. */
-    static SimulatedStore ready(long seed, Disk disk, String bootId, StoreConfig config, RetentionRule.Factory rule)
+    static SimulatedStore openReady(long seed, Disk disk, String bootId, StoreConfig config, RetentionRule.Factory rule)
             throws StoreException {
         SimulatedStore opened = new SimulatedStore(seed, disk, bootId);
         opened.store =
@@ -90,12 +90,12 @@ final class SimulatedStore {
         return opened;
     }
 
-    static SimulatedStore opening(Disk disk, StoreListener listener) throws StoreException {
-        return opening(disk, listener, 0);
+    static SimulatedStore openWithListener(Disk disk, StoreListener listener) throws StoreException {
+        return openWithListener(disk, listener, 0);
     }
 
     /** @param nanos clock reading at which the store is opened */
-    static SimulatedStore opening(Disk disk, StoreListener listener, long nanos) throws StoreException {
+    static SimulatedStore openWithListener(Disk disk, StoreListener listener, long nanos) throws StoreException {
         SimulatedStore opened = new SimulatedStore(1, disk, "boot");
         opened.environment.runFor(nanos);
         opened.store = Store.open(
@@ -104,15 +104,15 @@ final class SimulatedStore {
     }
 
     /** Opens the store and waits until every partition is available. */
-    static SimulatedStore ready(Disk disk) throws StoreException {
-        return ready(disk, IndexFactory.heap());
+    static SimulatedStore openReady(Disk disk) throws StoreException {
+        return openReady(disk, IndexFactory.heap());
     }
 
-    static SimulatedStore ready(Disk disk, IndexFactory indexes) throws StoreException {
-        return ready(1, disk, indexes);
+    static SimulatedStore openReady(Disk disk, IndexFactory indexes) throws StoreException {
+        return openReady(1, disk, indexes);
     }
 
-    static SimulatedStore ready(long seed, Disk disk, IndexFactory indexes) throws StoreException {
+    static SimulatedStore openReady(long seed, Disk disk, IndexFactory indexes) throws StoreException {
         SimulatedStore opened = open(seed, disk, "boot", config(new Durability.Fsync()), indexes);
         opened.awaitReady();
         return opened;
@@ -134,7 +134,7 @@ final class SimulatedStore {
     }
 
     /** Appends to partitions other than 0 until the log has grown by the given number of segments. */
-    void fillOther(int segments) {
+    void fillOtherPartitions(int segments) {
         int wanted = segments() + segments;
         for (int i = 0; segments() < wanted; i++) {
             append(1 + i % 3, "filler-" + i, value(i));
@@ -161,7 +161,7 @@ final class SimulatedStore {
     }
 
     /** Posts the task to the partition's loop and runs the simulation until the task has run. */
-    void on(int partition, Runnable task) {
+    void runOnLoop(int partition, Runnable task) {
         boolean[] ran = {false};
         loop(partition).post(() -> {
             task.run();
@@ -172,7 +172,7 @@ final class SimulatedStore {
 
     <T> T await(int partition, Consumer<Consumer<T>> ask) {
         AtomicReference<T> answer = new AtomicReference<>();
-        on(partition, () -> ask.accept(answer::set));
+        runOnLoop(partition, () -> ask.accept(answer::set));
         environment.runUntil(() -> answer.get() != null);
         return answer.get();
     }

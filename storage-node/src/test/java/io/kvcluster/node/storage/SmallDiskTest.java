@@ -16,7 +16,7 @@ class SmallDiskTest {
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(5));
 
     @Test
-    void aVolumeOf256MiBTakesDataAndIsNotFullFromItsBeginning() throws Exception {
+    void volumeOf256MiBAcceptsWrites() throws Exception {
         disk.capacity(VOLUME_BYTES);
         StoreConfig usual = StoreConfig.of(4, new Durability.Fsync(), 1 << 20, 1);
         SimulatedStore node = SimulatedStore.open(1, disk, "boot", usual.forDiskSize(disk.totalBytes()));
@@ -31,13 +31,13 @@ class SmallDiskTest {
     }
 
     @Test
-    void largerDisksKeepTheirSegments() {
+    void largeDiskKeepsDefaultConfiguration() {
         StoreConfig usual = StoreConfig.of(4, new Durability.Fsync(), 1 << 20, 1);
         assertThat(usual.forDiskSize(1L << 30)).isEqualTo(usual);
     }
 
     @Test
-    void theSegmentThatASmallerDiskBeganEndsWhereItEnds() throws Exception {
+    void existingSegmentDoesNotGrowWhenSegmentSizeIncreases() throws Exception {
         StoreConfig small = SimulatedStore.config(new Durability.Fsync());
         SimulatedStore first = SimulatedStore.open(1, disk, "boot", small);
         first.awaitReady();

@@ -40,7 +40,7 @@ public final class StoreBench {
     private static final int META_BYTES = 48;
     private static final int OUTSTANDING = 200;
     /** Limit on outstanding writes when the store cannot sustain the requested rate. */
-    private static final int MOST_OUTSTANDING = 20_000;
+    private static final int MAX_OUTSTANDING = 20_000;
 
     private final Path directory;
     private final Fsyncs fsyncs = new Fsyncs();
@@ -321,19 +321,19 @@ public final class StoreBench {
         }
         CompactionReport before = store.report().compaction();
         long appendedBefore = store.report().log().appendedBytes();
-        Watch watch = new Watch();
+        Sampler watch = new Sampler();
         Latencies[] latencies =
                 IntStream.range(0, LOOPS).mapToObj(i -> new Latencies()).toArray(Latencies[]::new);
         long warmUp = sent;
         long began = System.nanoTime();
         long end = began + TimeUnit.SECONDS.toNanos(seconds);
         for (long now = began; now < end; now = System.nanoTime()) {
-            watch.look(now);
+            watch.sample(now);
             if (rate > 0 && (now - began) * rate < (sent - warmUp) * 1_000_000_000L) {
                 LockSupport.parkNanos(100_000);
                 continue;
             }
-            waitUntilLessThan(rate == 0 ? OUTSTANDING : MOST_OUTSTANDING, sent, durable);
+            waitUntilLessThan(rate == 0 ? OUTSTANDING : MAX_OUTSTANDING, sent, durable);
             long intended = rate == 0 ? System.nanoTime() : began + (sent - warmUp) * 1_000_000_000L / rate;
             int key = random.nextInt(keys);
             write(key, value, () -> {
@@ -363,8 +363,8 @@ public final class StoreBench {
     }
 
     /** Samples space amplification once per second and prints details of each second that had a slow write. */
-    private final class Watch {
-        private static final long TELL_NANOS = 50_000_000;
+    private final class Sampler {
+        private static final long SLOW_WRITE_NANOS = 50_000_000;
 
         private final AtomicLong longest = new AtomicLong();
         private final long began = System.nanoTime();
@@ -374,7 +374,7 @@ public final class StoreBench {
         private double worst;
         private int samples;
 
-        private void look(long now) {
+        private void sample(long now) {
             if (now < next) {
                 return;
             }
@@ -389,7 +389,7 @@ public final class StoreBench {
             samples++;
             long write = longest.getAndSet(0);
             long fsync = fsyncs.longest.getAndSet(0);
-            if (write > TELL_NANOS) {
+            if (write > SLOW_WRITE_NANOS) {
                 print(
                         "  second %d: longest write %.0f ms, longest fsync %.0f ms, log by live %.2f, %+d segments, %d rounds, %.1f MB appended, %.1f MB of them copies",
                         (now - began) / 1_000_000_000,

@@ -27,25 +27,26 @@ class StoreCompactionTest {
 
     @BeforeEach
     void openEmpty() throws StoreException {
-        node = SimulatedStore.ready(disk);
+        node = SimulatedStore.openReady(disk);
     }
 
-    private void seconds(int seconds) {
+    private void runForSeconds(int seconds) {
         node.environment.runFor(seconds * 1_000_000_000L);
     }
 
     private void kill() throws StoreException {
-        disk.processEnded();
-        node = SimulatedStore.ready(disk);
+        disk.onProcessExit();
+        node = SimulatedStore.openReady(disk);
     }
 
-    private Location at(int partition, String key) {
+    private Location locationOf(int partition, String key) {
         return ((Lookup.Found) node.lookup(partition, Key.of(key))).at();
     }
 
-    private boolean forget(int partition, String key) {
+    private boolean removeFromIndex(int partition, String key) {
         return node.await(
-                partition, done -> done.accept(node.store.removeFromIndex(partition, Key.of(key), at(partition, key))));
+                partition,
+                done -> done.accept(node.store.removeFromIndex(partition, Key.of(key), locationOf(partition, key))));
     }
 
     private long logBytes() {
@@ -64,14 +65,14 @@ class StoreCompactionTest {
                 assertThat(node.append(key % 4, "key-" + key, SimulatedStore.value(key * 1_000 + version)))
                         .isInstanceOf(AppendResult.Durable.class);
             }
-            seconds(1);
+            runForSeconds(1);
         }
     }
 
     @Test
-    void underOverwritesTheLogStaysWithinTwiceWhatIsLiveAndEveryValueIsThere() throws StoreException {
+    void overwritesKeepLogWithinTwiceLiveBytesAndLoseNothing() throws StoreException {
         overwrite(100, 20);
-        seconds(5);
+        runForSeconds(5);
 
         assertThat(logBytes() - 2L * SimulatedStore.SEGMENT_BYTES).isLessThanOrEqualTo(2 * liveBytes());
         assertThat(node.segments()).isEqualTo(node.store.report().log().segments());
@@ -91,7 +92,7 @@ class StoreCompactionTest {
 
     /** The writes need six times the base compaction rate. Compaction must speed up before the log grows too large. */
     @Test
-    void thePaceFollowsTheRateOfWrites() throws StoreException {
+    void compactionRateFollowsWriteRate() throws StoreException {
         int keys = 600;
         StoreConfig slow = SimulatedStore.config(new Durability.Fsync(), new CompactionBounds(50, 512 << 10));
         disk = new SimulatedDisk(new SplittableRandom(23));
@@ -113,18 +114,18 @@ class StoreCompactionTest {
     }
 
     @Test
-    void deletingEverythingGivesBackAllButTheLastSegments() throws StoreException {
+    void deletingAllKeysReclaimsAllButLastSegments() throws StoreException {
         overwrite(100, 2);
         for (int key = 0; key < 100; key++) {
             node.append(key % 4, "key-" + key, "tombstone");
         }
         for (int key = 0; key < 100; key++) {
-            assertThat(forget(key % 4, "key-" + key)).isTrue();
+            assertThat(removeFromIndex(key % 4, "key-" + key)).isTrue();
         }
-        node.fillOther(1);
-        seconds(10);
-        node.fillOther(1);
-        seconds(10);
+        node.fillOtherPartitions(1);
+        runForSeconds(10);
+        node.fillOtherPartitions(1);
+        runForSeconds(10);
 
         assertThat(node.segments()).isLessThanOrEqualTo(4);
         kill();
@@ -134,18 +135,18 @@ class StoreCompactionTest {
     }
 
     @Test
-    void aForgottenTombstoneStaysInTheLogWhileAColdSegmentHoldsWhatItHides() throws StoreException {
+    void retainsCollectedTombstoneWhileColdSegmentHoldsOlderValue() throws StoreException {
         node.append(0, "deleted", "old value");
         int cold = node.fillSegments(3);
-        assertThat(at(0, "key-0").segment()).isEqualTo(1);
+        assertThat(locationOf(0, "key-0").segment()).isEqualTo(1);
         node.append(0, "deleted", "tombstone");
-        int tombstoneAt = at(0, "deleted").segment();
-        forget(0, "deleted");
+        int tombstoneAt = locationOf(0, "deleted").segment();
+        removeFromIndex(0, "deleted");
         for (int i = 0; i < 6; i++) {
             for (int version = 0; version < 30; version++) {
                 node.append(1, "hot", SimulatedStore.value(version));
             }
-            seconds(3);
+            runForSeconds(3);
         }
 
         assertThat(node.store.report().compaction().rounds()).isPositive();
@@ -163,17 +164,17 @@ class StoreCompactionTest {
     }
 
     @Test
-    void aDropStaysWhileASegmentHoldsWhatItHidesAndGoesAfterwards() throws StoreException {
+    void retainsPartitionDropWhileSegmentHoldsDroppedRecords() throws StoreException {
         for (int i = 0; i < 20; i++) {
             node.append(i == 7 ? 2 : 0, "key-" + i, SimulatedStore.value(i));
         }
-        node.fillOther(1);
+        node.fillOtherPartitions(1);
         assertThat(node.drop(2)).isInstanceOf(AppendResult.Durable.class);
         for (int i = 0; i < 8; i++) {
             for (int version = 0; version < 30; version++) {
                 node.append(1, "hot", SimulatedStore.value(version));
             }
-            seconds(3);
+            runForSeconds(3);
         }
         assertThat(disk.exists(LogFiles.segment(1))).isTrue();
         kill();
@@ -183,7 +184,7 @@ class StoreCompactionTest {
     }
 
     @Test
-    void hintsAreCarriedOnAndWhatIsDoneStaysDone() throws StoreException {
+    void relocatesPendingHintsButNotAcknowledgedOnes() throws StoreException {
         HintLog.AppendResult[] results = new HintLog.AppendResult[4];
         for (int i = 0; i < 4; i++) {
             int at = i;
@@ -198,7 +199,7 @@ class StoreCompactionTest {
             for (int version = 0; version < 30; version++) {
                 node.append(1, "hot", SimulatedStore.value(version));
             }
-            seconds(3);
+            runForSeconds(3);
         }
         assertThat(disk.exists(LogFiles.segment(1))).isFalse();
         for (int restart = 0; restart < 2; restart++) {
@@ -215,7 +216,7 @@ class StoreCompactionTest {
     }
 
     @Test
-    void aFullDiskServesAgainByItselfWhenOverwritesLeftSomethingToGiveBack() throws StoreException {
+    void recoversFromFullDiskByCompactingOverwrittenRecords() throws StoreException {
         StoreConfig config = SimulatedStore.config(new Durability.Fsync());
         disk.capacity(disk.totalBytes() - disk.freeBytes() + config.log().reserveBytes() + 8L * config.segmentBytes());
         int refused = 0;
@@ -227,26 +228,26 @@ class StoreCompactionTest {
             } else {
                 assertThat(result).isEqualTo(new AppendResult.Refused(Refusal.DISK_FULL));
                 refused++;
-                seconds(2);
+                runForSeconds(2);
                 assertThat(refused).as("writes are served again").isLessThan(300);
             }
         }
         assertThat(refused).isPositive();
         assertThat(disk.freeBytes()).isPositive();
-        disk.processEnded();
-        node = SimulatedStore.ready(disk);
+        disk.onProcessExit();
+        node = SimulatedStore.openReady(disk);
         assertThat(node.store.report().suspectPartitions()).isZero();
     }
 
     @Test
-    void aLiveRecordThatCannotBeReadKeepsItsSegmentAndIsNamed() throws Exception {
+    void keepsSegmentOfUnreadableLiveRecordAndReportsCorruption() throws Exception {
         node.append(0, "damaged", SimulatedStore.value(1));
-        Location damaged = at(0, "damaged");
+        Location damaged = locationOf(0, "damaged");
         for (int version = 0; version < 60; version++) {
             node.append(1, "hot", SimulatedStore.value(version));
         }
-        disk.flip(LogFiles.segment(1), damaged.offset() + 200L, 1);
-        seconds(5);
+        disk.flipBit(LogFiles.segment(1), damaged.offset() + 200L, 1);
+        runForSeconds(5);
         assertThat(disk.exists(LogFiles.segment(1))).isTrue();
         assertThat(node.store.report().corruptReads()).isPositive();
         assertThat(node.store.report().compaction().aborted()).isPositive();
@@ -256,7 +257,7 @@ class StoreCompactionTest {
                 .isEqualTo("corrupt");
 
         node.append(0, "damaged", "repaired");
-        seconds(130);
+        runForSeconds(130);
         assertThat(disk.exists(LogFiles.segment(1))).isFalse();
         assertThat(node.value(0, "damaged")).isEqualTo("repaired");
     }
@@ -264,21 +265,21 @@ class StoreCompactionTest {
     // --- randomized restarts and power cuts ---
 
     @Test
-    void nothingIsLostOrResurrectedThroughManyLivesAndPowerCuts() {
+    void nothingIsLostOrResurrectedAcrossRestartsAndPowerCuts() {
         int cuts = 0;
         long removed = 0;
         for (int seed = 0; cuts < 200; seed++) {
             CompactionRun run = new CompactionRun(seed, ShadowRetentionRule::new);
-            assertThat(run.until(12)).as("seed %d", seed).isEmpty();
+            assertThat(run.runUntilStarts(12)).as("seed %d", seed).isEmpty();
             cuts += run.cuts();
             removed += run.segmentsRemoved();
         }
         assertThat(removed).as("segments that were compacted").isGreaterThan(200);
     }
 
-    private static boolean caught(RetentionRule.Factory rule, int seeds) {
+    private static boolean findsViolation(RetentionRule.Factory rule, int seeds) {
         for (int seed = 0; seed < seeds; seed++) {
-            Optional<String> found = new CompactionRun(seed, rule).until(12);
+            Optional<String> found = new CompactionRun(seed, rule).runUntilStarts(12);
             if (found.isPresent()) {
                 return true;
             }
@@ -287,27 +288,28 @@ class StoreCompactionTest {
     }
 
     /** A faulty retention rule that never retains records, or never retains partition drops. */
-    private record Wrong(RetentionRule right, boolean records, boolean drops) implements RetentionRule {
+    private record FaultyRetentionRule(RetentionRule delegate, boolean skipRecords, boolean skipDrops)
+            implements RetentionRule {
         @Override
         public boolean mustRetain(Candidate record, long dropped) {
-            return !records && right.mustRetain(record, dropped);
+            return !skipRecords && delegate.mustRetain(record, dropped);
         }
 
         @Override
         public boolean mustRetainDrop(int partition, long lsn) {
-            return !drops && right.mustRetainDrop(partition, lsn);
+            return !skipDrops && delegate.mustRetainDrop(partition, lsn);
         }
     }
 
     @Test
     void aTombstoneThatLeavesTheLogTooEarlyIsCaught() {
-        assertThat(caught(others -> new Wrong(new ShadowRetentionRule(others), true, false), 60))
+        assertThat(findsViolation(others -> new FaultyRetentionRule(new ShadowRetentionRule(others), true, false), 60))
                 .isTrue();
     }
 
     @Test
     void aDropThatLeavesTheLogTooEarlyIsCaught() {
-        assertThat(caught(others -> new Wrong(new ShadowRetentionRule(others), false, true), 60))
+        assertThat(findsViolation(others -> new FaultyRetentionRule(new ShadowRetentionRule(others), false, true), 60))
                 .isTrue();
     }
 
@@ -315,9 +317,9 @@ class StoreCompactionTest {
      * Returns the number of acknowledged keys that are lost when the power fails after compaction has removed segments.
      * If {@code lying} is set, fsyncs of the log have no effect during the compaction.
      */
-    private int lost(boolean lying, int seed) throws StoreException {
+    private int countLostKeys(boolean lying, int seed) throws StoreException {
         disk = new SimulatedDisk(new SplittableRandom(seed));
-        node = SimulatedStore.ready(disk);
+        node = SimulatedStore.openReady(disk);
         int cold = node.fillSegments(2);
         for (int version = 0; version < 40; version++) {
             for (int key = 1; key < cold; key += key % 7 == 5 ? 2 : 1) {
@@ -330,10 +332,10 @@ class StoreCompactionTest {
         if (lying) {
             disk.ignoreForceOf(LogFiles.DIRECTORY + "/");
         }
-        seconds(4);
+        runForSeconds(4);
         assertThat(node.store.report().compaction().rounds()).isPositive();
         disk = disk.afterPowerCut();
-        node = SimulatedStore.ready(disk);
+        node = SimulatedStore.openReady(disk);
         int lost = 0;
         for (int key = 0; key < cold; key++) {
             lost += node.value(key % 4, "key-" + key).equals(SimulatedStore.value(key)) ? 0 : 1;
@@ -345,8 +347,8 @@ class StoreCompactionTest {
     void aSegmentThatIsRemovedBeforeItsCopiesAreDurableIsCaught() throws StoreException {
         int withLies = 0;
         for (int seed = 0; seed < 30; seed++) {
-            assertThat(lost(false, seed)).as("seed %d", seed).isZero();
-            withLies += lost(true, seed);
+            assertThat(countLostKeys(false, seed)).as("seed %d", seed).isZero();
+            withLies += countLostKeys(true, seed);
         }
         assertThat(withLies).isPositive();
     }

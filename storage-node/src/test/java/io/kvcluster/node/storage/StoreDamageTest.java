@@ -27,18 +27,18 @@ class StoreDamageTest {
 
     @BeforeEach
     void openEmpty() throws StoreException {
-        node = SimulatedStore.ready(disk);
+        node = SimulatedStore.openReady(disk);
     }
 
     private void kill() throws StoreException {
-        disk.processEnded();
-        node = SimulatedStore.ready(disk);
+        disk.onProcessExit();
+        node = SimulatedStore.openReady(disk);
     }
 
-    private void restartInOrder() throws StoreException {
+    private void restartGracefully() throws StoreException {
         node.close();
-        disk.processEnded();
-        node = SimulatedStore.ready(disk);
+        disk.onProcessExit();
+        node = SimulatedStore.openReady(disk);
     }
 
     private Location locationOf(int key) {
@@ -49,7 +49,7 @@ class StoreDamageTest {
     /** Flips a bit in the key's value. */
     private void damage(int key) {
         Location at = locationOf(key);
-        disk.flip(LogFiles.segment(at.segment()), at.offset() + at.length() - 3L, 5);
+        disk.flipBit(LogFiles.segment(at.segment()), at.offset() + at.length() - 3L, 5);
     }
 
     private int suspects() {
@@ -61,7 +61,7 @@ class StoreDamageTest {
         node.append(0, "kept", "1");
         node.append(1, "torn", "2");
         Location torn = ((Lookup.Found) node.lookup(1, Key.of("torn"))).at();
-        disk.flip(LogFiles.segment(torn.segment()), torn.offset() + 8L, 0);
+        disk.flipBit(LogFiles.segment(torn.segment()), torn.offset() + 8L, 0);
 
         kill();
 
@@ -81,7 +81,7 @@ class StoreDamageTest {
         });
         node.environment.runUntil(() -> results[1] != null);
         Location torn = ((Lookup.Found) node.lookup(0, Key.of("torn"))).at();
-        disk.flip(LogFiles.segment(torn.segment()), torn.offset(), 0);
+        disk.flipBit(LogFiles.segment(torn.segment()), torn.offset(), 0);
 
         kill();
 
@@ -91,7 +91,7 @@ class StoreDamageTest {
     }
 
     @Test
-    void anIdleLogSaysWithinAHundredMillisecondsThatItsLastGroupIsDurable() throws StoreException {
+    void idleLogRecordsDurableLsnWithin100Millis() throws StoreException {
         node.append(0, "key-0", "0");
         node.environment.runFor(100_000_000);
         damage(0);
@@ -140,9 +140,9 @@ class StoreDamageTest {
     }
 
     @Test
-    void aDamagedIndexFileIsNotBelievedAndTheSegmentIsRead() throws StoreException {
+    void scansSegmentWhenItsIndexFileIsDamaged() throws StoreException {
         int keys = node.fillSegments(3);
-        disk.flip(LogFiles.index(1), 200, 1);
+        disk.flipBit(LogFiles.index(1), 200, 1);
 
         kill();
 
@@ -153,12 +153,12 @@ class StoreDamageTest {
     }
 
     @Test
-    void suspicionOutlivesRestartsUntilItIsEndedAndDoesNotComeBackForTheSameDamage() throws Exception {
+    void suspectMarkSurvivesRestartsAndStaysClearedForSameDamage() throws Exception {
         node.fillSegments(3);
         damage(0);
         disk.delete(LogFiles.index(1));
         kill();
-        restartInOrder();
+        restartGracefully();
         assertThat(suspects()).isEqualTo(4);
 
         boolean[] saved = {false};
@@ -170,7 +170,7 @@ class StoreDamageTest {
         }
         assertThat(suspect).containsExactly(true, true, false, true);
 
-        restartInOrder();
+        restartGracefully();
         kill();
         assertThat(suspects()).isEqualTo(3);
         assertThat(node.store.isSuspect(2)).isFalse();
@@ -179,7 +179,7 @@ class StoreDamageTest {
     @Test
     void aDamagedHeaderOfASealedSegmentMakesAllPartitionsSuspectAndKeepsItsRecords() throws StoreException {
         int keys = node.fillSegments(3);
-        disk.flip(LogFiles.segment(2), 20, 3);
+        disk.flipBit(LogFiles.segment(2), 20, 3);
 
         kill();
 
@@ -192,7 +192,7 @@ class StoreDamageTest {
     @Test
     void aDamagedHeaderOfTheLastSegmentMakesAllPartitionsSuspectAndKeepsItsRecords() throws StoreException {
         int keys = node.fillSegments(3);
-        disk.flip(LogFiles.segment(3), 20, 3);
+        disk.flipBit(LogFiles.segment(3), 20, 3);
 
         kill();
 
@@ -225,7 +225,7 @@ class StoreDamageTest {
     }
 
     @Test
-    void aSegmentThatWasShortenedByOthersMakesAllPartitionsSuspect() throws Exception {
+    void aTruncatedSegmentMakesAllPartitionsSuspect() throws Exception {
         node.fillSegments(3);
         disk.delete(LogFiles.index(1));
         byte[] content = disk.content(LogFiles.segment(1));
@@ -239,7 +239,7 @@ class StoreDamageTest {
 
     /** Compaction removes the segment and records the last LSN that was assigned. */
     @Test
-    void afterASegmentInWhichNothingIsValidRecordsGetTheNextNumbers() throws Exception {
+    void lsnsContinueAfterCompactionRemovesFullyInvalidSegment() throws Exception {
         node.fillSegments(4);
         disk.overwrite(LogFiles.segment(2), new byte[disk.content(LogFiles.segment(2)).length]);
         disk.delete(LogFiles.index(2));
@@ -254,7 +254,7 @@ class StoreDamageTest {
                         .filter(name -> LogFiles.isSegment(name))
                         .max(String::compareTo)
                         .orElseThrow();
-        disk.flip(active, 10, 1);
+        disk.flipBit(active, 10, 1);
         kill();
 
         AppendResult.Durable next = (AppendResult.Durable) node.append(0, "next", "2");
@@ -264,21 +264,21 @@ class StoreDamageTest {
     }
 
     @Test
-    void damageOfTheActiveSegmentAfterAnOrderlyEndIsFoundAtTheNextStart() throws StoreException {
+    void detectsActiveSegmentDamageAfterGracefulShutdown() throws StoreException {
         node.append(0, "key-0", "0");
         node.environment.runFor(IDLE_NANOS);
         damage(0);
         node.close();
-        disk.processEnded();
+        disk.onProcessExit();
 
-        node = SimulatedStore.ready(disk);
+        node = SimulatedStore.openReady(disk);
 
         assertThat(node.store.recovery().clean()).isFalse();
         assertThat(suspects()).isEqualTo(4);
     }
 
     @Test
-    void damageThatTheWritingOfAIndexFileFindsMakesAllPartitionsSuspectAtOnce() throws StoreException {
+    void damageFoundWhileWritingIndexFileMakesAllPartitionsSuspect() throws StoreException {
         node.append(0, "key-0", "0");
         damage(0);
 
@@ -290,12 +290,12 @@ class StoreDamageTest {
     }
 
     @Test
-    void aRecordAtAnotherPlaceThanTheIndexSaysIsCorruptNotAnotherKeysValue() throws StoreException {
+    void readAtWrongLocationNeverReturnsAnotherKeysValue() throws StoreException {
         node.append(0, "a", "1");
         node.append(0, "b", "2");
         node.append(1, "a", "3");
-        disk.processEnded();
-        node = SimulatedStore.ready(disk); // The restart empties the cache.
+        disk.onProcessExit();
+        node = SimulatedStore.openReady(disk); // The restart empties the cache.
         Location b = ((Lookup.Found) node.lookup(0, Key.of("b"))).at();
         Location other = ((Lookup.Found) node.lookup(1, Key.of("a"))).at();
 

@@ -33,7 +33,7 @@ class StoreDiskTest {
 
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(11));
 
-    private static void seconds(SimulatedStore node, int seconds) {
+    private static void runForSeconds(SimulatedStore node, int seconds) {
         node.environment.runFor(TimeUnit.SECONDS.toNanos(seconds));
     }
 
@@ -42,12 +42,12 @@ class StoreDiskTest {
     }
 
     @Test
-    void aFullDiskRefusesWritesGoesOnReadingAndServesAgainByItselfWhenThereIsSpace() throws StoreException {
+    void fullDiskRefusesWritesServesReadsAndRecoversWhenSpaceIsFreed() throws StoreException {
         StoreConfig config = SimulatedStore.config(new Durability.Fsync());
-        SimulatedStore node = SimulatedStore.ready(disk);
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.append(0, "before", "1");
         disk.capacity(used() + config.log().reserveBytes() - 1);
-        seconds(node, 2);
+        runForSeconds(node, 2);
 
         assertThat(node.append(0, "refused", "2")).isEqualTo(FULL);
         assertThat(node.value(0, "before")).isEqualTo("1");
@@ -55,14 +55,14 @@ class StoreDiskTest {
         assertThat(node.store.report().log().diskFull()).isTrue();
 
         disk.capacity(used() + config.log().reserveBytes());
-        seconds(node, 2);
+        runForSeconds(node, 2);
         assertThat(node.append(0, "after", "3")).isInstanceOf(AppendResult.Durable.class);
         assertThat(node.store.report().log().diskFull()).isFalse();
     }
 
     @Test
-    void aDiskThatFillsUpWhileWritesWaitForANewSegmentRefusesThemAndForgetsNothing() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void fullDiskAtSegmentRolloverRefusesWritesAndLosesNothing() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         StoreConfig config = SimulatedStore.config(new Durability.Fsync());
         disk.capacity(used() + config.log().reserveBytes() + config.segmentBytes());
         List<Integer> acknowledged = new ArrayList<>();
@@ -77,15 +77,15 @@ class StoreDiskTest {
 
         // Neither graceful shutdown nor startup needs space beyond the reserve.
         node.close();
-        disk.processEnded();
-        node = SimulatedStore.ready(disk);
+        disk.onProcessExit();
+        node = SimulatedStore.openReady(disk);
         assertThat(node.store.recovery().clean()).isTrue();
         for (int key : acknowledged) {
             assertThat(node.value(key % 4, "key-" + key)).isEqualTo(SimulatedStore.value(key));
         }
         assertThat(node.append(0, "more", "1")).isEqualTo(FULL);
         disk.capacity(Long.MAX_VALUE / 4);
-        seconds(node, 3);
+        runForSeconds(node, 3);
         assertThat(node.append(0, "more", "1")).isInstanceOf(AppendResult.Durable.class);
     }
 
@@ -94,8 +94,8 @@ class StoreDiskTest {
      * its later contexts would cover a write that it does not hold.
      */
     @Test
-    void aStoreThatRefusedWhatItHadTakenGoesOnAsANewActorAlsoAfterAnOrderlyEnd() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void refusingAcceptedWritesIncrementsIncarnationDespiteGracefulShutdown() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         SimulatedStore first = node;
         StoreConfig config = SimulatedStore.config(new Durability.Fsync());
         List<AppendResult> later = new ArrayList<>();
@@ -103,7 +103,7 @@ class StoreDiskTest {
             int from = round * 400;
             int[] open = {400};
             disk.capacity(Long.MAX_VALUE / 4);
-            seconds(node, 2);
+            runForSeconds(node, 2);
             first.loop(0).post(() -> {
                 boolean[] given = {false};
                 for (int key = from; key < from + 400; key++) {
@@ -122,21 +122,22 @@ class StoreDiskTest {
         }
         assertThat(later).contains(FULL);
         disk.capacity(Long.MAX_VALUE / 4);
-        seconds(node, 2);
+        runForSeconds(node, 2);
         node.close();
-        disk.processEnded();
+        disk.onProcessExit();
 
-        node = SimulatedStore.ready(disk);
+        node = SimulatedStore.openReady(disk);
         assertThat(node.store.recovery().clean()).isTrue();
         assertThat(node.store.identity().incarnation()).isEqualTo(2);
         node.close();
-        disk.processEnded();
-        assertThat(SimulatedStore.ready(disk).store.identity().incarnation()).isEqualTo(2);
+        disk.onProcessExit();
+        assertThat(SimulatedStore.openReady(disk).store.identity().incarnation())
+                .isEqualTo(2);
     }
 
     @Test
-    void aReservationWaitsWhileTheDiskIsFullAndIsMadeWhenThereIsSpace() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void hlcReservationWaitsForDiskSpace() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.fillSegments(2);
         disk.capacity(used());
         AppendResult result = node.append(0, "a", "x".repeat(900));
@@ -153,16 +154,16 @@ class StoreDiskTest {
         disk.capacity(Long.MAX_VALUE / 4);
         reserved[0] = false;
         node.environment.runUntil(() -> reserved[0]);
-        seconds(node, 3);
+        runForSeconds(node, 3);
 
         node.close();
-        disk.processEnded();
-        assertThat(SimulatedStore.ready(disk).store.hlcFloor()).isEqualTo(last);
+        disk.onProcessExit();
+        assertThat(SimulatedStore.openReady(disk).store.hlcFloor()).isEqualTo(last);
     }
 
     @Test
-    void anFsyncErrorEndsTheProcessWithCode74AndAcknowledgesNothing() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void fsyncErrorExitsWithCode74AndAcknowledgesNothing() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.append(0, "a", "1");
         List<AppendResult> results = new ArrayList<>();
         disk.failForce("log/");
@@ -184,8 +185,8 @@ class StoreDiskTest {
     }
 
     @Test
-    void aFullDiskIsLeftByDeleting() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void deletesSucceedOnFullDiskAndFreeSpace() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         StoreConfig config = SimulatedStore.config(new Durability.Fsync());
         disk.capacity(used() + config.log().reserveBytes() + 6L * config.segmentBytes());
         int keys = 0;
@@ -202,21 +203,21 @@ class StoreDiskTest {
                         .isInstanceOf(AppendResult.Durable.class);
             }
         }
-        seconds(node, 60);
+        runForSeconds(node, 60);
         assertThat(put(node, 0, "more", new byte[900], 1)).isInstanceOf(AppendResult.Durable.class);
         assertThat(node.store.report().log().diskFull()).isFalse();
     }
 
     @Test
     void aPartitionCanBeDroppedFromAFullDisk() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+        SimulatedStore node = SimulatedStore.openReady(disk);
         StoreConfig config = SimulatedStore.config(new Durability.Fsync());
         disk.capacity(used() + config.log().reserveBytes() + 4L * config.segmentBytes());
         for (int key = 0; put(node, 1, "key-" + key, new byte[900], 1 + key) instanceof AppendResult.Durable; key++) {}
         disk.capacity(used() + config.log().reserveBytes() - 1);
-        seconds(node, 2);
+        runForSeconds(node, 2);
         assertThat(node.drop(1)).isInstanceOf(AppendResult.Durable.class);
-        seconds(node, 60);
+        runForSeconds(node, 60);
         assertThat(put(node, 0, "more", new byte[900], 1)).isInstanceOf(AppendResult.Durable.class);
     }
 
@@ -225,17 +226,17 @@ class StoreDiskTest {
      * success, so no acknowledgement may depend on one.
      */
     @Test
-    void aDiskThatIsFullOnlyAtTheFsyncIsNotBroken() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void diskFullAtFsyncIsNotADiskFailure() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         for (int i = 0; i < 6; i++) {
             node.append(i % 4, "before-" + i, "1");
-            disk.fullAtForces("log/", 1 + i % 2);
+            disk.failForcesWithDiskFull("log/", 1 + i % 2);
             assertThat(node.append(i % 4, "key-" + i, "value-" + i)).isInstanceOf(AppendResult.Durable.class);
         }
         assertThat(node.store.report().log().diskFull()).isFalse();
         assertThat(disk.exists(FailureRecord.NAME)).isFalse();
 
-        node = SimulatedStore.ready(disk.afterPowerCut());
+        node = SimulatedStore.openReady(disk.afterPowerCut());
         assertThat(node.store.report().suspectPartitions()).isZero();
         for (int i = 0; i < 6; i++) {
             assertThat(node.value(i % 4, "before-" + i)).isEqualTo("1");
@@ -244,23 +245,24 @@ class StoreDiskTest {
     }
 
     @Test
-    void whileItStaysFullNewWritesAreRefusedAndThoseThatWereTakenWait() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void diskFullAtFsyncRefusesNewWritesAndDelaysAcceptedOnes() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.append(0, "before", "1");
-        disk.fullAtForces("log/", Integer.MAX_VALUE);
+        disk.failForcesWithDiskFull("log/", Integer.MAX_VALUE);
         List<AppendResult> taken = new ArrayList<>();
-        node.on(0, () -> node.store.append(0, Key.of("taken"), "meta of 2".getBytes(), "2".getBytes(), 1, taken::add));
-        seconds(node, 10);
+        node.runOnLoop(
+                0, () -> node.store.append(0, Key.of("taken"), "meta of 2".getBytes(), "2".getBytes(), 1, taken::add));
+        runForSeconds(node, 10);
         assertThat(taken).isEmpty();
         assertThat(node.append(1, "refused", "3")).isEqualTo(FULL);
         assertThat(node.value(0, "before")).isEqualTo("1");
         assertThat(node.store.report().log().diskFull()).isTrue();
 
-        disk.fullAtForces("", 0);
-        seconds(node, 5);
+        disk.failForcesWithDiskFull("", 0);
+        runForSeconds(node, 5);
         assertThat(taken).singleElement().isInstanceOf(AppendResult.Durable.class);
         assertThat(node.append(1, "after", "4")).isInstanceOf(AppendResult.Durable.class);
-        SimulatedStore next = SimulatedStore.ready(disk.afterPowerCut());
+        SimulatedStore next = SimulatedStore.openReady(disk.afterPowerCut());
         assertThat(next.value(0, "taken")).isEqualTo("2");
         assertThat(next.value(1, "refused")).isEqualTo("absent");
         assertThat(next.value(1, "after")).isEqualTo("4");
@@ -270,8 +272,8 @@ class StoreDiskTest {
     void aPowerCutWhileADiskIsFullAtFsyncsLosesNothingThatWasAcknowledged() throws StoreException {
         for (int seed = 0; seed < 120; seed++) {
             SimulatedDisk one = new SimulatedDisk(new SplittableRandom(seed));
-            SimulatedStore node = SimulatedStore.ready(seed, one, IndexFactory.heap());
-            one.fullAtForces("log/", 1 + seed % 3);
+            SimulatedStore node = SimulatedStore.openReady(seed, one, IndexFactory.heap());
+            one.failForcesWithDiskFull("log/", 1 + seed % 3);
             one.cutAfter(seed);
             int acknowledged = 0;
             try {
@@ -283,7 +285,7 @@ class StoreDiskTest {
             } catch (PowerCut gone) {
                 // Expected. The writes acknowledged so far are checked below.
             }
-            SimulatedStore after = SimulatedStore.ready(one.afterPowerCut());
+            SimulatedStore after = SimulatedStore.openReady(one.afterPowerCut());
             assertThat(after.store.report().suspectPartitions())
                     .as("seed " + seed)
                     .isZero();
@@ -296,18 +298,18 @@ class StoreDiskTest {
     }
 
     @Test
-    void periodicDurabilityGoesOnFromTheLogAndDoubtsItself() throws StoreException {
+    void diskFullAtPeriodicFsyncHaltsAndMakesAllPartitionsSuspect() throws StoreException {
         StoreConfig periodic = SimulatedStore.config(new Durability.Periodic(500));
         for (int end = 0; end < 4; end++) {
             SimulatedStore node = SimulatedStore.open(1, disk, "boot", periodic);
             node.awaitReady();
             assertThat(node.store.report().suspectPartitions()).isEqualTo(end == 0 ? 0 : 4);
-            disk.fullAtForces("log/", 1);
+            disk.failForcesWithDiskFull("log/", 1);
             node.append(0, "a" + end, "1");
             assertThatThrownBy(() -> node.environment.runUntil(() -> false))
                     .isInstanceOf(ProcessHalted.class)
                     .hasMessageContaining("disk is full");
-            disk.processEnded();
+            disk.onProcessExit();
         }
     }
 
@@ -315,17 +317,17 @@ class StoreDiskTest {
         disk.failForce("log/");
         node.loop(0).post(() -> node.store.append(0, Key.of("b"), new byte[0], new byte[1], 1, result -> {}));
         assertThatThrownBy(() -> node.environment.runUntil(() -> false)).isInstanceOf(ProcessHalted.class);
-        disk.processEnded();
+        disk.onProcessExit();
     }
 
     @Test
-    void theThirdDiskFailureWithinAnHourMakesTheStoreFailedForGood() throws StoreException {
-        failOnce(SimulatedStore.ready(disk));
-        failOnce(SimulatedStore.ready(disk));
-        failOnce(SimulatedStore.ready(disk));
+    void thirdDiskFailureWithinAnHourFailsStorePermanently() throws StoreException {
+        failOnce(SimulatedStore.openReady(disk));
+        failOnce(SimulatedStore.openReady(disk));
+        failOnce(SimulatedStore.openReady(disk));
 
         for (int attempt = 0; attempt < 2; attempt++) {
-            assertThatThrownBy(() -> SimulatedStore.ready(disk))
+            assertThatThrownBy(() -> SimulatedStore.openReady(disk))
                     .isInstanceOfSatisfying(
                             StoreException.class,
                             failed -> assertThat(failed.kind()).isEqualTo(StoreException.Kind.FAILED))
@@ -337,11 +339,11 @@ class StoreDiskTest {
     @Test
     void diskFailuresThatAreHoursApartDoNotAddUp() throws StoreException {
         for (int failure = 0; failure < 5; failure++) {
-            SimulatedStore node = SimulatedStore.ready(disk);
-            seconds(node, 1_801 * (failure + 1) * 2);
+            SimulatedStore node = SimulatedStore.openReady(disk);
+            runForSeconds(node, 1_801 * (failure + 1) * 2);
             failOnce(node);
         }
-        assertThat(SimulatedStore.ready(disk).store.report().indexReady()).isTrue();
+        assertThat(SimulatedStore.openReady(disk).store.report().indexReady()).isTrue();
     }
 
     @Test
@@ -361,10 +363,10 @@ class StoreDiskTest {
     }
 
     @Test
-    void aFullQueueRefusesAtOnceAndWritesWhatItTook() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void fullQueueRefusesNewWritesAndCompletesAcceptedOnes() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         List<AppendResult> results = new ArrayList<>();
-        node.on(0, () -> {
+        node.runOnLoop(0, () -> {
             for (int i = 0; i < 300; i++) {
                 node.store.append(0, Key.of("key-" + i), new byte[0], new byte[1], 1, results::add);
             }
@@ -379,10 +381,10 @@ class StoreDiskTest {
     }
 
     @Test
-    void aQueueFullOfBytesRefusesAtOnce() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void queueRefusesWritesAtByteLimit() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         List<AppendResult> results = new ArrayList<>();
-        node.on(0, () -> {
+        node.runOnLoop(0, () -> {
             for (int i = 0; i < 30; i++) {
                 node.store.append(0, Key.of("key-" + i), new byte[0], new byte[20_000], 1, results::add);
             }
@@ -396,7 +398,7 @@ class StoreDiskTest {
 
     @Test
     void aRecordLargerThanASegmentIsRefusedAndTheLargestThatFitsIsKept() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+        SimulatedStore node = SimulatedStore.openReady(disk);
         int room = LogFiles.largestPayload(SimulatedStore.SEGMENT_BYTES) - RecordPayload.PREFIX_BYTES - 1;
         byte[] largest = new byte[room];
         largest[room - 1] = 42;
@@ -407,8 +409,8 @@ class StoreDiskTest {
                 .isEqualTo(new AppendResult.Refused(Refusal.TOO_LARGE));
         assertThat(node.append(0, Key.of("k"), new byte[0], largest, 1)).isInstanceOf(AppendResult.Durable.class);
 
-        disk.processEnded();
-        SimulatedStore again = SimulatedStore.ready(disk);
+        disk.onProcessExit();
+        SimulatedStore again = SimulatedStore.openReady(disk);
         var found = (RecordStore.Lookup.Found) again.lookup(0, Key.of("k"));
         var read = (RecordStore.ReadResult.Bytes) again.read(0, Key.of("k"), found.at());
         assertThat(read.record()).isEqualTo(largest);
@@ -421,16 +423,16 @@ class StoreDiskTest {
         node.awaitReady();
         AppendResult.Durable first = (AppendResult.Durable) node.append(0, "a", "1");
         assertThat(node.store.report().durableLsn()).isLessThan(first.lsn());
-        seconds(node, 1);
+        runForSeconds(node, 1);
         assertThat(node.store.report().durableLsn()).isGreaterThanOrEqualTo(first.lsn());
 
-        disk.processEnded();
+        disk.onProcessExit();
         SimulatedStore sameBoot = SimulatedStore.open(1, disk, "boot-1", periodic);
         sameBoot.awaitReady();
         assertThat(sameBoot.store.recovery().clean()).isFalse();
         assertThat(sameBoot.store.report().suspectPartitions()).isZero();
 
-        disk.processEnded();
+        disk.onProcessExit();
         SimulatedStore otherBoot =
                 SimulatedStore.open(1, disk, "boot-2", SimulatedStore.config(new Durability.Fsync()));
         otherBoot.awaitReady();
@@ -438,7 +440,7 @@ class StoreDiskTest {
     }
 
     @Test
-    void anOrderlyEndUnderPeriodicDurabilityLosesNothingAndIsNotSuspect() throws StoreException {
+    void gracefulShutdownWithPeriodicDurabilityLosesNothingAndIsNotSuspect() throws StoreException {
         StoreConfig periodic = SimulatedStore.config(new Durability.Periodic(60_000));
         SimulatedStore node = SimulatedStore.open(1, disk, "boot-1", periodic);
         node.awaitReady();

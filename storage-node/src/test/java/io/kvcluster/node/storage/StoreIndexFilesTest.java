@@ -23,7 +23,7 @@ class StoreIndexFilesTest {
 
     private SimulatedStore open() throws Exception {
         FileDisk disk = new FileDisk(directory);
-        return SimulatedStore.ready(disk, IndexFactory.mapDb(disk, 32L << 20));
+        return SimulatedStore.openReady(disk, IndexFactory.mapDb(disk, 32L << 20));
     }
 
     private void fillAndClose() throws Exception {
@@ -40,7 +40,7 @@ class StoreIndexFilesTest {
         }
     }
 
-    private void holdsEverything(SimulatedStore node) {
+    private void assertAllDataPresent(SimulatedStore node) {
         for (int key = 0; key < KEYS; key++) {
             assertThat(node.value(key % 4, "key-" + key)).isEqualTo("value " + key);
         }
@@ -49,30 +49,30 @@ class StoreIndexFilesTest {
         assertThat(node.append(0, "key-0", "value 0")).isInstanceOf(AppendResult.Durable.class);
     }
 
-    private void isRebuilt() throws Exception {
+    private void assertIndexRebuilt() throws Exception {
         SimulatedStore node = open();
         assertThat(node.store.recovery().clean())
                 .as("the log was closed gracefully")
                 .isTrue();
-        holdsEverything(node);
+        assertAllDataPresent(node);
         assertThat(node.store.report().indexRebuilds()).isPositive();
         node.close();
-        isAdopted();
+        assertIndexReused();
     }
 
-    private void isAdopted() throws Exception {
+    private void assertIndexReused() throws Exception {
         SimulatedStore node = open();
-        holdsEverything(node);
+        assertAllDataPresent(node);
         assertThat(node.store.report().indexRebuilds()).isZero();
         assertThat(node.store.report().keys()).isEqualTo(KEYS);
         node.close();
     }
 
     @Test
-    void anOrderlyEndKeepsTheIndex() throws Exception {
+    void gracefulShutdownKeepsTheIndex() throws Exception {
         fillAndClose();
         assertThat(indexFiles()).hasSize(2);
-        isAdopted();
+        assertIndexReused();
     }
 
     @Test
@@ -81,14 +81,14 @@ class StoreIndexFilesTest {
         for (Path file : indexFiles()) {
             Files.delete(file);
         }
-        isRebuilt();
+        assertIndexRebuilt();
     }
 
     @Test
     void oneDeletedIndexFileIsRebuiltFromTheLog() throws Exception {
         fillAndClose();
         Files.delete(indexFiles().getFirst());
-        isRebuilt();
+        assertIndexRebuilt();
     }
 
     @Test
@@ -99,7 +99,7 @@ class StoreIndexFilesTest {
             new SplittableRandom(1).nextBytes(bytes);
             Files.write(file, bytes);
         }
-        isRebuilt();
+        assertIndexRebuilt();
     }
 
     @Test
@@ -109,7 +109,7 @@ class StoreIndexFilesTest {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length / 3] ^= 4;
         Files.write(file, bytes);
-        isRebuilt();
+        assertIndexRebuilt();
     }
 
     @Test
@@ -118,7 +118,7 @@ class StoreIndexFilesTest {
         for (Path file : indexFiles()) {
             Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 5_000));
         }
-        isRebuilt();
+        assertIndexRebuilt();
     }
 
     @Test
@@ -127,7 +127,7 @@ class StoreIndexFilesTest {
         Files.delete(directory.resolve(CleanMarker.NAME));
         SimulatedStore node = open();
         assertThat(node.store.recovery().clean()).isFalse();
-        holdsEverything(node);
+        assertAllDataPresent(node);
         assertThat(node.store.report().indexRebuilds()).isEqualTo(2);
     }
 }

@@ -77,7 +77,7 @@ class StoreKillTest {
             int now = Integer.parseInt(opened.split(" ")[1]);
             assertThat(now).as("incarnation after a graceful shutdown").isEqualTo(Math.max(1, incarnation));
             for (String line = out.readLine(); line != null; line = out.readLine()) {
-                note(line);
+                recordAcknowledgement(line);
                 if (++lines == killAt) {
                     writer.toHandle().destroyForcibly();
                 }
@@ -87,7 +87,7 @@ class StoreKillTest {
         return lines;
     }
 
-    private void note(String line) {
+    private void recordAcknowledgement(String line) {
         String[] said = line.split(" ");
         int key = Integer.parseInt(said[0]);
         int version = Integer.parseInt(said[1]);
@@ -128,20 +128,21 @@ class StoreKillTest {
             Lookup lookup = store.lookup(partition, KilledWriter.key(key));
             switch (lookup) {
                 case Lookup.Absent() ->
-                    end(checked, () -> assertThat(acknowledged[key]).isZero());
+                    completeWithAssertion(
+                            checked, () -> assertThat(acknowledged[key]).isZero());
                 case Lookup.Unavailable(String why) -> checked.completeExceptionally(new AssertionError(why));
                 case Lookup.Found found ->
                     store.read(
                             partition,
                             KilledWriter.key(key),
                             found.at(),
-                            value -> end(checked, () -> matches(key, found, value)));
+                            value -> completeWithAssertion(checked, () -> assertMatches(key, found, value)));
             }
         });
         return checked;
     }
 
-    private void matches(int key, Lookup.Found found, ReadResult value) {
+    private void assertMatches(int key, Lookup.Found found, ReadResult value) {
         int version = ByteBuffer.wrap(found.meta()).getInt();
         assertThat(version).as("version of key %d", key).isGreaterThanOrEqualTo(acknowledged[key]);
         assertThat(value)
@@ -150,7 +151,7 @@ class StoreKillTest {
                         bytes -> assertThat(bytes.record()).isEqualTo(KilledWriter.value(key, version)));
     }
 
-    private static void end(CompletableFuture<Void> checked, Runnable assertion) {
+    private static void completeWithAssertion(CompletableFuture<Void> checked, Runnable assertion) {
         try {
             assertion.run();
             checked.complete(null);

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 class StoreLifecycleTest {
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(3));
 
-    private void refuses(StoreException.Kind kind, String sentence) {
-        ThrowingCallable open = () -> SimulatedStore.ready(disk);
+    private void assertOpenFails(StoreException.Kind kind, String sentence) {
+        ThrowingCallable open = () -> SimulatedStore.openReady(disk);
         assertThatThrownBy(open)
                 .isInstanceOfSatisfying(
                         StoreException.class,
@@ -39,23 +39,23 @@ class StoreLifecycleTest {
         assertThatThrownBy(open).hasMessageContaining(sentence);
     }
 
-    private SimulatedStore closed() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    private SimulatedStore writeAndClose() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.append(0, "a", "1");
         node.close();
         return node;
     }
 
     @Test
-    void aNewDirectoryGetsAnIdentityAndKeepsItThroughOrderlyRestarts() throws Exception {
-        SimulatedStore first = closed();
+    void newStoreKeepsItsIdentityAcrossGracefulRestarts() throws Exception {
+        SimulatedStore first = writeAndClose();
         StoreIdentity identity = first.store.identity();
         assertThat(identity.storeIdText()).matches("[0-9a-f]{16}").isNotEqualTo("0000000000000000");
         assertThat(identity.incarnation()).isEqualTo(1);
         assertThat(identity.clusterId()).isEmpty();
         assertThat(first.store.recovery().clean()).isTrue();
 
-        SimulatedStore second = SimulatedStore.ready(disk);
+        SimulatedStore second = SimulatedStore.openReady(disk);
         assertThat(second.store.identity()).isEqualTo(identity);
         assertThat(second.store.recovery().clean()).isTrue();
         assertThat(second.value(0, "a")).isEqualTo("1");
@@ -67,21 +67,22 @@ class StoreLifecycleTest {
     @Test
     void everyUncleanStartTakesANewIncarnation() throws StoreException {
         for (int incarnation = 1; incarnation < 5; incarnation++) {
-            SimulatedStore node = SimulatedStore.ready(disk);
+            SimulatedStore node = SimulatedStore.openReady(disk);
             assertThat(node.store.identity().incarnation()).isEqualTo(incarnation);
-            disk.processEnded();
+            disk.onProcessExit();
         }
-        SimulatedStore.ready(disk).close();
-        assertThat(SimulatedStore.ready(disk).store.identity().incarnation()).isEqualTo(5);
+        SimulatedStore.openReady(disk).close();
+        assertThat(SimulatedStore.openReady(disk).store.identity().incarnation())
+                .isEqualTo(5);
     }
 
     @Test
     void manyUncleanStartsLeaveNoEmptySegmentsBehind() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.append(0, "a", "1");
         for (int start = 0; start < 20; start++) {
-            disk.processEnded();
-            node = SimulatedStore.ready(disk);
+            disk.onProcessExit();
+            node = SimulatedStore.openReady(disk);
         }
         assertThat(node.segments()).isLessThanOrEqualTo(3);
         assertThat(node.value(0, "a")).isEqualTo("1");
@@ -89,7 +90,7 @@ class StoreLifecycleTest {
 
     @Test
     void theClusterIsSetOnceAndKept() throws Exception {
-        SimulatedStore node = SimulatedStore.ready(disk);
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.store.adoptCluster("c-1");
         node.store.adoptCluster("c-1");
         assertThat(node.store.identity().clusterId()).isEqualTo("c-1");
@@ -98,79 +99,79 @@ class StoreLifecycleTest {
                 .hasMessageContaining("belongs to cluster c-1, not to c-2");
         assertThatThrownBy(() -> node.store.adoptCluster("")).isInstanceOf(IllegalArgumentException.class);
 
-        SimulatedStore after = SimulatedStore.ready(disk.afterPowerCut());
+        SimulatedStore after = SimulatedStore.openReady(disk.afterPowerCut());
         assertThat(after.store.identity().clusterId()).isEqualTo("c-1");
     }
 
     @Test
     void aSecondProcessIsRefusedWhileTheFirstHoldsTheDirectory() throws StoreException {
-        SimulatedStore first = SimulatedStore.ready(disk);
-        refuses(StoreException.Kind.LOCKED, "another process holds");
+        SimulatedStore first = SimulatedStore.openReady(disk);
+        assertOpenFails(StoreException.Kind.LOCKED, "another process holds");
         first.close();
-        assertThat(SimulatedStore.ready(disk).store.recovery().clean()).isTrue();
+        assertThat(SimulatedStore.openReady(disk).store.recovery().clean()).isTrue();
     }
 
     @Test
     void aDirectoryOfANewerFormatIsRefused() throws Exception {
-        closed();
+        writeAndClose();
         StoreFile file = SmallFile.read(disk, StoreFiles.STORE, StoreFile.class).orElseThrow();
         SmallFile.write(
                 disk,
                 StoreFiles.STORE,
                 new StoreFile(2, file.storeId(), file.clusterId(), file.secret(), file.partitions()));
-        refuses(
+        assertOpenFails(
                 StoreException.Kind.NEWER_FORMAT,
                 "store.json has format version 2, this software reads versions up to 1");
     }
 
     @Test
     void anotherNumberOfPartitionsIsRefused() throws Exception {
-        closed();
+        writeAndClose();
         StoreFile file = SmallFile.read(disk, StoreFiles.STORE, StoreFile.class).orElseThrow();
         SmallFile.write(disk, StoreFiles.STORE, new StoreFile(1, file.storeId(), "", file.secret(), 8));
-        refuses(StoreException.Kind.DAMAGED, "partitions 4 is invalid: this store was created with 8");
+        assertOpenFails(StoreException.Kind.DAMAGED, "partitions 4 is invalid: this store was created with 8");
     }
 
     @Test
     void aMissingStoreFileBesideALogIsRefused() throws Exception {
-        closed();
+        writeAndClose();
         disk.delete(StoreFiles.STORE);
-        refuses(StoreException.Kind.DAMAGED, "store.json is missing");
+        assertOpenFails(StoreException.Kind.DAMAGED, "store.json is missing");
     }
 
     @Test
-    void aMissingIncarnationIsRefusedBecauseStampsCouldComeTwice() throws Exception {
-        closed();
+    void refusesMissingIncarnationFileBecauseTimestampsCouldRepeat() throws Exception {
+        writeAndClose();
         disk.delete(StoreFiles.INCARNATION);
-        refuses(StoreException.Kind.DAMAGED, "HLC timestamps could be issued twice");
+        assertOpenFails(StoreException.Kind.DAMAGED, "HLC timestamps could be issued twice");
     }
 
     @Test
-    void aMissingLogIsRefusedBecauseItIsNotAnEmptyOne() throws Exception {
-        closed();
+    void refusesMissingLogInsteadOfStartingEmpty() throws Exception {
+        writeAndClose();
         disk.delete(LogFiles.DIRECTORY);
-        refuses(StoreException.Kind.DAMAGED, "is missing");
+        assertOpenFails(StoreException.Kind.DAMAGED, "is missing");
     }
 
     @Test
     void damagedSmallFilesAreRefusedByName() throws Exception {
-        closed();
+        writeAndClose();
         for (String name : List.of(StoreFiles.STORE, StoreFiles.INCARNATION, StoreFiles.SESSION)) {
             byte[] before = disk.content(name);
-            disk.flip(name, 3, 1);
-            refuses(StoreException.Kind.DAMAGED, name + " is damaged: checksum mismatch");
+            disk.flipBit(name, 3, 1);
+            assertOpenFails(StoreException.Kind.DAMAGED, name + " is damaged: checksum mismatch");
             disk.overwrite(name, new byte[4]);
-            refuses(StoreException.Kind.DAMAGED, name + " is damaged: 4 bytes");
+            assertOpenFails(StoreException.Kind.DAMAGED, name + " is damaged: 4 bytes");
             disk.overwrite(name, before);
         }
-        assertThat(SimulatedStore.ready(disk).value(0, "a")).isEqualTo("1");
+        assertThat(SimulatedStore.openReady(disk).value(0, "a")).isEqualTo("1");
     }
 
     @Test
     void aDamagedOrForeignCleanMarkerMakesTheStartUnclean() throws Exception {
-        closed();
-        disk.flip(CleanMarker.NAME, 3, 1);
-        SimulatedStore node = SimulatedStore.ready(disk);
+        writeAndClose();
+        disk.flipBit(CleanMarker.NAME, 3, 1);
+        SimulatedStore node = SimulatedStore.openReady(disk);
         assertThat(node.store.recovery().clean()).isFalse();
         assertThat(node.value(0, "a")).isEqualTo("1");
         node.close();
@@ -185,21 +186,21 @@ class StoreLifecycleTest {
                 new CleanMarker(marker.coveredLsn(), marker.segment(), marker.end(), 2, 8, false, List.of()))) {
             SimulatedDisk copy = disk.afterPowerCut();
             SmallFile.write(copy, CleanMarker.NAME, foreign);
-            assertThat(SimulatedStore.ready(copy).store.recovery().clean())
+            assertThat(SimulatedStore.openReady(copy).store.recovery().clean())
                     .as("%s", foreign)
                     .isFalse();
         }
     }
 
     @Test
-    void aFirstStartThatWasInterruptedAnywhereIsDoneAgain() throws Exception {
+    void recoversFromPowerCutAtAnyPointOfFirstStart() throws Exception {
         for (int calls = 0; calls < 60; calls++) {
             SimulatedDisk fresh = new SimulatedDisk(new SplittableRandom(calls));
             fresh.cutAfter(calls);
             try {
-                SimulatedStore.ready(fresh);
+                SimulatedStore.openReady(fresh);
             } catch (PowerCut cut) {
-                SimulatedStore again = SimulatedStore.ready(fresh.afterPowerCut());
+                SimulatedStore again = SimulatedStore.openReady(fresh.afterPowerCut());
                 assertThat(again.append(0, "a", "1")).isInstanceOf(AppendResult.Durable.class);
             }
         }
@@ -207,29 +208,29 @@ class StoreLifecycleTest {
 
     @Test
     void segmentsOfAnotherStoreAreRefused() throws Exception {
-        closed();
+        writeAndClose();
         StoreFile file = SmallFile.read(disk, StoreFiles.STORE, StoreFile.class).orElseThrow();
         SmallFile.write(disk, StoreFiles.STORE, new StoreFile(1, "00000000000000aa", "", file.secret(), 4));
-        refuses(StoreException.Kind.DAMAGED, "contains files of two stores");
+        assertOpenFails(StoreException.Kind.DAMAGED, "contains files of two stores");
     }
 
     @Test
     void aRetiredStoreMovesAsideAndTheDirectoryStartsEmpty() throws Exception {
-        SimulatedStore node = closed();
+        SimulatedStore node = writeAndClose();
         String old = node.store.identity().storeIdText();
 
         Store.retire(disk);
 
         assertThat(Store.retired(disk)).containsExactly(old);
         assertThat(disk.list("retired/" + old)).contains(StoreFiles.STORE, LogFiles.DIRECTORY);
-        SimulatedStore fresh = SimulatedStore.ready(2, disk, IndexFactory.heap());
+        SimulatedStore fresh = SimulatedStore.openReady(2, disk, IndexFactory.heap());
         assertThat(fresh.store.identity().storeIdText()).isNotEqualTo(old);
         assertThat(fresh.value(0, "a")).isEqualTo("absent");
     }
 
     @Test
     void aStoreInUseIsNotRetired() throws Exception {
-        SimulatedStore.ready(disk);
+        SimulatedStore.openReady(disk);
         assertThatThrownBy(() -> Store.retire(disk)).isInstanceOf(StoreException.class);
         assertThat(Store.retired(disk)).isEmpty();
     }
@@ -238,7 +239,7 @@ class StoreLifecycleTest {
     void aRetirementThatWasInterruptedAnywhereIsFinishedAtTheNextStart() throws Exception {
         for (int calls = 0; calls < 30; calls++) {
             SimulatedDisk fresh = new SimulatedDisk(new SplittableRandom(calls));
-            SimulatedStore node = SimulatedStore.ready(fresh);
+            SimulatedStore node = SimulatedStore.openReady(fresh);
             node.append(0, "a", "1");
             node.close();
             String old = node.store.identity().storeIdText();
@@ -250,7 +251,7 @@ class StoreLifecycleTest {
                 finished = false;
             }
             SimulatedDisk after = fresh.afterPowerCut();
-            SimulatedStore next = SimulatedStore.ready(2, after, IndexFactory.heap());
+            SimulatedStore next = SimulatedStore.openReady(2, after, IndexFactory.heap());
             boolean retired = !next.store.identity().storeIdText().equals(old);
             assertThat(retired || !finished).isTrue();
             assertThat(next.value(0, "a")).isEqualTo(retired ? "absent" : "1");
@@ -261,10 +262,10 @@ class StoreLifecycleTest {
     }
 
     @Test
-    void aClosingStoreFinishesWhatItTookAndRefusesTheRest() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void closeCompletesAcceptedWritesAndRefusesLaterOnes() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         List<AppendResult> results = new ArrayList<>();
-        node.on(0, () -> {
+        node.runOnLoop(0, () -> {
             for (int i = 0; i < 50; i++) {
                 node.store.append(0, Key.of("key-" + i), new byte[0], new byte[100], 1, results::add);
             }
@@ -276,28 +277,28 @@ class StoreLifecycleTest {
     }
 
     @Test
-    void stampsNeverGoBackAcrossRestarts() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void hlcFloorNeverDecreasesAcrossRestarts() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         assertThat(node.store.hlcFloor()).isZero();
         boolean[] reserved = {false};
         node.store.reserveHlc(5_000, node.loops[1], () -> reserved[0] = node.loops[1].isCurrent());
         node.environment.runUntil(() -> reserved[0]);
         SimulatedDisk cut = disk.afterPowerCut();
-        assertThat(SimulatedStore.ready(cut).store.hlcFloor()).isEqualTo(5_000);
+        assertThat(SimulatedStore.openReady(cut).store.hlcFloor()).isEqualTo(5_000);
 
         node.append(0, Key.of("from elsewhere"), new byte[0], new byte[0], 9_000);
         node.fillSegments(4);
         node.close();
-        disk.processEnded();
-        assertThat(SimulatedStore.ready(disk).store.hlcFloor()).isEqualTo(9_000);
+        disk.onProcessExit();
+        assertThat(SimulatedStore.openReady(disk).store.hlcFloor()).isEqualTo(9_000);
     }
 
     @Test
     void aDroppedPartitionStaysDroppedAndLaterWritesStay() throws Exception {
-        SimulatedStore before = SimulatedStore.ready(disk);
+        SimulatedStore before = SimulatedStore.openReady(disk);
         int keys = before.fillSegments(3);
         List<AppendResult> results = new ArrayList<>();
-        before.on(0, () -> {
+        before.runOnLoop(0, () -> {
             before.store.dropPartition(0, results::add);
             before.store.append(
                     0,
@@ -313,21 +314,21 @@ class StoreLifecycleTest {
         assertThat(before.append(0, "later", "2")).isInstanceOf(AppendResult.Durable.class);
 
         for (int restart = 0; restart < 2; restart++) {
-            disk.processEnded();
-            SimulatedStore node = SimulatedStore.ready(disk);
+            disk.onProcessExit();
+            SimulatedStore node = SimulatedStore.openReady(disk);
             assertThat(node.keys(0, 1)).containsExactly("behind", "later");
             assertThat(node.value(0, "behind")).isEqualTo("1");
             assertThat(node.value(1, "key-1")).isEqualTo(SimulatedStore.value(1));
             assertThat(keys).isGreaterThan(4);
             // Seals the segment that contains the drop, so that the next start must find the drop in that segment's
             // index file.
-            node.fillOther(2);
+            node.fillOtherPartitions(2);
         }
     }
 
     @Test
-    void liveBytesFollowWhatTheIndexRefersTo() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void liveBytesCountOnlyIndexedRecords() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         for (int version = 0; version < 100; version++) {
             node.append(0, "same", SimulatedStore.value(version));
         }
@@ -340,8 +341,8 @@ class StoreLifecycleTest {
         assertThat(live).isEqualTo(found.at().bytes());
         assertThat(node.store.report().liveBytes().get(found.at().segment())).isEqualTo(live);
 
-        disk.processEnded();
-        node = SimulatedStore.ready(disk);
+        disk.onProcessExit();
+        node = SimulatedStore.openReady(disk);
         node.environment.runFor(9_500_000_000L);
         found = (Lookup.Found) node.lookup(0, Key.of("same"));
         assertThat(node.store.report().liveBytes().values().stream()
@@ -369,6 +370,7 @@ class StoreLifecycleTest {
     void anIncarnationFileWithoutALogIsAFirstStartThatWasInterrupted() throws IOException, StoreException {
         SmallFile.write(disk, StoreFiles.STORE, new StoreFile(1, "00000000000000aa", "", "00000000000000bb", 4));
         SmallFile.write(disk, StoreFiles.INCARNATION, new IncarnationFile(1, false));
-        assertThat(SimulatedStore.ready(disk).store.identity().incarnation()).isEqualTo(1);
+        assertThat(SimulatedStore.openReady(disk).store.identity().incarnation())
+                .isEqualTo(1);
     }
 }

@@ -13,20 +13,20 @@ import org.junit.jupiter.api.Test;
  */
 class StorePowerCutTest {
     private static final int CUTS = 1_000;
-    private static final int CUTS_UNTIL_A_LIE_SHOWS = 50;
+    private static final int MAX_CUTS_TO_DETECT_LOSS = 50;
 
     @Test
-    void nothingAcknowledgedOrShownIsLostByAThousandPowerCuts() {
+    void losesNoAcknowledgedOrReadWriteInAThousandPowerCuts() {
         int cuts = 0;
         int copied = 0;
         int tornTails = 0;
         long compacted = 0;
         for (int seed = 0; cuts < CUTS; seed++) {
             PowerCutRun run = new PowerCutRun(seed, new Durability.Fsync());
-            assertThat(run.until(10)).as("seed %d", seed).isEmpty();
+            assertThat(run.runUntilCuts(10)).as("seed %d", seed).isEmpty();
             cuts += run.cuts();
-            copied += run.recoveriesThatCopied();
-            tornTails += run.recoveriesThatCut();
+            copied += run.recoveriesThatCopiedTail();
+            tornTails += run.recoveriesThatLostTail();
             compacted += run.segmentsCompacted();
         }
         assertThat(copied)
@@ -38,24 +38,24 @@ class StorePowerCutTest {
 
     @Test
     void theLogWithoutItsFsyncIsCaughtWithinFiftyCuts() {
-        assertThat(cutsUntilLoss(new Durability.Fsync(), true)).isLessThanOrEqualTo(CUTS_UNTIL_A_LIE_SHOWS);
+        assertThat(cutsUntilLoss(new Durability.Fsync(), true)).isLessThanOrEqualTo(MAX_CUTS_TO_DETECT_LOSS);
     }
 
     @Test
     void anAcknowledgementBeforeTheFsyncIsCaughtWithinFiftyCuts() {
-        assertThat(cutsUntilLoss(new Durability.Periodic(1_000), false)).isLessThanOrEqualTo(CUTS_UNTIL_A_LIE_SHOWS);
+        assertThat(cutsUntilLoss(new Durability.Periodic(1_000), false)).isLessThanOrEqualTo(MAX_CUTS_TO_DETECT_LOSS);
     }
 
     private static int cutsUntilLoss(Durability durability, boolean fsyncRemoved) {
         int cuts = 0;
-        for (int seed : IntStream.range(0, CUTS_UNTIL_A_LIE_SHOWS).toArray()) {
+        for (int seed : IntStream.range(0, MAX_CUTS_TO_DETECT_LOSS).toArray()) {
             PowerCutRun run = new PowerCutRun(seed, durability);
             if (fsyncRemoved) {
-                run.removeTheLogsFsync();
+                run.disableLogFsync();
             }
-            boolean lost = run.until(CUTS_UNTIL_A_LIE_SHOWS - cuts).isPresent();
+            boolean lost = run.runUntilCuts(MAX_CUTS_TO_DETECT_LOSS - cuts).isPresent();
             cuts += run.cuts();
-            if (lost || cuts >= CUTS_UNTIL_A_LIE_SHOWS) {
+            if (lost || cuts >= MAX_CUTS_TO_DETECT_LOSS) {
                 return lost ? cuts : Integer.MAX_VALUE;
             }
         }

@@ -45,7 +45,7 @@ class StoreShutdownTest {
         }
     }
 
-    private void leave(long freeBytes) {
+    private void setFreeBytes(long freeBytes) {
         disk.capacity(disk.totalBytes() - disk.freeBytes() + freeBytes);
     }
 
@@ -60,8 +60,8 @@ class StoreShutdownTest {
         }
     }
 
-    private void holdsWhatItAcknowledged(boolean clean) throws StoreException {
-        disk.processEnded();
+    private void assertAcknowledgedWritesSurviveRestart(boolean clean) throws StoreException {
+        disk.onProcessExit();
         disk.capacity(Long.MAX_VALUE / 4);
         open(2);
         assertThat(node.store.recovery().clean()).isEqualTo(clean);
@@ -70,35 +70,35 @@ class StoreShutdownTest {
     }
 
     @Test
-    void copiesThatWaitForSpaceThatNeverComesAreGivenUpAtTheEnd() throws StoreException {
+    void shutdownAbandonsCompactionCopiesWaitingForSpace() throws StoreException {
         open(1);
         fill(90);
-        leave(CONFIG.segmentBytes() - 1);
+        setFreeBytes(CONFIG.segmentBytes() - 1);
         // This also fills the preallocated segment.
         reserveUntilOneWaits(() -> {});
         node.environment.runFor(3_000 * MILLIS);
         assertThat(queued()).as("queued compaction copies").isGreaterThan(5);
 
         node.close();
-        holdsWhatItAcknowledged(true);
+        assertAcknowledgedWritesSurviveRestart(true);
     }
 
     @Test
-    void aDiskWithNoSpaceAtAllEndsWithoutTheCleanMarkAndTheNextStartRecovers() throws StoreException {
+    void shutdownWithNoFreeSpaceOmitsCleanMarkerAndNextStartRecovers() throws StoreException {
         open(1);
         fill(90);
-        leave(0);
+        setFreeBytes(0);
         node.environment.runFor(3_000 * MILLIS);
 
         node.close();
-        holdsWhatItAcknowledged(false);
+        assertAcknowledgedWritesSurviveRestart(false);
     }
 
     @Test
-    void aReservationThatWaitsForSpaceLetsCompactionPassIntoTheReserve() throws StoreException {
+    void blockedHlcReservationLetsCompactionUseDiskReserve() throws StoreException {
         open(1);
         fill(90);
-        leave(CONFIG.log().reserveBytes());
+        setFreeBytes(CONFIG.log().reserveBytes());
         boolean[] reserved = {false};
         // The last reservation does not fit and is queued ahead of the compaction copies.
         reserveUntilOneWaits(() -> {});
@@ -110,20 +110,20 @@ class StoreShutdownTest {
     }
 
     @Test
-    void anEndAtExactlyTheReserveDoesNotWaitForWhatWaits() throws StoreException {
+    void shutdownWithOnlyReserveFreeDoesNotWaitForBlockedEntries() throws StoreException {
         open(1);
         fill(90);
-        leave(CONFIG.log().reserveBytes());
+        setFreeBytes(CONFIG.log().reserveBytes());
         reserveUntilOneWaits(() -> {});
         // Compaction is now running or about to start.
         node.environment.runFor(1_001 * MILLIS);
 
         node.close();
-        holdsWhatItAcknowledged(true);
+        assertAcknowledgedWritesSurviveRestart(true);
     }
 
     @Test
-    void anEndAtAnyMomentOnANearlyFullDiskEnds() throws StoreException {
+    void shutdownOnNearlyFullDiskAlwaysCompletes() throws StoreException {
         for (int seed = 0; seed < 150; seed++) {
             int current = seed;
             SplittableRandom random = new SplittableRandom(seed);
@@ -131,7 +131,7 @@ class StoreShutdownTest {
             acknowledged.clear();
             open(seed);
             fill(30 + random.nextInt(60));
-            leave(
+            setFreeBytes(
                     switch (random.nextInt(4)) {
                         case 0 -> CONFIG.log().reserveBytes();
                         case 1 -> CONFIG.log().reserveBytes() - 1;
@@ -146,10 +146,10 @@ class StoreShutdownTest {
                 node.environment.runFor(random.nextInt(100) * MILLIS);
             }
             node.environment.runFor(random.nextInt(4_000) * MILLIS);
-            someOnTheirWay(random);
+            startInFlightAppends(random);
 
             node.close();
-            disk.processEnded();
+            disk.onProcessExit();
             disk.capacity(Long.MAX_VALUE / 4);
             open(seed);
             acknowledged.forEach((key, value) -> assertThat(node.value(key % 4, "key-" + key))
@@ -158,7 +158,7 @@ class StoreShutdownTest {
         }
     }
 
-    private void someOnTheirWay(SplittableRandom random) {
+    private void startInFlightAppends(SplittableRandom random) {
         for (int i = random.nextInt(40); i > 0; i--) {
             Key key = Key.of("late-" + i);
             int partition = random.nextInt(4);

@@ -45,7 +45,7 @@ class StoreTwinPropertyTest {
         /** A pause long enough for compaction to run. */
         record Wait(int seconds) implements Step {}
 
-        record OrderlyRestart() implements Step {}
+        record GracefulRestart() implements Step {}
 
         record Kill() implements Step {}
 
@@ -67,25 +67,25 @@ class StoreTwinPropertyTest {
                 Tuple.of(1, partitions.map(Step.Drop::new)),
                 Tuple.of(2, Combinators.combine(partitions, keys).as(Step.Collect::new)),
                 Tuple.of(2, Arbitraries.integers().between(1, 5).map(Step.Wait::new)),
-                Tuple.of(1, Arbitraries.of(new Step.OrderlyRestart())),
+                Tuple.of(1, Arbitraries.of(new Step.GracefulRestart())),
                 Tuple.of(1, Arbitraries.of(new Step.Kill())),
                 Tuple.of(2, counts.map(Step.Compare::new)));
         return step.list().ofMaxSize(60);
     }
 
     @Property(tries = 150)
-    void withTheIndexOnTheHeap(@ForAll("steps") List<Step> steps) throws Exception {
+    void matchesModelWithHeapIndex(@ForAll("steps") List<Step> steps) throws Exception {
         SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(steps.hashCode()));
-        Run run = new Run(disk, IndexFactory.heap(), disk::processEnded);
+        Run run = new Run(disk, IndexFactory.heap(), disk::onProcessExit);
         steps.forEach(run::step);
         run.compare(5);
     }
 
     @Property(tries = 8)
-    void withTheIndexInMapDb(@ForAll("steps") List<Step> steps) throws Exception {
+    void matchesModelWithMapDbIndex(@ForAll("steps") List<Step> steps) throws Exception {
         Path directory = Files.createTempDirectory("store-twin");
         try {
-            Unlocked disk = new Unlocked(new FileDisk(directory));
+            NonLockingDisk disk = new NonLockingDisk(new FileDisk(directory));
             Run run = new Run(disk, IndexFactory.mapDb(new FileDisk(directory), 32L << 20), () -> {});
             steps.forEach(run::step);
             run.compare(5);
@@ -97,7 +97,7 @@ class StoreTwinPropertyTest {
     /**
      * A disk without locking. All restarts happen in one JVM, so the lock of a killed store would never be released.
      */
-    private record Unlocked(FileDisk files) implements Disk {
+    private record NonLockingDisk(FileDisk files) implements Disk {
         @Override
         public DiskFile create(String name, long length) throws IOException {
             return files.create(name, length);
@@ -158,21 +158,21 @@ class StoreTwinPropertyTest {
     private static final class Run {
         private final Disk disk;
         private final IndexFactory indexes;
-        private final Runnable processEnds;
-        private final List<TreeMap<Key, String>> twin = new ArrayList<>();
+        private final Runnable onProcessExit;
+        private final List<TreeMap<Key, String>> model = new ArrayList<>();
         private final List<TreeMap<Key, String>> collected = new ArrayList<>();
         private SimulatedStore node;
         private int version;
 
-        private Run(Disk disk, IndexFactory indexes, Runnable processEnds) throws StoreException {
+        private Run(Disk disk, IndexFactory indexes, Runnable onProcessExit) throws StoreException {
             this.disk = disk;
             this.indexes = indexes;
-            this.processEnds = processEnds;
+            this.onProcessExit = onProcessExit;
             for (int i = 0; i < SimulatedStore.PARTITIONS; i++) {
-                twin.add(new TreeMap<>());
+                model.add(new TreeMap<>());
                 collected.add(new TreeMap<>());
             }
-            node = SimulatedStore.ready(disk, indexes);
+            node = SimulatedStore.openReady(disk, indexes);
         }
 
         private void step(Step step) {
@@ -183,7 +183,7 @@ class StoreTwinPropertyTest {
                     case Step.Drop(int partition) -> drop(partition);
                     case Step.Collect(int partition, int key) -> collect(partition, Key.of("key-" + key));
                     case Step.Wait(int seconds) -> node.environment.runFor(seconds * 1_000_000_000L);
-                    case Step.OrderlyRestart() -> {
+                    case Step.GracefulRestart() -> {
                         node.close();
                         restart();
                         assertThat(node.store.recovery().clean()).isTrue();
@@ -197,8 +197,8 @@ class StoreTwinPropertyTest {
         }
 
         private void restart() throws StoreException {
-            processEnds.run();
-            node = SimulatedStore.ready(disk, indexes);
+            onProcessExit.run();
+            node = SimulatedStore.openReady(disk, indexes);
         }
 
         private String nextValue(int bytes) {
@@ -212,7 +212,7 @@ class StoreTwinPropertyTest {
         }
 
         private void put(int partition, Key key, String value) {
-            twin.get(partition).put(key, value);
+            model.get(partition).put(key, value);
             collected.get(partition).remove(key);
         }
 
@@ -224,13 +224,13 @@ class StoreTwinPropertyTest {
                 done.accept(node.store.removeFromIndex(partition, key, found.at()));
             });
             assertThat(forgotten).isTrue();
-            twin.get(partition).remove(key);
+            model.get(partition).remove(key);
             collected.get(partition).put(key, tombstone);
         }
 
         private void burst(int partition, int key, int count) {
             List<AppendResult> results = new ArrayList<>();
-            node.on(partition, () -> {
+            node.runOnLoop(partition, () -> {
                 for (int i = 0; i < count; i++) {
                     String value = nextValue(i);
                     Key each = Key.of("key-" + (key + i) % (KEYS / 2));
@@ -249,13 +249,13 @@ class StoreTwinPropertyTest {
 
         private void drop(int partition) {
             assertThat(node.drop(partition)).isInstanceOf(AppendResult.Durable.class);
-            twin.get(partition).clear();
+            model.get(partition).clear();
             collected.get(partition).clear();
         }
 
         private void compare(int page) {
             for (int partition = 0; partition < SimulatedStore.PARTITIONS; partition++) {
-                TreeMap<Key, String> expected = twin.get(partition);
+                TreeMap<Key, String> expected = model.get(partition);
                 TreeMap<Key, String> gone = collected.get(partition);
                 List<String> keys = new ArrayList<>(node.keys(partition, page));
                 assertThat(keys).isSorted();

@@ -14,7 +14,7 @@ class StoredPartitionsTest {
     Path directory;
 
     @Test
-    void aClustersStoreKnowsItsNumberAndNoOtherDoes() throws Exception {
+    void returnsPartitionCountOnlyAfterStoreJoinedCluster() throws Exception {
         FileDisk disk = new FileDisk(directory);
         assertThat(StoredPartitions.of(disk)).isEmpty();
         StoreFile file = new StoreFile(SmallFile.FORMAT, "00000000000000aa", "", "00000000000000bb", 64);

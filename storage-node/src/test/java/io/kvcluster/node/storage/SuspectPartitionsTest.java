@@ -16,7 +16,7 @@ class SuspectPartitionsTest {
      * Marks the partition suspect and then drops it. A replica does this before it is copied again if it fell behind
      * the other replicas' watermark while it was down.
      */
-    private static void empty(SimulatedStore node, int partition, boolean[] dropped) {
+    private static void markSuspectAndDrop(SimulatedStore node, int partition, boolean[] dropped) {
         node.store.markSuspect(
                 partition,
                 node.loop(partition),
@@ -24,40 +24,40 @@ class SuspectPartitionsTest {
     }
 
     @Test
-    void aDiskThatRefusesTheFileOnceAndACrashLeaveNoEmptyPartitionThatIsTrusted() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void droppedPartitionStaysSuspectAfterFailedFsyncAndCrash() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.append(1, "acknowledged", "1");
         disk.failForce(SuspectPartitions.NAME);
         boolean[] dropped = {false};
-        empty(node, 1, dropped);
+        markSuspectAndDrop(node, 1, dropped);
         node.environment.runUntil(() -> dropped[0]);
         assertThat(node.store.isSuspect(1)).isTrue();
         assertThat(node.keys(1, 10)).isEmpty();
 
-        disk.processEnded();
-        node = SimulatedStore.ready(disk);
+        disk.onProcessExit();
+        node = SimulatedStore.openReady(disk);
         assertThat(node.store.isSuspect(1)).isTrue();
         assertThat(node.store.isSuspect(0)).isFalse();
     }
 
     @Test
-    void aPowerCutAtAnyCallFindsThePartitionWholeOrSuspect() throws StoreException {
+    void partitionIsIntactOrSuspectAfterPowerCutAtAnyCall() throws StoreException {
         for (int calls = 0; calls < 60; calls++) {
             disk = new SimulatedDisk(new SplittableRandom(calls));
-            SimulatedStore node = SimulatedStore.ready(disk);
+            SimulatedStore node = SimulatedStore.openReady(disk);
             node.append(1, "acknowledged", "1");
             if (calls % 2 == 0) {
                 disk.failForce(SuspectPartitions.NAME);
             }
             disk.cutAfter(calls);
             try {
-                empty(node, 1, new boolean[1]);
+                markSuspectAndDrop(node, 1, new boolean[1]);
                 node.environment.runFor(5_000_000_000L);
             } catch (PowerCut gone) {
                 // Expected. The state is checked after the restart.
             }
             disk = disk.afterPowerCut();
-            node = SimulatedStore.ready(disk);
+            node = SimulatedStore.openReady(disk);
             assertThat(node.store.isSuspect(1) || node.keys(1, 10).size() == 1)
                     .as("after " + calls + " calls")
                     .isTrue();
@@ -65,8 +65,8 @@ class SuspectPartitionsTest {
     }
 
     @Test
-    void aPartitionIsTrustedOnlyWhenTheDiskSaysSoAndSeveralEndTogether() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void clearsSuspectMarksOnlyOnceDurable() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         boolean[] told = {false};
         node.store.markSuspect(1, node.loop(1), () -> {});
         node.store.markSuspect(2, node.loop(2), () -> told[0] = true);
@@ -86,14 +86,14 @@ class SuspectPartitionsTest {
         assertThat(node.store.isSuspect(1)).isTrue();
         node.environment.runUntil(() -> trusted[0] == 2);
 
-        disk.processEnded();
-        SimulatedStore again = SimulatedStore.ready(disk);
+        disk.onProcessExit();
+        SimulatedStore again = SimulatedStore.openReady(disk);
         assertThat(again.store.report().suspectPartitions()).isZero();
     }
 
     @Test
     void aRepairedPartitionIsTrustedOnAFullDiskAndSuspectAgainAfterARestart() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+        SimulatedStore node = SimulatedStore.openReady(disk);
         boolean[] distrusted = {false};
         node.store.markSuspect(1, node.loop(1), () -> distrusted[0] = true);
         node.environment.runUntil(() -> distrusted[0]);
@@ -106,8 +106,8 @@ class SuspectPartitionsTest {
 
         assertThat(node.store.isSuspect(1)).isFalse();
         assertThat(durable[0]).isFalse();
-        disk.processEnded();
+        disk.onProcessExit();
         disk.capacity(capacity);
-        assertThat(SimulatedStore.ready(disk).store.isSuspect(1)).isTrue();
+        assertThat(SimulatedStore.openReady(disk).store.isSuspect(1)).isTrue();
     }
 }

@@ -20,8 +20,8 @@ class WatermarksTest {
     }
 
     @Test
-    void itRisesAndNeverGoesBackAlsoThroughDropsRestartsAndPowerCuts() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void neverDecreasesAcrossDropsAndPowerCuts() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         assertThat(node.store.repairedUpTo(3)).isZero();
         raise(node, 3, 100);
         raise(node, 1, 7);
@@ -30,7 +30,7 @@ class WatermarksTest {
         node.drop(3);
 
         disk = disk.afterPowerCut();
-        node = SimulatedStore.ready(disk);
+        node = SimulatedStore.openReady(disk);
         assertThat(node.store.repairedUpTo(3)).isEqualTo(100);
         assertThat(node.store.repairedUpTo(1)).isEqualTo(7);
         assertThat(node.store.repairedUpTo(0)).isZero();
@@ -39,8 +39,8 @@ class WatermarksTest {
     }
 
     @Test
-    void theMoveThatACopyWasBegunForIsKeptApart() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void storesCopyEpochSeparatelyFromWatermark() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         assertThat(node.store.lastCopyEpoch(3)).isZero();
         boolean[] durable = {false};
         node.store.beginCopy(3, 7, node.loops[0], () -> durable[0] = true);
@@ -49,14 +49,14 @@ class WatermarksTest {
         assertThat(begun.store.lastCopyEpoch(3)).isEqualTo(7);
 
         disk = disk.afterPowerCut();
-        node = SimulatedStore.ready(disk);
+        node = SimulatedStore.openReady(disk);
         assertThat(node.store.lastCopyEpoch(3)).isEqualTo(7);
         assertThat(node.store.repairedUpTo(3)).isZero();
     }
 
     @Test
-    void manyThatAreRaisedAtOnceAreAllDurableWhenTheyAreTold() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void concurrentRaisesAreAppliedBeforeTheirCallbacks() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         int[] told = {0};
         for (int i = 1; i <= 40; i++) {
             int hlc = i;
@@ -70,10 +70,10 @@ class WatermarksTest {
     }
 
     @Test
-    void whatWasShownSurvivesAPowerCutAtAnyCall() throws StoreException {
+    void visibleWatermarkSurvivesPowerCutAtAnyCall() throws StoreException {
         for (int calls = 0; calls < 40; calls++) {
             disk = new SimulatedDisk(new SplittableRandom(calls));
-            SimulatedStore node = SimulatedStore.ready(disk);
+            SimulatedStore node = SimulatedStore.openReady(disk);
             raise(node, 2, 10);
             disk.cutAfter(calls);
             long shown = 10;
@@ -86,13 +86,13 @@ class WatermarksTest {
                 shown = Math.max(shown, node.store.repairedUpTo(2));
             }
             disk = disk.afterPowerCut();
-            assertThat(SimulatedStore.ready(disk).store.repairedUpTo(2)).isGreaterThanOrEqualTo(shown);
+            assertThat(SimulatedStore.openReady(disk).store.repairedUpTo(2)).isGreaterThanOrEqualTo(shown);
         }
     }
 
     @Test
-    void aFullDiskMakesItWait() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void raiseWaitsForDiskSpace() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         disk.capacity(disk.totalBytes() - disk.freeBytes());
         boolean[] durable = {false};
         node.store.raiseRepairedUpTo(1, 9, node.loops[0], () -> durable[0] = true);
@@ -105,12 +105,12 @@ class WatermarksTest {
     }
 
     @Test
-    void aDamagedFileRefusesTheStart() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void damagedWatermarkFileFailsStartup() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         raise(node, 1, 9);
-        disk.flip(Watermarks.NAME, 3, 0);
-        disk.processEnded();
-        assertThatThrownBy(() -> SimulatedStore.ready(disk))
+        disk.flipBit(Watermarks.NAME, 3, 0);
+        disk.onProcessExit();
+        assertThatThrownBy(() -> SimulatedStore.openReady(disk))
                 .isInstanceOfSatisfying(
                         StoreException.class,
                         refused -> assertThat(refused.kind()).isEqualTo(StoreException.Kind.DAMAGED))

@@ -50,7 +50,7 @@ class LogFormatTest {
     }
 
     @Test
-    void javaUtilLoggingGoesTheSameWay() {
+    void javaUtilLoggingIsBridgedToSlf4j() {
         Logging.install();
         assertThat(java.util.logging.Logger.getLogger("").getHandlers())
                 .singleElement()

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class NodeMetricsTest {
-    private static final Outcome.ServingInfo SERVICE = new Outcome.ServingInfo("n", ConsistencyLevel.QUORUM, 2, 1);
+    private static final Outcome.ServingInfo SERVING_INFO = new Outcome.ServingInfo("n", ConsistencyLevel.QUORUM, 2, 1);
 
     private final NodeMetrics metrics = new NodeMetrics("demo", "demo-0", "0.1.0");
 
@@ -58,13 +58,13 @@ class NodeMetricsTest {
     }
 
     @Test
-    void anOperationIsCountedByLevelKindAndEnd() {
+    void anOperationIsCountedByLevelKindAndOutcome() {
         var value = new Outcome.Version(1, new byte[1], false);
         var tombstone = new Outcome.Version(2, new byte[0], true);
-        finish(Kind.GET, new Outcome.Read(List.of(tombstone, value), new byte[0], SERVICE));
-        finish(Kind.GET, new Outcome.Read(List.of(tombstone), new byte[0], SERVICE));
-        finish(Kind.GET, new Outcome.Read(List.of(), new byte[0], SERVICE));
-        finish(Kind.PUT, new Outcome.Applied(1, new byte[0], SERVICE));
+        finish(Kind.GET, new Outcome.Read(List.of(tombstone, value), new byte[0], SERVING_INFO));
+        finish(Kind.GET, new Outcome.Read(List.of(tombstone), new byte[0], SERVING_INFO));
+        finish(Kind.GET, new Outcome.Read(List.of(), new byte[0], SERVING_INFO));
+        finish(Kind.PUT, new Outcome.Applied(1, new byte[0], SERVING_INFO));
         finish(Kind.PUT, new Outcome.NotApplied(Reason.OVERLOADED, true, ""));
         finish(Kind.PUT, new Outcome.Unknown(Reason.TIMEOUT, ""));
         String count = "kvstore_operations_total{consistency_level=\"quorum\",operation=\"%s\",outcome=\"%s\"} %s";
@@ -78,7 +78,7 @@ class NodeMetricsTest {
 
     @Test
     void durationsAreInSeconds() {
-        finish(Kind.PUT, new Outcome.Applied(1, new byte[0], SERVICE)); // 3 ms
+        finish(Kind.PUT, new Outcome.Applied(1, new byte[0], SERVING_INFO)); // 3 ms
         String bucket =
                 "kvstore_operation_duration_seconds_bucket{consistency_level=\"quorum\",operation=\"put\",le=\"%s\"} %s";
         assertThat(text()).contains(bucket.formatted("0.0025", 0)).contains(bucket.formatted("0.005", 1));
@@ -145,7 +145,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void twoNodesInOneProcessCountApart() {
+    void twoNodesInOneProcessHaveSeparateCounters() {
         NodeMetrics other = new NodeMetrics("demo", "demo-1", "0.1.0");
         other.replication().readRepaired(9);
         assertThat(text()).contains("kvstore_read_repair_total 0.0");

@@ -25,15 +25,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class TracingTest {
     @RegisterExtension
-    static final OpenTelemetryExtension KEPT = OpenTelemetryExtension.create();
+    static final OpenTelemetryExtension TELEMETRY = OpenTelemetryExtension.create();
 
-    private final Tracing tracing = new Tracing(KEPT.getOpenTelemetry(), "demo-0");
+    private final Tracing tracing = new Tracing(TELEMETRY.getOpenTelemetry(), "demo-0");
 
     @Test
-    void withoutSomethingThatKeepsSpansItIsOff() {
+    void tracingIsDisabledWithANoopProvider() {
         assertThat(new Tracing(OpenTelemetry.noop(), "demo-0").isEnabled()).isFalse();
         assertThat(tracing.isEnabled()).isTrue();
-        assertThat(KEPT.getSpans()).as("the probe is not exported").isEmpty();
+        assertThat(TELEMETRY.getSpans()).as("the probe is not exported").isEmpty();
     }
 
     @Test
@@ -53,7 +53,7 @@ class TracingTest {
                         List.of(new Outcome.Version(1, new byte[0], false)),
                         new byte[0],
                         new Outcome.ServingInfo("demo-0", ConsistencyLevel.QUORUM, 2, 1)));
-        SpanData data = KEPT.getSpans().getFirst();
+        SpanData data = TELEMETRY.getSpans().getFirst();
         assertThat(data.getName()).isEqualTo("kv get");
         assertThat(text(data, "kvcluster.consistency")).isEqualTo("quorum");
         assertThat(text(data, "kvcluster.outcome")).isEqualTo("ok");
@@ -73,14 +73,14 @@ class TracingTest {
     void aFailureIsAnErrorWithItsReason() {
         tracing.begin(Kind.PUT, 0, "").finished(null, new Outcome.NotApplied(Reason.OVERLOADED, true, "full"));
         tracing.begin(Kind.PUT, 0, "").finished(ConsistencyLevel.ALL, new Outcome.Unknown(Reason.TIMEOUT, "late"));
-        assertThat(KEPT.getSpans())
+        assertThat(TELEMETRY.getSpans())
                 .allSatisfy(span -> assertThat(span.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR));
-        assertThat(KEPT.getSpans().stream().map(span -> text(span, "kvcluster.reason")))
+        assertThat(TELEMETRY.getSpans().stream().map(span -> text(span, "kvcluster.reason")))
                 .containsExactly("OVERLOADED", "TIMEOUT");
     }
 
     @Test
-    void theReplicasPartAndAForwardedOperationAreChildrenOverTheWire() {
+    void replicaSpansAndForwardedOperationsHaveARemoteParent() {
         OperationSpan span = tracing.begin(Kind.PUT, 0, "");
         tracing.startReplicaSpan(span.context(), "write").run();
         tracing.runInTrace(
@@ -88,7 +88,7 @@ class TracingTest {
                 () -> tracing.begin(Kind.PUT, 0, "")
                         .finished(ConsistencyLevel.ONE, new Outcome.Unknown(Reason.TIMEOUT, "late")));
         span.finished(ConsistencyLevel.ONE, new Outcome.Unknown(Reason.TIMEOUT, "late"));
-        List<SpanData> spans = KEPT.getSpans();
+        List<SpanData> spans = TELEMETRY.getSpans();
         assertThat(spans.stream().map(SpanData::getName)).containsExactly("replica write", "kv put", "kv put");
         SpanData parent = spans.get(2);
         for (SpanData child : spans.subList(0, 2)) {
@@ -99,18 +99,21 @@ class TracingTest {
     }
 
     @Test
-    void anOperationBelongsToWhatItsThreadIsIn() {
-        Span request =
-                KEPT.getOpenTelemetry().getTracer("test").spanBuilder("PUT /kv").startSpan();
+    void anOperationIsAChildOfTheCurrentSpan() {
+        Span request = TELEMETRY
+                .getOpenTelemetry()
+                .getTracer("test")
+                .spanBuilder("PUT /kv")
+                .startSpan();
         try (Scope _ = request.makeCurrent()) {
             tracing.begin(Kind.PUT, 0, "").finished(null, new Outcome.Unknown(Reason.TIMEOUT, "late"));
         }
-        assertThat(KEPT.getSpans().getFirst().getParentSpanId())
+        assertThat(TELEMETRY.getSpans().getFirst().getParentSpanId())
                 .isEqualTo(request.getSpanContext().getSpanId());
     }
 
     @Test
-    void whatIsNotSampledIsNotCarriedToPeers() {
+    void anUnsampledContextIsNotPropagatedToPeers() {
         OpenTelemetrySdk never = OpenTelemetrySdk.builder()
                 .setTracerProvider(SdkTracerProvider.builder()
                         .setSampler(Sampler.alwaysOff())
@@ -123,9 +126,10 @@ class TracingTest {
     }
 
     @Test
-    void aContextOfAnotherFormIsNoParent() {
+    void aMalformedContextIsIgnored() {
         tracing.startReplicaSpan(new byte[] {1, 2, 3}, "read").run();
-        assertThat(KEPT.getSpans().getFirst().getParentSpanContext().isValid()).isFalse();
+        assertThat(TELEMETRY.getSpans().getFirst().getParentSpanContext().isValid())
+                .isFalse();
     }
 
     private static String text(SpanData span, String key) {

@@ -24,7 +24,7 @@ class ConflictPolicyTest {
     }
 
     @Test
-    void policiesHaveTheNamesOfTheRing() {
+    void resolvesPolicyNamesUsedInRing() {
         assertThat(ConflictPolicy.named("LastWriterWins")).isSameAs(ConflictPolicy.LAST_WRITER_WINS);
         assertThat(ConflictPolicy.named("Siblings")).isSameAs(ConflictPolicy.SIBLINGS);
         assertThat(ConflictPolicy.named("Custom")).isSameAs(ConflictPolicy.SIBLINGS);
@@ -55,7 +55,7 @@ class ConflictPolicyTest {
 
     /** Otherwise two replicas would never converge if one of them still held siblings written under another policy. */
     @Test
-    void underLastWriterWinsOlderSiblingsOfAnotherPolicyGoAtAMergeWithTheSameNewestVersion() {
+    void lastWriterWinsMergeDropsOlderSiblingsWhenNewestVersionsAreEqual() {
         Context seen = context(dot(5, A), dot(7, B));
         KeyRecord several = new KeyRecord(KeyOwnership.LEADERLESS, List.of(value(7, B), value(5, A)), seen);
         KeyRecord one = new KeyRecord(KeyOwnership.LEADERLESS, List.of(value(7, B)), seen);
@@ -92,7 +92,7 @@ class ConflictPolicyTest {
 
     @ParameterizedTest
     @EnumSource
-    void aStampMustExceedWhatTheReplicaAndTheClientHaveSeen(Named named) {
+    void timestampMustExceedRecordAndClientContexts(Named named) {
         KeyRecord current = new KeyRecord(KeyOwnership.LEADERLESS, List.of(value(5, A)), Context.of(dot(5, A)));
 
         assertThatThrownBy(() -> named.policy().write(current, value(5, B), Context.EMPTY))
@@ -107,7 +107,7 @@ class ConflictPolicyTest {
     }
 
     @Test
-    void aWriteThatLeavesManySiblingsSaysSoAndTooManyAreRefused() {
+    void warnsAboutManySiblingsAndRefusesTooMany() {
         KeyRecord record = KeyRecord.EMPTY;
         for (int i = 1; i <= Limits.SIBLINGS; i++) {
             Write.Written written = (Write.Written) ConflictPolicy.SIBLINGS.write(record, value(i, A), Context.EMPTY);

@@ -21,20 +21,20 @@ class ContextTokenTest {
     private static final Context SEEN = Context.of(new Dot(100, A));
 
     @Test
-    void aTokenGivesItsContextBack() {
+    void tokenRoundTrips() {
         assertThat(decode(ContextToken.encode(CLUSTER, KEY, SEEN))).isEqualTo(new ContextToken.Valid(SEEN));
         assertThat(decode(ContextToken.encode(CLUSTER, KEY, Context.EMPTY)))
                 .isEqualTo(new ContextToken.Valid(Context.EMPTY));
     }
 
     @Test
-    void noBytesAreNoContext() {
+    void emptyTokenDecodesToEmptyContext() {
         assertThat(decode(new byte[0])).isEqualTo(new ContextToken.Valid(Context.EMPTY));
     }
 
     /** Golden test: clients keep tokens across an upgrade. */
     @Test
-    void formOneStaysAsItIs() {
+    void formatVersionOneMatchesGoldenBytes() {
         assertThat(HexFormat.of().formatHex(ContextToken.encode(CLUSTER, KEY, SEEN)))
                 .isEqualTo(GOLDEN);
     }
@@ -53,7 +53,7 @@ class ContextTokenTest {
     }
 
     @Test
-    void aStampOfTheFutureIsRefused() {
+    void rejectsFutureTimestamp() {
         byte[] token = ContextToken.encode(CLUSTER, KEY, SEEN);
 
         assertThat(ContextToken.decode(token, CLUSTER, KEY, 100)).isEqualTo(new ContextToken.Valid(SEEN));
@@ -63,7 +63,7 @@ class ContextTokenTest {
     }
 
     @Test
-    void everyFlippedBitIsSeen() {
+    void detectsEverySingleBitFlip() {
         byte[] token = ContextToken.encode(CLUSTER, KEY, SEEN);
         for (int bit = 0; bit < token.length * 8; bit++) {
             byte[] damaged = token.clone();
@@ -82,24 +82,24 @@ class ContextTokenTest {
     }
 
     @Test
-    void aWellSignedTokenOfAnotherFormIsRefused() {
+    void rejectsUnknownFormatVersionWithValidChecksum() {
         byte[] token = ContextToken.encode(CLUSTER, KEY, SEEN);
         token[0] = 2;
 
-        assertThat(decode(signed(token)))
+        assertThat(decode(withValidChecksum(token)))
                 .isEqualTo(new ContextToken.Invalid("context has format version 2, but this release supports only 1"));
     }
 
     @Test
-    void aWellSignedTokenThatIsNoContextIsRefused() {
+    void rejectsMalformedContextWithValidChecksum() {
         byte[] token = ContextToken.encode(CLUSTER, KEY, SEEN);
 
-        assertThat(decode(signed(Arrays.copyOf(token, token.length + 1))))
+        assertThat(decode(withValidChecksum(Arrays.copyOf(token, token.length + 1))))
                 .isInstanceOfSatisfying(
                         ContextToken.Invalid.class,
                         invalid ->
                                 assertThat(invalid.why()).startsWith("context cannot be read: 1 bytes follow the end"));
-        assertThat(decode(signed(Arrays.copyOf(token, token.length - 1))))
+        assertThat(decode(withValidChecksum(Arrays.copyOf(token, token.length - 1))))
                 .isInstanceOfSatisfying(
                         ContextToken.Invalid.class,
                         invalid -> assertThat(invalid.why())
@@ -155,8 +155,8 @@ class ContextTokenTest {
         }
         byte[] damaged = ContextToken.encode(CLUSTER, KEY, random.context());
         damaged[17 + random.below(damaged.length - 17 - 4)] = (byte) random.below(256);
-        if (decode(signed(damaged)) instanceof ContextToken.Valid(Context other)) {
-            assertThat(ContextToken.encode(CLUSTER, KEY, other)).isEqualTo(signed(damaged));
+        if (decode(withValidChecksum(damaged)) instanceof ContextToken.Valid(Context other)) {
+            assertThat(ContextToken.encode(CLUSTER, KEY, other)).isEqualTo(withValidChecksum(damaged));
         }
     }
 
@@ -169,7 +169,7 @@ class ContextTokenTest {
     }
 
     /** Recomputes the checksum, as a malicious client could. */
-    private static byte[] signed(byte[] token) {
+    private static byte[] withValidChecksum(byte[] token) {
         byte[] signed = token.clone();
         CRC32C crc = new CRC32C();
         crc.update(signed, 0, signed.length - 4);

@@ -18,7 +18,7 @@ class HlcClockTest {
     private long wall = NOW;
 
     @Test
-    void stampsHave48BitsOfMillisecondsAnd16OfCounter() {
+    void timestampHas48BitsOfMillisecondsAnd16OfCounter() {
         long stamp = Hlc.of(NOW, 0xffff);
 
         assertThat(stamp).isEqualTo(NOW * 65_536 + 65_535);
@@ -32,7 +32,7 @@ class HlcClockTest {
     }
 
     @Test
-    void stampsOutsideTheRangesAreRefused() {
+    void rejectsOutOfRangeMillisecondsAndCounter() {
         assertThatThrownBy(() -> Hlc.of(-1, 0)).hasMessage("HLC milliseconds -1: 0..140737488355327 is allowed");
         assertThatThrownBy(() -> Hlc.of(Hlc.MAX_MILLIS + 1, 0)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> Hlc.of(0, -1)).hasMessage("HLC counter -1: 0..65535 is allowed");
@@ -40,7 +40,7 @@ class HlcClockTest {
     }
 
     @Test
-    void givesNoStampBeforeTheFirstReservation() {
+    void issuesNoTimestampBeforeFirstReservation() {
         HlcClock clock = new HlcClock(() -> wall, 0);
 
         assertThat(clock.next(0)).isEmpty();
@@ -50,7 +50,7 @@ class HlcClockTest {
     }
 
     @Test
-    void followsTheWallClockAndStandsAboveItWhenThatGoesBack() {
+    void followsWallClockAndStaysMonotonicWhenItGoesBack() {
         HlcClock clock = ready(0);
 
         assertThat(clock.next(0)).hasValue(Hlc.of(NOW, 0));
@@ -68,7 +68,7 @@ class HlcClockTest {
     }
 
     @Test
-    void aFullCounterRunsOnIntoTheMilliseconds() {
+    void counterOverflowCarriesIntoMilliseconds() {
         HlcClock clock = ready(Hlc.of(NOW, Hlc.MAX_COUNTER));
 
         assertThat(clock.next(0)).hasValue(Hlc.of(NOW + 1, 0));
@@ -100,7 +100,7 @@ class HlcClockTest {
     }
 
     @Test
-    void aLateReservationMakesStampsLagBeforeItStopsThem() {
+    void timestampsLagWallClockWhileReservationIsLate() {
         HlcClock clock = new HlcClock(() -> wall, 0);
         clock.reserved(Hlc.of(NOW + 10, 0));
         assertThat(clock.next(0)).hasValue(Hlc.of(NOW, 0));
@@ -110,7 +110,7 @@ class HlcClockTest {
     }
 
     @Test
-    void anObservedStampAboveTheCeilingStopsStampsUntilTheNextReservation() {
+    void observedTimestampAboveCeilingBlocksUntilNextReservation() {
         HlcClock clock = ready(0);
         long far = Hlc.of(NOW + HlcClock.RESERVE_MILLIS + 1, 0);
         clock.observe(far);
@@ -121,7 +121,7 @@ class HlcClockTest {
     }
 
     @Test
-    void wantsAReservationInTimeAndAsksOnce() {
+    void requestsEachReservationOnceBeforeCurrentOneRunsOut() {
         HlcClock clock = new HlcClock(() -> wall, 0);
 
         assertThat(clock.reservationWanted()).hasValue(Hlc.of(NOW + HlcClock.RESERVE_MILLIS, 0));
@@ -136,7 +136,7 @@ class HlcClockTest {
     }
 
     @Test
-    void aReservationByAnotherLoopIsAsGoodAsAnOwnOne() {
+    void usesReservationMadeByAnotherLoop() {
         HlcClock clock = new HlcClock(() -> wall, 0);
         clock.reserved(Hlc.of(NOW + HlcClock.RESERVE_MILLIS, 0));
 
@@ -144,7 +144,7 @@ class HlcClockTest {
     }
 
     @Test
-    void nonsenseIsRefused() {
+    void rejectsInvalidArguments() {
         HlcClock clock = ready(0);
 
         assertThatThrownBy(() -> clock.observe(-1)).hasMessage("HLC -1: a timestamp must not be negative");
@@ -156,7 +156,7 @@ class HlcClockTest {
 
     /** Each try runs 100 random events: wall clock changes, messages, reservations and restarts. */
     @Property
-    void stampsOnlyGrowAlsoAcrossRestarts(@ForAll long seed) {
+    void timestampsIncreaseAcrossRestarts(@ForAll long seed) {
         Random random = new Random(seed);
         wall = NOW;
         long durable = 0;
@@ -207,7 +207,7 @@ class HlcClockTest {
      * or restart.
      */
     @Property
-    void noTwoStoresGiveOneStamp(@ForAll long seed) {
+    void timestampsAreUniqueAcrossStores(@ForAll long seed) {
         Random random = new Random(seed);
         int stores = 2 + random.nextInt(4);
         int firstIndex = random.nextInt(STEP - stores);
@@ -235,7 +235,7 @@ class HlcClockTest {
     }
 
     @Test
-    void upTo64StampsAMillisecondAClockStaysAtTheWall() {
+    void staysAtWallTimeForUpTo64TimestampsPerMillisecond() {
         HlcClock clock = ready(0);
         assertThat(HlcClock.PER_MILLI).isEqualTo(64);
         for (int milli = 0; milli < 100; milli++) {

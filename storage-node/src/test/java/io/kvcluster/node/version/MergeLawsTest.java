@@ -59,7 +59,7 @@ class MergeLawsTest {
     }
 
     @Property
-    void aKeyNeverWrittenIsNeutral(@ForAll long seed) {
+    void emptyRecordIsMergeIdentity(@ForAll long seed) {
         forAll(seed, (policy, a, b, c) -> {
             if (!a.siblings().isEmpty() || policy == ConflictPolicy.SIBLINGS) {
                 assertThat(join(policy, a, KeyRecord.EMPTY)).isEqualTo(policy.view(a));
@@ -68,7 +68,7 @@ class MergeLawsTest {
     }
 
     @Property
-    void theLawsHoldEvenWhenAStoreStampedTwice(@ForAll long seed) {
+    void lawsHoldWhenDotsAreReused(@ForAll long seed) {
         RandomVersions random = new RandomVersions(seed);
         for (ConflictPolicy policy : POLICIES) {
             for (int i = 0; i < TRIPLES / POLICIES.size(); i++) {
@@ -99,7 +99,7 @@ class MergeLawsTest {
     }
 
     @Property
-    void lastWriterWinsKeepsTheGreatestGenerationThenTheGreatestDot(@ForAll long seed) {
+    void lastWriterWinsOrdersByOwnershipThenByDot(@ForAll long seed) {
         RandomVersions random = new RandomVersions(seed);
         for (int i = 0; i < TRIPLES; i++) {
             KeyRecord a = random.record();
@@ -143,12 +143,12 @@ class MergeLawsTest {
     }
 
     @Property
-    void metadataAloneTellsTheSameAsTheFullMerge(@ForAll long seed) {
+    void metadataMergeAgreesWithFullMerge(@ForAll long seed) {
         forAll(seed, (policy, current, incoming, c) -> sameAsFullMerge(policy, current, incoming));
     }
 
     @Property
-    void metadataAloneTellsTheSameWhenAStoreStampedTwice(@ForAll long seed) {
+    void metadataMergeAgreesWithFullMergeWhenDotsAreReused(@ForAll long seed) {
         RandomVersions random = new RandomVersions(seed);
         for (ConflictPolicy policy : POLICIES) {
             for (int i = 0; i < TRIPLES / POLICIES.size(); i++) {
@@ -181,7 +181,7 @@ class MergeLawsTest {
     }
 
     @Property
-    void equalRecordsHaveEqualDigestsAndOthersHaveOthers(@ForAll long seed) {
+    void digestsAreEqualExactlyForEqualRecords(@ForAll long seed) {
         forAll(seed, (policy, a, b, c) -> {
             assertThat(a.digest()).isEqualTo(a.meta().digest());
             assertThat(a.digest() == b.digest()).isEqualTo(a.equals(b));

@@ -13,7 +13,7 @@ class OwnershipOrderTest {
         return new KeyRecord(owner, List.of(Sibling.tombstone(dot)), Context.EMPTY.with(dot));
     }
 
-    private static void wins(KeyRecord later, KeyRecord earlier) {
+    private static void assertWins(KeyRecord later, KeyRecord earlier) {
         for (ConflictPolicy policy : List.of(ConflictPolicy.LAST_WRITER_WINS, new Siblings())) {
             assertThat(policy.merge(later, earlier).record()).isEqualTo(later);
             assertThat(policy.merge(earlier, later).record()).isEqualTo(later);
@@ -22,22 +22,22 @@ class OwnershipOrderTest {
     }
 
     @Test
-    void whatAGroupDecidedBeatsEveryWriteOfAQuorum() {
-        wins(record(KeyOwnership.OWNED, 1), record(KeyOwnership.LEADERLESS, 9));
-        wins(record(KeyOwnership.OWNED, 1), record(KeyOwnership.FENCED, 9));
+    void raftOwnedRecordBeatsLeaderlessAndFencedRecords() {
+        assertWins(record(KeyOwnership.OWNED, 1), record(KeyOwnership.LEADERLESS, 9));
+        assertWins(record(KeyOwnership.OWNED, 1), record(KeyOwnership.FENCED, 9));
     }
 
     @Test
-    void aReleasedKeyIsComparedByStamp() {
-        wins(record(KeyOwnership.RELEASED, 5), record(KeyOwnership.OWNED, 4));
-        wins(record(KeyOwnership.RELEASED, 5), record(KeyOwnership.LEADERLESS, 4));
-        wins(record(KeyOwnership.LEADERLESS, 6), record(KeyOwnership.RELEASED, 5));
-        wins(record(KeyOwnership.OWNED, 6), record(KeyOwnership.RELEASED, 5));
+    void releasedRecordIsComparedByTimestamp() {
+        assertWins(record(KeyOwnership.RELEASED, 5), record(KeyOwnership.OWNED, 4));
+        assertWins(record(KeyOwnership.RELEASED, 5), record(KeyOwnership.LEADERLESS, 4));
+        assertWins(record(KeyOwnership.LEADERLESS, 6), record(KeyOwnership.RELEASED, 5));
+        assertWins(record(KeyOwnership.OWNED, 6), record(KeyOwnership.RELEASED, 5));
     }
 
     @Test
-    void whatAGroupTookOverAgainAsItWasBeatsTheRelease() {
-        wins(record(KeyOwnership.OWNED, 5), record(KeyOwnership.RELEASED, 5));
-        wins(record(KeyOwnership.RELEASED, 5), record(KeyOwnership.LEADERLESS, 5));
+    void ownedBeatsReleasedAndReleasedBeatsLeaderlessAtEqualTimestamp() {
+        assertWins(record(KeyOwnership.OWNED, 5), record(KeyOwnership.RELEASED, 5));
+        assertWins(record(KeyOwnership.RELEASED, 5), record(KeyOwnership.LEADERLESS, 5));
     }
 }

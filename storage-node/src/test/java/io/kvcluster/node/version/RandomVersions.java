@@ -9,7 +9,7 @@ import java.util.TreeSet;
 /** Generates random values from a range so small that dots, actors and ownerships often collide. */
 final class RandomVersions {
     private static final int ACTORS = 4;
-    private static final int STAMPS = 6;
+    private static final int TIMESTAMPS = 6;
 
     private final Random random;
 
@@ -24,7 +24,7 @@ final class RandomVersions {
     }
 
     Dot dot() {
-        return new Dot(1 + random.nextInt(STAMPS), actor());
+        return new Dot(1 + random.nextInt(TIMESTAMPS), actor());
     }
 
     Context context() {
@@ -46,7 +46,7 @@ final class RandomVersions {
     }
 
     /** Returns one of several different siblings for the dot, to simulate a reused timestamp. */
-    private Sibling reusing(Dot dot) {
+    private Sibling randomSiblingOf(Dot dot) {
         return switch (random.nextInt(3)) {
             case 0 -> Sibling.tombstone(dot);
             case 1 -> new Sibling(dot, new byte[random.nextInt(2)], false, 1_000 + random.nextInt(2));
@@ -72,7 +72,7 @@ final class RandomVersions {
             context = context.with(dot);
         }
         List<Sibling> siblings = dots.descendingSet().stream()
-                .map(dot -> reuse ? reusing(dot) : siblingOf(dot))
+                .map(dot -> reuse ? randomSiblingOf(dot) : siblingOf(dot))
                 .toList();
         return new KeyRecord(random.nextInt(5) == 0 ? KeyOwnership.OWNED : KeyOwnership.LEADERLESS, siblings, context);
     }

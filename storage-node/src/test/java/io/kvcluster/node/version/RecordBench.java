@@ -18,7 +18,7 @@ public class RecordBench {
 
     private final KeyRecord older = written(1_000);
     private final KeyRecord newer = written(2_000);
-    private final KeyRecord sibling = alone(5, 1_500);
+    private final KeyRecord sibling = concurrentRecord(5, 1_500);
     private final byte[] record = RecordCodec.encode(newer);
     private final byte[] meta = RecordCodec.encode(newer.meta());
 
@@ -35,7 +35,7 @@ public class RecordBench {
     }
 
     /** Returns a record written by a store that has not seen the other writes. */
-    private static KeyRecord alone(long store, long hlc) {
+    private static KeyRecord concurrentRecord(long store, long hlc) {
         Dot dot = new Dot(hlc, new Actor(store, 1));
         return new KeyRecord(
                 KeyOwnership.LEADERLESS, List.of(Sibling.value(dot, new byte[VALUE_BYTES])), Context.of(dot));

@@ -18,7 +18,7 @@ class RecordCodecTest {
 
     /** Golden test: this encoding is stored on disk. */
     @Test
-    void formOneStaysAsItIs() {
+    void formatVersionOneMatchesGoldenBytes() {
         KeyRecord record = new KeyRecord(
                 KeyOwnership.OWNED,
                 List.of(
@@ -45,7 +45,7 @@ class RecordCodecTest {
     private static final long GOLDEN_EMPTY_DIGEST = 1571087896789861852L;
 
     @Test
-    void theUsualKeyTakes24BytesOfTheIndex() {
+    void typicalMetadataTakes24Bytes() {
         KeyRecord record = new KeyRecord(
                 KeyOwnership.LEADERLESS,
                 List.of(Sibling.value(new Dot(5, A), new byte[100])),
@@ -68,7 +68,7 @@ class RecordCodecTest {
     }
 
     @Property
-    void everyPrefixAndEveryAppendixIsRefused(@ForAll long seed) {
+    void rejectsTruncatedInputAndTrailingBytes(@ForAll long seed) {
         byte[] bytes = RecordCodec.encode(new RandomVersions(seed).large());
         for (int length = 0; length < bytes.length; length += 1 + bytes.length / 50) {
             byte[] cut = Arrays.copyOf(bytes, length);
@@ -165,14 +165,14 @@ class RecordCodecTest {
                 "11 00 01 000000000000000a 01 0000000000000101 02 05 00 05 00|siblings must descend strictly by dot, but"
                         + " 0+257@000000000000000a/1 follows 0+257@000000000000000a/1 (byte 0)",
             })
-    void whatIsWrongIsSaid(String bytes, String message) {
+    void errorMessageNamesDefectAndOffset(String bytes, String message) {
         assertThatThrownBy(() -> RecordCodec.decode(HexFormat.of().parseHex(bytes.replace(" ", ""))))
                 .isInstanceOf(MalformedRecordException.class)
                 .hasMessage(message);
     }
 
     @Test
-    void metadataIsNotTakenForARecordNorTheReverse() {
+    void rejectsRecordDecodedAsMetadata() {
         assertThatThrownBy(() -> RecordCodec.decodeMeta(RecordCodec.encode(KeyRecord.EMPTY)))
                 .hasMessage("form 0x11 is not that of record metadata, 0x21 (byte 0)");
     }

@@ -58,7 +58,7 @@ class SiblingsModelTest {
     }
 
     @Property
-    void siblingsMeanWhatSetsOfDotsMean(@ForAll long seed) {
+    void siblingsMatchSetOfDotsModel(@ForAll long seed) {
         Random random = new Random(seed);
         List<State> replicas = new ArrayList<>(List.of(State.NEW, State.NEW, State.NEW));
         List<State> past = new ArrayList<>(replicas);

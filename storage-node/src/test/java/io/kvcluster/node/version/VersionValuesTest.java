@@ -23,7 +23,7 @@ class VersionValuesTest {
     }
 
     @Test
-    void dotsAreOrderedByStampThenActor() {
+    void dotsAreOrderedByTimestampThenActor() {
         assertThat(List.of(new Dot(2, A), new Dot(1, B), new Dot(1, A2), new Dot(1, A)).stream()
                         .sorted())
                 .containsExactly(new Dot(1, A), new Dot(1, A2), new Dot(1, B), new Dot(2, A));
@@ -31,7 +31,7 @@ class VersionValuesTest {
     }
 
     @Test
-    void aContextCoversAnActorsDotsUpToItsStamp() {
+    void contextCoversDotsOfActorUpToItsTimestamp() {
         Context context = Context.of(List.of(new Context.Entry(A, 5), new Context.Entry(B, 3)));
 
         assertThat(context.covers(new Dot(5, A))).isTrue();
@@ -60,7 +60,7 @@ class VersionValuesTest {
     }
 
     @Test
-    void siblingsAreWhatTheySay() {
+    void siblingHasValueEqualityAndReadableText() {
         Dot dot = new Dot(5, A);
         Sibling value = Sibling.value(dot, new byte[] {1, 2});
 
@@ -81,7 +81,7 @@ class VersionValuesTest {
     }
 
     @Test
-    void siblingsKeepTheirRules() {
+    void siblingValidatesItsFields() {
         Dot dot = new Dot(5, A);
 
         assertThatThrownBy(() -> new Sibling(dot, new byte[1], true, 0))
@@ -113,7 +113,7 @@ class VersionValuesTest {
     }
 
     @Test
-    void recordsKeepTheirRules() {
+    void recordExposesAndValidatesItsSiblings() {
         Sibling five = Sibling.value(new Dot(5, A), new byte[3]);
         Sibling four = Sibling.tombstone(new Dot(4, A));
         Context context = Context.of(new Dot(5, A));

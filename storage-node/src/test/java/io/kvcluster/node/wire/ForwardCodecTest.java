@@ -41,7 +41,7 @@ class ForwardCodecTest {
     }
 
     @Property(tries = 300)
-    void anOutcomeArrivesAsItWasGiven(@ForAll("outcomes") Outcome given) throws Exception {
+    void anOutcomeRoundTrips(@ForAll("outcomes") Outcome given) throws Exception {
         Outcome arrived = ForwardCodec.decode(
                 ForwardAnswer.parseFrom(ForwardCodec.encode(given).toByteArray()));
         assertThat(arrived).usingRecursiveComparison().isEqualTo(given);
@@ -60,7 +60,7 @@ class ForwardCodecTest {
     }
 
     @Test
-    void whatShowsFirstIsTheLiveSiblingOfTheGreatestDot() {
+    void thePrimaryValueIsTheLiveSiblingWithTheHighestDot() {
         var live = new Outcome.Version(8, new byte[] {5}, false);
         var read = new Outcome.Read(
                 List.of(new Outcome.Version(9, new byte[0], true), live),
@@ -110,7 +110,7 @@ class ForwardCodecTest {
     }
 
     @Test
-    void aFailureThatDoesNotSayNotAppliedIsUnknown() {
+    void aFailureWithoutTheNotAppliedFlagIsUnknown() {
         var answer = ForwardAnswer.newBuilder()
                 .setFailure(Failure.newBuilder().setReasonValue(777).setMessage("new trouble"))
                 .build();

@@ -47,7 +47,7 @@ class CelRulesTest {
                 "self.?q.orValue(7) == 7",
                 "self.s.matches('^[0-9]+Gi$')"
             })
-    void kubernetesFunctionsAreThere(String rule) throws Exception {
+    void supportsKubernetesFunctions(String rule) throws Exception {
         JsonNode value = yaml("{n: 3, s: 1Gi, l: [a, b], namespace: ns}");
         assertThat(CelRules.check(value, null, schema(rule))).isEmpty();
     }
@@ -59,7 +59,7 @@ class CelRulesTest {
     }
 
     @Test
-    void aTextThatIsNoExpressionIsFoundWhenTheDefinitionIsCreated() throws Exception {
+    void compileRejectsInvalidExpression() throws Exception {
         assertThat(CelRules.compile(schema("self.n >"), "schema"))
                 .singleElement()
                 .asString()
@@ -68,7 +68,7 @@ class CelRulesTest {
     }
 
     @Test
-    void transitionRulesWaitForAnOldValue() throws Exception {
+    void transitionRulesApplyOnlyWithOldValue() throws Exception {
         Schema schema = schema("self.n >= oldSelf.n");
         assertThat(CelRules.check(yaml("{n: 1}"), null, schema)).isEmpty();
         assertThat(CelRules.check(yaml("{n: 1}"), yaml("{n: 1}"), schema)).isEmpty();
@@ -76,7 +76,7 @@ class CelRulesTest {
     }
 
     @Test
-    void theWordOldSelfInATextIsNoTransitionRule() throws Exception {
+    void oldSelfInStringLiteralIsNotATransitionRule() throws Exception {
         assertThat(CelRules.check(yaml("{n: 1}"), null, schema("'oldSelf' == 'x'")))
                 .hasSize(1);
     }

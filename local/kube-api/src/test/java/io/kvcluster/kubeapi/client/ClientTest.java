@@ -87,7 +87,7 @@ class ClientTest {
     }
 
     @Test
-    void anInformerSeesEveryChangeAlsoThoseOfASelectorsEdge() {
+    void informerSeesChangesIncludingObjectLeavingSelector() {
         List<String> seen = new CopyOnWriteArrayList<>();
         try (var informer = client.configMaps().withLabel("app", "x").inform(new ResourceEventHandler<>() {
             @Override
@@ -122,7 +122,7 @@ class ClientTest {
     }
 
     @Test
-    void aWatchFromALongGoneRevisionIsToldToListAgain() throws Exception {
+    void watchFromExpiredRevisionFailsWith410() throws Exception {
         client.resource(map("a", "1")).create();
         stop();
         start();
@@ -234,7 +234,7 @@ class ClientTest {
     }
 
     @Test
-    void leasesCarryTheirTimes() {
+    void leaseKeepsMicrosecondPrecision() {
         client.resource(new LeaseBuilder()
                         .withNewMetadata()
                         .withName("l")

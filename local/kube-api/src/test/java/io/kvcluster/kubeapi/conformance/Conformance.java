@@ -60,13 +60,13 @@ public final class Conformance {
     public Conformance(KubernetesClient client, WebhookServer webhook) throws IOException {
         saved.put("hook", webhook.host());
         saved.put("ca", webhook.caBundle());
-        saved.put("nobody", unused(webhook.host().split(":")[0]));
+        saved.put("nobody", unusedAddress(webhook.host().split(":")[0]));
         this.http = client.getHttpClient();
         this.url = client.getConfiguration().getMasterUrl().replaceAll("/$", "");
     }
 
     /** Returns {@code host:port} for an unused port on the given local address. */
-    private static String unused(String address) throws IOException {
+    private static String unusedAddress(String address) throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(address))) {
             return address + ":" + socket.getLocalPort();
         }
@@ -134,7 +134,7 @@ public final class Conformance {
         return http.sendAsync(request, byte[].class).get(30, TimeUnit.SECONDS);
     }
 
-    private String filled(String text) {
+    private String expandVariables(String text) {
         String result = text;
         for (Map.Entry<String, String> variable : saved.entrySet()) {
             result = result.replace("${" + variable.getKey() + "}", variable.getValue());
@@ -143,8 +143,8 @@ public final class Conformance {
     }
 
     private JsonNode verdict(JsonNode step) throws Exception {
-        String path = filled(Json.text(step, "path").replaceFirst("^W", WIDGETS));
-        String body = step.has("body") ? filled(withKind(step, path).toString()) : "";
+        String path = expandVariables(Json.text(step, "path").replaceFirst("^W", WIDGETS));
+        String body = step.has("body") ? expandVariables(withKind(step, path).toString()) : "";
         if (step.has("until")) {
             Awaitility.await()
                     .atMost(30, TimeUnit.SECONDS)
@@ -163,7 +163,7 @@ public final class Conformance {
                 verdict.put("reason", Json.text(answer, "reason"));
             }
             if (!step.has("compare")) {
-                verdict.put("message", normal(Json.text(answer, "message")));
+                verdict.put("message", normalizeMessage(Json.text(answer, "message")));
                 verdict.set("causes", sortedCauses(Json.at(answer, "details", "causes")));
             }
         }
@@ -171,7 +171,7 @@ public final class Conformance {
             verdict.set("categories", categories(answer.path("resources"), step.path("categories")));
         }
         for (JsonNode pointer : step.path("show")) {
-            verdict.set(pointer.asText(), shown(answer.at(pointer.asText())));
+            verdict.set(pointer.asText(), comparableValue(answer.at(pointer.asText())));
         }
         step.path("save")
                 .properties()
@@ -182,7 +182,7 @@ public final class Conformance {
                 .forEach(v -> verdict.put(
                         "same " + v.getKey(),
                         answer.at(v.getValue().asText()).asText().equals(saved.get(v.getKey()))));
-        return sortedKeys(Json.parse(bytes(normalText(verdict.toString()))));
+        return sortedKeys(Json.parse(bytes(maskRunSpecificValues(verdict.toString()))));
     }
 
     private HttpResponse<byte[]> send(JsonNode step, String path, String body) throws Exception {
@@ -199,7 +199,7 @@ public final class Conformance {
         for (JsonNode name : names) {
             for (JsonNode resource : resources) {
                 if (resource.path("name").equals(name)) {
-                    found.set(name.asText(), shown(resource.path("categories")));
+                    found.set(name.asText(), comparableValue(resource.path("categories")));
                 }
             }
         }
@@ -239,14 +239,14 @@ public final class Conformance {
     }
 
     /** Masks the parts of a message that vary between runs: UIDs, resource versions and the order of causes. */
-    private static String normal(String message) {
+    private static String normalizeMessage(String message) {
         return message.replaceAll("[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}", "UID")
                 .replaceAll("record \\(\\d+\\)", "record (N)")
                 .replaceAll("(?s)is invalid: \\[.*", "is invalid: [see causes]");
     }
 
     /** Masks the addresses of this run and pod template hashes, which differ between servers. */
-    private String normalText(String text) {
+    private String maskRunSpecificValues(String text) {
         return text.replaceAll("(z{9,})-[0-9a-z]{5,}", "$1-HASH")
                 .replace(saved.get("hook"), "HOOK")
                 .replace(saved.get("nobody"), "NOBODY");
@@ -278,7 +278,7 @@ public final class Conformance {
         return value;
     }
 
-    private static JsonNode shown(JsonNode value) {
+    private static JsonNode comparableValue(JsonNode value) {
         if (value instanceof ArrayNode list && !list.isEmpty() && list.get(0).has("fieldsV1")) {
             java.util.TreeMap<String, JsonNode> entries = new java.util.TreeMap<>();
             for (JsonNode entry : list) {

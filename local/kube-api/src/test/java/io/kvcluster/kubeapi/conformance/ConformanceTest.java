@@ -21,7 +21,7 @@ class ConformanceTest {
     Path dir;
 
     @TestFactory
-    Stream<DynamicTest> answersAsARealApiServerDoes() throws Exception {
+    Stream<DynamicTest> responsesMatchRealApiServer() throws Exception {
         try (TestApi api = TestApi.start(dir);
                 WebhookServer webhook = WebhookServer.start(dir, "127.0.0.1");
                 KubernetesClient client = api.client()) {

@@ -37,7 +37,7 @@ class ObjectStoreTest {
     }
 
     @Test
-    void whatWasAnsweredIsThereAfterAReopen() throws Exception {
+    void acknowledgedWritesSurviveReopen() throws Exception {
         long revision;
         try (ObjectStore store = ObjectStore.open(file())) {
             store.call(tx -> tx.put(KEY, object("1")));
@@ -75,7 +75,7 @@ class ObjectStoreTest {
     }
 
     @Test
-    void damageInTheMiddleIsRefusedWithTheLine() throws Exception {
+    void rejectsCorruptJournalWithLineNumber() throws Exception {
         Files.writeString(file(), "{\"revision\":1}\nnonsense\n{\"revision\":2}\n");
         assertThatThrownBy(() -> ObjectStore.open(file()))
                 .isInstanceOf(IOException.class)
@@ -84,7 +84,7 @@ class ObjectStoreTest {
     }
 
     @Test
-    void aWatchSeesWhatFollowsItsRevisionAndNothingTwice() throws Exception {
+    void watchDeliversEachLaterChangeOnce() throws Exception {
         try (ObjectStore store = ObjectStore.open(file())) {
             store.call(tx -> tx.put(KEY, object("1")));
             long from = store.call(Transaction::revision);
@@ -114,7 +114,7 @@ class ObjectStoreTest {
     }
 
     @Test
-    void aClosedStoreRefuses() throws Exception {
+    void closedStoreRejectsCalls() throws Exception {
         ObjectStore store = ObjectStore.open(file());
         store.close();
         assertThatThrownBy(() -> store.call(Transaction::revision))

@@ -26,7 +26,7 @@ class AgeTest {
         "691200, 8d",
         "63072000, 2y"
     })
-    void isWordedAsKubectlDoes(long seconds, String text) {
+    void formatsLikeKubectl(long seconds, String text) {
         assertThat(Age.of(Duration.ofSeconds(seconds))).isEqualTo(text);
     }
 

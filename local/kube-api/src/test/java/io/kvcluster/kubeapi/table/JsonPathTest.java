@@ -28,7 +28,7 @@ class JsonPathTest {
                 ".none.there | []",
                 "nonsense[ | []"
             })
-    void findsWhatPrinterColumnsAskFor(String path, String found) throws Exception {
+    void evaluatesPrinterColumnPaths(String path, String found) throws Exception {
         JsonNode object = Json.parseYaml(OBJECT.getBytes(StandardCharsets.UTF_8));
         assertThat(JsonPath.find(object, path)).hasToString(found);
     }

@@ -9,28 +9,28 @@ import org.junit.jupiter.api.Test;
 class ClockSkewMonitorTest {
     private PeerCluster cluster;
 
-    private PeerCluster three() {
-        cluster = new PeerCluster(11).start("a", "b", "c").settled();
+    private PeerCluster startThreeNodes() {
+        cluster = new PeerCluster(11).start("a", "b", "c").awaitLinked();
         cluster.world.runForMillis(2_000);
         return cluster;
     }
 
     private ClockReport clock(String node) {
-        return cluster.get(node).room.clockReport();
+        return cluster.get(node).peerNetwork.clockReport();
     }
 
     @Test
-    void clocksThatAgreeAreNothingToTell() {
-        three();
+    void synchronizedClocksReportNoSkew() {
+        startThreeNodes();
         assertThat(clock("a").skewed()).isFalse();
         assertThat(Math.abs(clock("a").offsetMillis())).isLessThan(100);
         assertThat(clock("a").message()).isEmpty();
-        assertThat(cluster.get("a").room.clockSkewReason()).isNull();
+        assertThat(cluster.get("a").peerNetwork.clockSkewReason()).isNull();
     }
 
     @Test
-    void aDriftIsToldLongBeforeItStopsAnything() {
-        three().get("a").clock.offsetMillis(1_200);
+    void aSmallOffsetIsReportedWithoutMarkingAnyNodeSkewed() {
+        startThreeNodes().get("a").clock.offsetMillis(1_200);
         cluster.world.runForMillis(3_000);
         assertThat(clock("a").offsetMillis()).isBetween(-1_300L, -1_100L);
         assertThat(clock("b").offsetMillis()).isBetween(1_100L, 1_300L);
@@ -41,18 +41,18 @@ class ClockSkewMonitorTest {
     }
 
     @Test
-    void aNodeThatRunsAheadOfTheMajorityIsOutOfStepAndTheOthersAreNot() {
-        three().get("a").clock.offsetMillis(5_000);
+    void onlyTheNodeAheadOfTheMajorityIsSkewed() {
+        startThreeNodes().get("a").clock.offsetMillis(5_000);
         cluster.world.runForMillis(1_000);
         assertThat(clock("a").skewed()).isTrue();
-        assertThat(cluster.get("a").room.clockSkewReason()).contains("2 of the 2 other members");
+        assertThat(cluster.get("a").peerNetwork.clockSkewReason()).contains("2 of the 2 other members");
         assertThat(clock("b").skewed()).isFalse();
         assertThat(clock("c").skewed()).isFalse();
     }
 
     @Test
-    void aNodeThatLagsBehindTheMajorityIsOutOfStepAlthoughItRefusesTheirFrames() {
-        three().get("a").clock.offsetMillis(-5_000);
+    void aNodeBehindTheMajorityIsSkewedAlthoughItRefusesTheirFrames() {
+        startThreeNodes().get("a").clock.offsetMillis(-5_000);
         cluster.world.runForMillis(1_500);
         assertThat(clock("a").skewed()).isTrue();
         assertThat(clock("b").skewed()).isFalse();
@@ -60,8 +60,8 @@ class ClockSkewMonitorTest {
     }
 
     @Test
-    void itIsInStepAgainByItselfWhenItsClockIsSetRight() {
-        three().get("a").clock.offsetMillis(5_000);
+    void skewClearsWhenTheClockIsCorrected() {
+        startThreeNodes().get("a").clock.offsetMillis(5_000);
         cluster.world.runForMillis(1_000);
         assertThat(clock("a").skewed()).isTrue();
         cluster.get("a").clock.offsetMillis(0);
@@ -70,12 +70,13 @@ class ClockSkewMonitorTest {
     }
 
     private long aheadMillis(String node) {
-        return cluster.get(node).time.getAsLong() - cluster.get("b").clock.wallMillis();
+        return cluster.get(node).correctedClock.getAsLong()
+                - cluster.get("b").clock.wallMillis();
     }
 
     @Test
-    void theTimeOfStampsStaysNearTheMiddleWhateverAClockSays() {
-        three().get("a").clock.offsetMillis(3_600_000);
+    void theCorrectedClockStaysNearTheMedianDespiteLocalJumps() {
+        startThreeNodes().get("a").clock.offsetMillis(3_600_000);
         assertThat(aheadMillis("a")).as("before the next skew check").isBetween(-100L, 100L);
         cluster.world.runForMillis(1_000);
         assertThat(aheadMillis("a")).isBetween(400L, 600L);
@@ -89,8 +90,8 @@ class ClockSkewMonitorTest {
     }
 
     @Test
-    void ofThreeThatAllDifferTheMiddleOneGoesOn() {
-        three().get("a").clock.offsetMillis(60_000);
+    void whenAllThreeClocksDifferOnlyTheMedianIsNotSkewed() {
+        startThreeNodes().get("a").clock.offsetMillis(60_000);
         cluster.get("c").clock.offsetMillis(-60_000);
         cluster.world.runForMillis(1_500);
         assertThat(clock("a").skewed()).isTrue();
@@ -98,13 +99,14 @@ class ClockSkewMonitorTest {
         assertThat(clock("c").skewed()).isTrue();
         cluster.kill("b");
         cluster.world.runForMillis(8_000);
-        long apart = cluster.get("a").time.getAsLong() - cluster.get("c").time.getAsLong();
+        long apart = cluster.get("a").correctedClock.getAsLong()
+                - cluster.get("c").correctedClock.getAsLong();
         assertThat(apart).as("both keep the time of the killed node").isBetween(800L, 1_200L);
     }
 
     @Test
-    void ofTwoNobodyKnowsWhoIsWrong() {
-        cluster = new PeerCluster(12).start("a", "b").settled();
+    void withTwoNodesNeitherIsMarkedSkewed() {
+        cluster = new PeerCluster(12).start("a", "b").awaitLinked();
         cluster.get("a").clock.offsetMillis(5_000);
         cluster.world.runForMillis(2_000);
         assertThat(clock("a").skewed()).isFalse();

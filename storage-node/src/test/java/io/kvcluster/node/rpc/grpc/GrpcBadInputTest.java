@@ -79,13 +79,18 @@ class GrpcBadInputTest {
 
     @AfterEach
     void nothingReachedTheStore() {
-        assertThat(node.store.seen).isEmpty();
+        assertThat(node.store.receivedCommands).isEmpty();
         node.reset();
     }
 
-    /** @param says substrings that the error message must contain */
+    /** @param messageParts substrings that the error message must contain */
     private record Bad(
-            String name, Consumer<Channel> call, Status.Code code, Reason reason, String field, List<String> says) {
+            String name,
+            Consumer<Channel> call,
+            Status.Code code,
+            Reason reason,
+            String field,
+            List<String> messageParts) {
         @Override
         public String toString() {
             return name;
@@ -94,7 +99,7 @@ class GrpcBadInputTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("table")
-    void isRefusedWithCodeReasonAndASentence(Bad bad) throws Exception {
+    void isRefusedWithCodeReasonAndMessage(Bad bad) throws Exception {
         StatusRuntimeException error = catchThrowableOfType(
                 StatusRuntimeException.class, () -> bad.call().accept(channel));
         assertThat(error.getStatus().getCode()).as(error.toString()).isEqualTo(bad.code());
@@ -103,7 +108,7 @@ class GrpcBadInputTest {
         assertThat(info.getDomain()).isEqualTo("kvcluster.io");
         assertThat(info.getMetadataOrDefault("field", "")).isEqualTo(bad.field());
         assertThat(info.getMetadataOrThrow("mayHaveBeenApplied")).isEqualTo("false");
-        assertThat(error.getStatus().getDescription()).contains(bad.says());
+        assertThat(error.getStatus().getDescription()).contains(bad.messageParts());
     }
 
     @Test
@@ -400,7 +405,7 @@ class GrpcBadInputTest {
     }
 
     @Test
-    void aMessageBeyondWhatTheTransportTakesEndsWithAnErrorThatNamesTheLimit() {
+    void aMessageAboveTheTransportLimitFailsWithAnErrorThatNamesTheLimit() {
         byte[] huge = new byte[RpcLimits.TRANSPORT_MESSAGE_BYTES + 1];
         StatusRuntimeException error = catchThrowableOfType(
                 StatusRuntimeException.class, () -> raw(huge, null).accept(channel));
@@ -476,18 +481,39 @@ class GrpcBadInputTest {
     }
 
     private static void get(
-            List<Bad> table, String name, GetRequest request, Reason reason, String field, String... says) {
-        bad(table, name, channel -> kv(channel).get(request), Status.Code.INVALID_ARGUMENT, reason, field, says);
+            List<Bad> table, String name, GetRequest request, Reason reason, String field, String... messageParts) {
+        bad(
+                table,
+                name,
+                channel -> kv(channel).get(request),
+                Status.Code.INVALID_ARGUMENT,
+                reason,
+                field,
+                messageParts);
     }
 
     private static void put(
-            List<Bad> table, String name, PutRequest request, Reason reason, String field, String... says) {
-        bad(table, name, channel -> kv(channel).put(request), Status.Code.INVALID_ARGUMENT, reason, field, says);
+            List<Bad> table, String name, PutRequest request, Reason reason, String field, String... messageParts) {
+        bad(
+                table,
+                name,
+                channel -> kv(channel).put(request),
+                Status.Code.INVALID_ARGUMENT,
+                reason,
+                field,
+                messageParts);
     }
 
     private static void delete(
-            List<Bad> table, String name, DeleteRequest request, Reason reason, String field, String... says) {
-        bad(table, name, channel -> kv(channel).delete(request), Status.Code.INVALID_ARGUMENT, reason, field, says);
+            List<Bad> table, String name, DeleteRequest request, Reason reason, String field, String... messageParts) {
+        bad(
+                table,
+                name,
+                channel -> kv(channel).delete(request),
+                Status.Code.INVALID_ARGUMENT,
+                reason,
+                field,
+                messageParts);
     }
 
     private static void batch(
@@ -495,7 +521,7 @@ class GrpcBadInputTest {
             String name,
             Reason reason,
             String field,
-            List<String> says,
+            List<String> messageParts,
             BatchOperation... operations) {
         BatchRequest request =
                 BatchRequest.newBuilder().addAllOperations(List.of(operations)).build();
@@ -506,7 +532,7 @@ class GrpcBadInputTest {
                 Status.Code.INVALID_ARGUMENT,
                 reason,
                 field,
-                says.toArray(String[]::new));
+                messageParts.toArray(String[]::new));
     }
 
     private static void bad(
@@ -516,8 +542,8 @@ class GrpcBadInputTest {
             Status.Code code,
             Reason reason,
             String field,
-            String... says) {
-        table.add(new Bad(name, call, code, reason, field, List.of(says)));
+            String... messageParts) {
+        table.add(new Bad(name, call, code, reason, field, List.of(messageParts)));
     }
 
     private static BatchOperation getOf(ByteString key) {

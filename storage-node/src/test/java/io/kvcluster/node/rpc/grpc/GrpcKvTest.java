@@ -96,14 +96,14 @@ class GrpcKvTest {
         assertThat(put.getServedBy().getNode()).isEqualTo("demo-0");
         assertThat(put.getServedBy().getReplicas()).isEqualTo(2);
         assertThat(put.getServedBy().getConsistency()).isEqualTo(Consistency.QUORUM);
-        Command.Put seen = (Command.Put) node.store.seen.remove();
+        Command.Put seen = (Command.Put) node.store.receivedCommands.remove();
         assertThat(seen.key()).isEqualTo(Key.of(KEY.toByteArray()));
         assertThat(seen.contextToken()).isEqualTo("ctx".getBytes());
         assertThat(seen.request().level()).isEqualTo(ConsistencyLevel.QUORUM);
         assertThat(seen.request().requestId()).isEqualTo("r-1");
         assertThat(seen.request().forwarded()).isFalse();
         assertThat(kv.get(get()).getValue()).isEqualTo(value);
-        assertThat(node.store.seen.remove().request().level())
+        assertThat(node.store.receivedCommands.remove().request().level())
                 .as("no level requested, so the ring's default applies")
                 .isNull();
         kv.delete(DeleteRequest.newBuilder().setKey(KEY).build());
@@ -114,7 +114,7 @@ class GrpcKvTest {
     }
 
     @Test
-    void whatIsNotFoundCarriesTheContextThatCoversTheDeletes() throws Exception {
+    void notFoundCarriesTheContextThatCoversTheDeletes() throws Exception {
         var error = catchThrowableOfType(StatusRuntimeException.class, () -> kv.get(get()));
         ErrorInfo info = GrpcBadInputTest.info(error);
         assertThat(info.getReason()).isEqualTo("NOT_FOUND");
@@ -128,13 +128,13 @@ class GrpcKvTest {
 
     @Test
     void siblingsAreAllReturned() {
-        node.store.answer(new Outcome.Read(
+        node.store.respondWith(new Outcome.Read(
                 List.of(
                         new Outcome.Version(9, new byte[0], true),
                         new Outcome.Version(8, new byte[] {8}, false),
                         new Outcome.Version(7, new byte[] {7}, false)),
                 new byte[] {1},
-                MapHandler.SERVICE));
+                MapHandler.SERVING_INFO));
         var answer = kv.get(get());
         assertThat(answer.getVersion()).isEqualTo(8);
         assertThat(answer.getSiblingsList()).hasSize(3);
@@ -143,7 +143,7 @@ class GrpcKvTest {
     }
 
     @Test
-    void aNewerRingIsNamedToWhoHasAnOlderOne() {
+    void theRingEpochIsReturnedOnlyToClientsWithAnOlderRing() {
         kv.put(put());
         assertThat(kv.get(get()).getServedBy().getRingEpoch()).isEqualTo(7);
         assertThat(kv.get(get().toBuilder().setRingEpoch(7).build())
@@ -153,30 +153,30 @@ class GrpcKvTest {
     }
 
     @Test
-    void theClientsDeadlineBecomesTheCommandsWithSomethingKeptForTheWayBack() {
+    void theCommandDeadlineIsTheClientDeadlineMinusAResponseMargin() {
         kv.withDeadlineAfter(2, TimeUnit.SECONDS).put(put());
-        assertThat(leftMillis()).isBetween(1_000L, 1_950L);
+        assertThat(remainingMillis()).isBetween(1_000L, 1_950L);
         kv.withDeadlineAfter(10, TimeUnit.MINUTES).put(put());
-        assertThat(leftMillis()).isBetween(55_000L, Limits.MAX_DEADLINE_MILLIS);
+        assertThat(remainingMillis()).isBetween(55_000L, Limits.MAX_DEADLINE_MILLIS);
         KvServiceGrpc.newBlockingStub(channel).put(put());
-        assertThat(leftMillis()).isBetween(4_000L, Limits.DEFAULT_DEADLINE_MILLIS);
+        assertThat(remainingMillis()).isBetween(4_000L, Limits.DEFAULT_DEADLINE_MILLIS);
     }
 
-    private long leftMillis() {
+    private long remainingMillis() {
         return TimeUnit.NANOSECONDS.toMillis(
-                node.store.seen.remove().request().deadlineNanos() - RpcFixture.CLOCK.nanos());
+                node.store.receivedCommands.remove().request().deadlineNanos() - RpcFixture.CLOCK.nanos());
     }
 
     @Test
-    void aWriteOfUnknownEndSaysThatItMayHaveBeenApplied() throws Exception {
-        node.store.answer(new Outcome.Unknown(Reason.TIMEOUT, "1 of 2 replicas acknowledged in time"));
+    void aWriteWithUnknownOutcomeReportsThatItMayHaveBeenApplied() throws Exception {
+        node.store.respondWith(new Outcome.Unknown(Reason.TIMEOUT, "1 of 2 replicas acknowledged in time"));
         var timeout = catchThrowableOfType(StatusRuntimeException.class, () -> kv.put(put()));
         assertThat(timeout.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
         assertThat(timeout.getStatus().getDescription())
                 .isEqualTo("1 of 2 replicas acknowledged in time; the write may have been applied");
         assertThat(GrpcBadInputTest.info(timeout).getMetadataOrThrow("mayHaveBeenApplied"))
                 .isEqualTo("true");
-        node.store.answer(new Outcome.Unknown(Reason.PEER_LOST, "the coordinator went away"));
+        node.store.respondWith(new Outcome.Unknown(Reason.PEER_LOST, "the coordinator went away"));
         var lost = catchThrowableOfType(
                 StatusRuntimeException.class,
                 () -> kv.delete(DeleteRequest.newBuilder().setKey(KEY).build()));
@@ -189,8 +189,8 @@ class GrpcKvTest {
     }
 
     @Test
-    void whatWasNotAppliedSaysWhetherToTryAgain() throws Exception {
-        node.store.answer(new Outcome.NotApplied(Reason.NOT_ENOUGH_REPLICAS, true, "1 of 3 replicas is up"));
+    void aNotAppliedErrorReportsWhetherItIsRetryable() throws Exception {
+        node.store.respondWith(new Outcome.NotApplied(Reason.NOT_ENOUGH_REPLICAS, true, "1 of 3 replicas is up"));
         var error = catchThrowableOfType(StatusRuntimeException.class, () -> kv.put(put()));
         assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(GrpcBadInputTest.info(error).getMetadataMap())
@@ -199,8 +199,8 @@ class GrpcKvTest {
     }
 
     @Test
-    void aHandlerThatThrowsIsUnknownAndItsWordsStayInside() throws Exception {
-        node.store.behave((_, _) -> {
+    void aHandlerExceptionYieldsUnknownWithoutLeakingItsMessage() throws Exception {
+        node.store.handleWith((_, _) -> {
             throw new IllegalStateException("secret of the house");
         });
         var error = catchThrowableOfType(StatusRuntimeException.class, () -> kv.put(put()));
@@ -213,7 +213,7 @@ class GrpcKvTest {
 
     @Test
     void aBatchHasOneResultForEachOperationInTheirOrder() {
-        node.store.when(command -> command.key().equals(Key.of("full"))
+        node.store.overrideOutcome(command -> command.key().equals(Key.of("full"))
                 ? new Outcome.NotApplied(Reason.OVERLOADED, true, "full")
                 : command.key().equals(Key.of("lost")) ? new Outcome.Unknown(Reason.TIMEOUT, "late") : null);
         List<BatchResult> results = kv.batch(BatchRequest.newBuilder()
@@ -237,17 +237,17 @@ class GrpcKvTest {
     }
 
     @Test
-    void aLargestBatchIsTakenAWindowAtATime() {
+    void aMaximumBatchIsExecutedOneWindowAtATime() {
         var held = new CopyOnWriteArrayList<Consumer<Outcome>>();
-        node.store.behave((_, done) -> held.add(done));
+        node.store.handleWith((_, done) -> held.add(done));
         BatchRequest.Builder request = BatchRequest.newBuilder();
         for (int i = 0; i < Limits.BATCH_OPERATIONS; i++) {
             request.addOperations(putOf("k" + i));
         }
         var answer = KvServiceGrpc.newFutureStub(channel).batch(request.build());
         await().until(() -> held.size() == RpcLimits.BATCH_WINDOW);
-        var outcome = new Outcome.Applied(1, new byte[0], MapHandler.SERVICE);
-        node.store.answer(outcome);
+        var outcome = new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO);
+        node.store.respondWith(outcome);
         held.forEach(done -> done.accept(outcome));
         await().until(answer::isDone);
         assertThat(answer.resultNow().getResultsList())
@@ -256,7 +256,7 @@ class GrpcKvTest {
     }
 
     @Test
-    void repairIsBegunAndToldAndAWrongPartitionIsNamed() throws Exception {
+    void repairStartsReportsStatusAndRejectsAnInvalidPartition() throws Exception {
         var repair = RepairServiceGrpc.newBlockingStub(channel);
         assertThat(repair.startRepair(
                                 RepairRequest.newBuilder().addPartitions(1).build())
@@ -280,7 +280,7 @@ class GrpcKvTest {
     }
 
     @Test
-    void ringNodesAndMappingAreToldAndWithoutARingItIsSaid() throws Exception {
+    void returnsRingNodesAndMappingOrReportsNoRing() throws Exception {
         var cluster = ClusterServiceGrpc.newBlockingStub(channel);
         assertThat(cluster.getRing(GetRingRequest.getDefaultInstance())
                         .getRing()
@@ -293,7 +293,7 @@ class GrpcKvTest {
         assertThat(cluster.getMapping(GetMappingRequest.newBuilder().setKey(KEY).build())
                         .getPartition())
                 .isEqualTo(3);
-        node.ring = false;
+        node.hasRing = false;
         assertThat(cluster.getNodes(GetNodesRequest.getDefaultInstance()).getNodesList())
                 .isEmpty();
         var error = catchThrowableOfType(
@@ -303,7 +303,7 @@ class GrpcKvTest {
     }
 
     @Test
-    void healthIsThatOfTheNodeAndItsWatchersHearOfChanges() {
+    void healthFollowsTheNodeAndNotifiesWatchers() {
         var health = HealthGrpc.newBlockingStub(channel).withDeadlineAfter(20, TimeUnit.SECONDS);
         var all = HealthCheckRequest.getDefaultInstance();
         assertThat(health.check(all).getStatus()).isEqualTo(ServingStatus.SERVING);
@@ -356,20 +356,20 @@ class GrpcKvTest {
     }
 
     @Test
-    void tooManyRequestsUnderWayAreRefusedAtOnce() throws Exception {
+    void requestsBeyondTheInFlightLimitAreRefusedImmediately() throws Exception {
         var held = new CopyOnWriteArrayList<Consumer<Outcome>>();
-        node.store.behave((_, done) -> held.add(done));
+        node.store.handleWith((_, done) -> held.add(done));
         var futures = new ArrayList<com.google.common.util.concurrent.ListenableFuture<WriteResponse>>();
-        for (int i = 0; i < RpcFixture.LIMITS.requests(); i++) {
+        for (int i = 0; i < RpcFixture.SHORT_TIMEOUT_LIMITS.requests(); i++) {
             futures.add(KvServiceGrpc.newFutureStub(channel).put(put()));
         }
-        await().until(() -> held.size() == RpcFixture.LIMITS.requests());
+        await().until(() -> held.size() == RpcFixture.SHORT_TIMEOUT_LIMITS.requests());
         var error = catchThrowableOfType(StatusRuntimeException.class, () -> kv.put(put()));
         assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(GrpcBadInputTest.info(error).getReason()).isEqualTo("OVERLOADED");
         assertThat(GrpcBadInputTest.info(error).getMetadataOrThrow("retryable")).isEqualTo("true");
         assertThat(node.grpc.overloadRejections()).isEqualTo(1);
-        held.forEach(done -> done.accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVICE)));
+        held.forEach(done -> done.accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO)));
         for (var future : futures) {
             assertThat(future.get(10, TimeUnit.SECONDS).getVersion()).isEqualTo(1);
         }
@@ -377,22 +377,22 @@ class GrpcKvTest {
     }
 
     @Test
-    void aClientThatGoesAwayLeavesNothingBehind() {
+    void aCancelledCallReleasesItsAdmission() {
         var held = new CopyOnWriteArrayList<Consumer<Outcome>>();
-        node.store.behave((_, done) -> held.add(done));
+        node.store.handleWith((_, done) -> held.add(done));
         var answer = KvServiceGrpc.newFutureStub(channel).put(put());
         await().until(() -> held.size() == 1);
         answer.cancel(true);
         await().until(() -> node.grpc.inFlightRequests() == 0);
-        held.getFirst().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVICE));
+        held.getFirst().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO));
         node.store.reset();
         assertThat(kv.put(put()).getVersion()).isPositive();
     }
 
     @Test
-    void stoppingAnswersWhatIsUnderWayAndTakesNothingNew() throws Exception {
+    void stoppingCompletesInFlightRequestsAndRefusesNewOnes() throws Exception {
         var held = new AtomicReference<Consumer<Outcome>>();
-        node.store.behave((_, done) -> held.set(done));
+        node.store.handleWith((_, done) -> held.set(done));
         var answer = KvServiceGrpc.newFutureStub(channel).put(put());
         await().until(() -> held.get() != null);
         var stopped = CompletableFuture.supplyAsync(() -> {
@@ -409,16 +409,16 @@ class GrpcKvTest {
                         .getCode()
                 == Status.Code.UNAVAILABLE);
         assertThat(stopped).isNotDone();
-        held.get().accept(new Outcome.Applied(5, new byte[0], MapHandler.SERVICE));
+        held.get().accept(new Outcome.Applied(5, new byte[0], MapHandler.SERVING_INFO));
         assertThat(answer.get(10, TimeUnit.SECONDS).getVersion()).isEqualTo(5);
         assertThat(stopped.get(10, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
-    void stoppingDoesNotWaitLongerThanItsGrace() throws Exception {
-        node.store.behave((_, _) -> {});
+    void stoppingWaitsAtMostTheGracePeriod() throws Exception {
+        node.store.handleWith((_, _) -> {});
         var answer = KvServiceGrpc.newFutureStub(channel).put(put());
-        await().until(() -> node.store.seen.size() == 1);
+        await().until(() -> node.store.receivedCommands.size() == 1);
         assertThat(node.grpc.stop(Duration.ofMillis(50))).isFalse();
         await().until(answer::isDone);
     }

@@ -84,7 +84,7 @@ class GrpcSessionTest {
     }
 
     /** Uses a long timeout, because test machines can be busy. */
-    private static ConditionFactory patiently() {
+    private static ConditionFactory awaitUpToAMinute() {
         return await().atMost(Duration.ofSeconds(60));
     }
 
@@ -108,8 +108,8 @@ class GrpcSessionTest {
                 .build());
     }
 
-    private SessionAnswer answer(long id) {
-        patiently().until(() -> answers.containsKey(id));
+    private SessionAnswer awaitResponse(long id) {
+        awaitUpToAMinute().until(() -> answers.containsKey(id));
         return answers.get(id);
     }
 
@@ -122,15 +122,15 @@ class GrpcSessionTest {
                         .setDelete(DeleteRequest.newBuilder().setKey(KEY))
                         .build(),
                 get(10));
-        assertThat(answer(7).getWritten().getServedBy().getNode()).isEqualTo("demo-0");
-        assertThat(answer(8).getGot().getValue().toStringUtf8()).isEqualTo("v");
-        assertThat(answer(9).hasWritten()).isTrue();
-        assertThat(answer(10).getFailure().getReason()).isEqualTo(Reason.NOT_FOUND);
-        assertThat(answer(10).getFailure().getContext()).isNotEmpty();
+        assertThat(awaitResponse(7).getWritten().getServedBy().getNode()).isEqualTo("demo-0");
+        assertThat(awaitResponse(8).getGot().getValue().toStringUtf8()).isEqualTo("v");
+        assertThat(awaitResponse(9).hasWritten()).isTrue();
+        assertThat(awaitResponse(10).getFailure().getReason()).isEqualTo(Reason.NOT_FOUND);
+        assertThat(awaitResponse(10).getFailure().getContext()).isNotEmpty();
     }
 
     @Test
-    void aRequestThatBreaksARuleIsRefusedAloneAndSaysThatNothingWasApplied() {
+    void anInvalidRequestIsRefusedAsNotAppliedWithoutAffectingOthers() {
         send(
                 SessionRequest.newBuilder().setId(1).build(),
                 put(2, "v"),
@@ -138,34 +138,34 @@ class GrpcSessionTest {
                         .setId(3)
                         .setGet(GetRequest.getDefaultInstance())
                         .build());
-        assertThat(answer(1).getFailure().getReason()).isEqualTo(Reason.INVALID_OPERATION);
-        assertThat(answer(1).getFailure().getNotApplied()).isTrue();
-        assertThat(answer(1).getFailure().getRetryable()).isFalse();
-        assertThat(answer(2).hasWritten()).isTrue();
-        assertThat(answer(3).getFailure().getReason()).isEqualTo(Reason.KEY_EMPTY);
+        assertThat(awaitResponse(1).getFailure().getReason()).isEqualTo(Reason.INVALID_OPERATION);
+        assertThat(awaitResponse(1).getFailure().getNotApplied()).isTrue();
+        assertThat(awaitResponse(1).getFailure().getRetryable()).isFalse();
+        assertThat(awaitResponse(2).hasWritten()).isTrue();
+        assertThat(awaitResponse(3).getFailure().getReason()).isEqualTo(Reason.KEY_EMPTY);
     }
 
     @Test
-    void anUnknownWriteMustNotBeRepeatedAnUnknownReadMay() {
-        node.store.answer(new Outcome.Unknown(io.kvcluster.node.command.Reason.TIMEOUT, "too late"));
+    void anUnknownOutcomeIsRetryableForReadsButNotForWrites() {
+        node.store.respondWith(new Outcome.Unknown(io.kvcluster.node.command.Reason.TIMEOUT, "too late"));
         send(put(1, "v"), get(2));
-        assertThat(answer(1).getFailure().getNotApplied()).isFalse();
-        assertThat(answer(1).getFailure().getRetryable()).isFalse();
-        assertThat(answer(2).getFailure().getRetryable()).isTrue();
+        assertThat(awaitResponse(1).getFailure().getNotApplied()).isFalse();
+        assertThat(awaitResponse(1).getFailure().getRetryable()).isFalse();
+        assertThat(awaitResponse(2).getFailure().getRetryable()).isTrue();
     }
 
     @Test
-    void theClientsPatienceBecomesTheDeadline() {
+    void theRequestTimeoutBecomesTheCommandDeadline() {
         send(put(1, "v").toBuilder().setDeadlineMillis(1_000).build());
-        answer(1);
-        long left = node.store.seen.remove().request().deadlineNanos() - System.nanoTime();
+        awaitResponse(1);
+        long left = node.store.receivedCommands.remove().request().deadlineNanos() - System.nanoTime();
         assertThat(Duration.ofNanos(left)).isLessThan(Duration.ofMillis(1_000));
     }
 
     @Test
-    void noMoreIsReadWhileAWindowOfRequestsWaits() {
+    void readingPausesAtThePendingRequestLimit() {
         Queue<Consumer<Outcome>> held = new ConcurrentLinkedQueue<>();
-        node.store.behave((_, done) -> held.add(done));
+        node.store.handleWith((_, done) -> held.add(done));
         int messages = 3 * ClientSession.MAX_PENDING_REQUESTS / 256;
         for (int m = 0; m < messages; m++) {
             SessionRequests.Builder message = SessionRequests.newBuilder();
@@ -174,13 +174,15 @@ class GrpcSessionTest {
             }
             session.onNext(message.build());
         }
-        patiently().until(() -> held.size() == ClientSession.MAX_PENDING_REQUESTS);
+        awaitUpToAMinute().until(() -> held.size() == ClientSession.MAX_PENDING_REQUESTS);
         assertThat(node.grpc.inFlightRequests())
                 .as("the pending requests plus the session itself")
                 .isEqualTo(ClientSession.MAX_PENDING_REQUESTS + 1);
-        patiently().during(Duration.ofMillis(200)).until(() -> held.size() == ClientSession.MAX_PENDING_REQUESTS);
+        awaitUpToAMinute()
+                .during(Duration.ofMillis(200))
+                .until(() -> held.size() == ClientSession.MAX_PENDING_REQUESTS);
         Outcome read = new Outcome.NotApplied(io.kvcluster.node.command.Reason.CANNOT_SAY, true, "x");
-        patiently().until(() -> {
+        awaitUpToAMinute().until(() -> {
             for (Consumer<Outcome> done = held.poll(); done != null; done = held.poll()) {
                 done.accept(read);
             }
@@ -189,11 +191,11 @@ class GrpcSessionTest {
     }
 
     @Test
-    void whatWasAskedBeforeTheNodeStopsIsAnsweredAndThenTheCallEnds() throws Exception {
+    void shutdownCompletesPendingRequestsBeforeClosingTheCall() throws Exception {
         Queue<Consumer<Outcome>> held = new ConcurrentLinkedQueue<>();
-        node.store.behave((_, done) -> held.add(done));
+        node.store.handleWith((_, done) -> held.add(done));
         send(put(1, "v"));
-        patiently().until(() -> held.size() == 1);
+        awaitUpToAMinute().until(() -> held.size() == 1);
         CompletableFuture<Boolean> stopped = CompletableFuture.supplyAsync(() -> {
             try {
                 return node.grpc.stop(Duration.ofSeconds(20));
@@ -201,26 +203,26 @@ class GrpcSessionTest {
                 throw new IllegalStateException(interrupted);
             }
         });
-        patiently().until(() -> closing);
+        awaitUpToAMinute().until(() -> closing);
         send(put(2, "w"));
-        assertThat(answer(2).getFailure().getReason()).isEqualTo(Reason.SHUTTING_DOWN);
-        assertThat(answer(2).getFailure().getNotApplied()).isTrue();
+        assertThat(awaitResponse(2).getFailure().getReason()).isEqualTo(Reason.SHUTTING_DOWN);
+        assertThat(awaitResponse(2).getFailure().getNotApplied()).isTrue();
         session.onCompleted();
         assertThat(ended).isNotDone();
-        held.remove().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVICE));
+        held.remove().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO));
         assertThat(ended.get(20, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.OK);
-        assertThat(answer(1).hasWritten()).isTrue();
+        assertThat(awaitResponse(1).hasWritten()).isTrue();
         assertThat(stopped.get(20, TimeUnit.SECONDS)).as("drained").isTrue();
     }
 
     @Test
-    void anOperationWhoseClientIsGoneEndsAllTheSame() {
+    void anOperationIsReleasedAfterItsClientCancels() {
         Queue<Consumer<Outcome>> held = new ConcurrentLinkedQueue<>();
-        node.store.behave((Command _, Consumer<Outcome> done) -> held.add(done));
+        node.store.handleWith((Command _, Consumer<Outcome> done) -> held.add(done));
         send(put(1, "v"));
-        patiently().until(() -> held.size() == 1);
+        awaitUpToAMinute().until(() -> held.size() == 1);
         session.onError(Status.CANCELLED.asRuntimeException());
-        held.remove().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVICE));
-        patiently().until(() -> node.grpc.inFlightRequests() == 0);
+        held.remove().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO));
+        awaitUpToAMinute().until(() -> node.grpc.inFlightRequests() == 0);
     }
 }

@@ -35,7 +35,7 @@ class GrpcToolsTest {
 
     @BeforeEach
     void start() throws Exception {
-        node = new RpcFixture(RpcFixture.PATIENT);
+        node = new RpcFixture(RpcFixture.LONG_TIMEOUT_LIMITS);
         channel = NettyChannelBuilder.forAddress("127.0.0.1", node.grpc.port())
                 .usePlaintext()
                 .build();

@@ -32,7 +32,7 @@ class HttpBadInputTest {
 
     @BeforeAll
     void start() throws Exception {
-        node = new RpcFixture(RpcFixture.PATIENT);
+        node = new RpcFixture(RpcFixture.LONG_TIMEOUT_LIMITS);
     }
 
     @AfterAll
@@ -42,12 +42,13 @@ class HttpBadInputTest {
 
     @AfterEach
     void nothingReachedTheStore() {
-        assertThat(node.store.seen).isEmpty();
+        assertThat(node.store.receivedCommands).isEmpty();
         node.reset();
     }
 
-    /** @param says substrings that the error message must contain */
-    record Bad(String name, String head, byte[] body, int status, Reason reason, String field, List<String> says) {
+    /** @param messageParts substrings that the error message must contain */
+    record Bad(
+            String name, String head, byte[] body, int status, Reason reason, String field, List<String> messageParts) {
         @Override
         public String toString() {
             return name;
@@ -56,8 +57,8 @@ class HttpBadInputTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("table")
-    void isRefusedWithStatusReasonAndASentence(Bad bad) throws Exception {
-        RawHttp.Response answer = RawHttp.ask(node.http.port(), bad.head(), bad.body());
+    void isRefusedWithStatusReasonAndMessage(Bad bad) throws Exception {
+        RawHttp.Response answer = RawHttp.request(node.http.port(), bad.head(), bad.body());
         assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
         JsonNode problem = answer.json();
         assertThat(answer.status()).as(answer.text()).isEqualTo(bad.status());
@@ -66,7 +67,7 @@ class HttpBadInputTest {
         assertThat(problem.get("type").textValue()).startsWith("urn:kvcluster:problem:");
         assertThat(problem.get("title").textValue()).isNotBlank();
         assertThat(problem.path("field").asText("")).isEqualTo(bad.field());
-        assertThat(problem.get("detail").textValue()).contains(bad.says());
+        assertThat(problem.get("detail").textValue()).contains(bad.messageParts());
         assertThat(problem.has("mayHaveBeenApplied")).isFalse();
     }
 
@@ -79,8 +80,8 @@ class HttpBadInputTest {
         requests(table);
         listings(table);
         conditions(table);
-        shortForms(table, "POST", "/write");
-        shortForms(table, "PUT", "/kv");
+        compatibilityRoutes(table, "POST", "/write");
+        compatibilityRoutes(table, "PUT", "/kv");
         return table.stream();
     }
 
@@ -1059,20 +1060,21 @@ class HttpBadInputTest {
 
     @Test
     void aPathThatIsUnknownListsTheEndpoints() throws Exception {
-        JsonNode problem = RawHttp.ask(node.http.port(), "GET /foo HTTP/1.1").json();
+        JsonNode problem =
+                RawHttp.request(node.http.port(), "GET /foo HTTP/1.1").json();
         assertThat(problem.get("endpoints")).hasSizeGreaterThan(10);
         assertThat(problem.get("endpoints").get(0).get("path").textValue()).isEqualTo("/kv/{key}");
     }
 
     @Test
-    void aWrongMethodIsToldTheRightOnes() throws Exception {
-        assertThat(RawHttp.ask(node.http.port(), "PATCH /kv/a HTTP/1.1").header("Allow"))
+    void anUnsupportedMethodReturnsTheAllowHeader() throws Exception {
+        assertThat(RawHttp.request(node.http.port(), "PATCH /kv/a HTTP/1.1").header("Allow"))
                 .isEqualTo("GET, HEAD, PUT, DELETE");
     }
 
     @Test
-    void aLongWrongValueIsShortenedAndCleaned() throws Exception {
-        JsonNode problem = RawHttp.ask(
+    void aLongInvalidValueIsTruncatedAndSanitized() throws Exception {
+        JsonNode problem = RawHttp.request(
                         node.http.port(), "GET /kv/a?consistency=%0d%0aX:%20y" + "z".repeat(5000) + " HTTP/1.1")
                 .json();
         assertThat(problem.get("value").textValue())
@@ -1083,7 +1085,7 @@ class HttpBadInputTest {
     }
 
     @Test
-    void aVersionOfHttpThatIsUnknownIsRefusedAndTheConnectionEnds() throws Exception {
+    void anUnknownHttpVersionIsRefusedAndClosesTheConnection() throws Exception {
         try (RawHttp http = new RawHttp(node.http.port())) {
             http.send("GET / HTTP/9.9", new byte[0]);
             RawHttp.Response answer = http.response();
@@ -1093,7 +1095,7 @@ class HttpBadInputTest {
         }
     }
 
-    private static void shortForms(List<Bad> table, String method, String path) {
+    private static void compatibilityRoutes(List<Bad> table, String method, String path) {
         String at = method + " " + path + ": ";
         form(table, at + "no body", method, path, "", Reason.INVALID_BODY, "body", "the body is empty");
         form(table, at + "not valid JSON", method, path, "key=a", Reason.INVALID_BODY, "body", "not valid JSON");
@@ -1150,12 +1152,13 @@ class HttpBadInputTest {
             String body,
             Reason reason,
             String field,
-            String... says) {
+            String... messageParts) {
         String head = head(method, path, body) + "\r\nContent-Type: application/x-www-form-urlencoded";
-        bad(table, name, head, body.getBytes(UTF_8), 400, reason, field, says);
+        bad(table, name, head, body.getBytes(UTF_8), 400, reason, field, messageParts);
     }
 
-    private static void put(List<Bad> table, String name, String body, Reason reason, String field, String... says) {
+    private static void put(
+            List<Bad> table, String name, String body, Reason reason, String field, String... messageParts) {
         bad(
                 table,
                 name,
@@ -1165,17 +1168,37 @@ class HttpBadInputTest {
                 400,
                 reason,
                 field,
-                says);
+                messageParts);
     }
 
     private static void batch(
-            List<Bad> table, String name, String body, int status, Reason reason, String field, String... says) {
-        bad(table, "batch: " + name, head("POST", "/batch", body), body.getBytes(UTF_8), status, reason, field, says);
+            List<Bad> table,
+            String name,
+            String body,
+            int status,
+            Reason reason,
+            String field,
+            String... messageParts) {
+        bad(
+                table,
+                "batch: " + name,
+                head("POST", "/batch", body),
+                body.getBytes(UTF_8),
+                status,
+                reason,
+                field,
+                messageParts);
     }
 
     private static void bad(
-            List<Bad> table, String name, String head, int status, Reason reason, String field, String... says) {
-        bad(table, name, head, new byte[0], status, reason, field, says);
+            List<Bad> table,
+            String name,
+            String head,
+            int status,
+            Reason reason,
+            String field,
+            String... messageParts) {
+        bad(table, name, head, new byte[0], status, reason, field, messageParts);
     }
 
     private static void bad(
@@ -1186,9 +1209,9 @@ class HttpBadInputTest {
             int status,
             Reason reason,
             String field,
-            String... says) {
+            String... messageParts) {
         String line = head.contains(" HTTP/1.1") ? head : head + " HTTP/1.1";
-        table.add(new Bad(name, line, body, status, reason, field, List.of(says)));
+        table.add(new Bad(name, line, body, status, reason, field, List.of(messageParts)));
     }
 
     private static String head(String method, String path, String body) {

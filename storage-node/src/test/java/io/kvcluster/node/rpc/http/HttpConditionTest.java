@@ -43,7 +43,7 @@ class HttpConditionTest {
 
     @BeforeAll
     void start() throws Exception {
-        node = new RpcFixture(RpcFixture.PATIENT);
+        node = new RpcFixture(RpcFixture.LONG_TIMEOUT_LIMITS);
         client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     }
 
@@ -163,12 +163,12 @@ class HttpConditionTest {
 
     private void keyHasVersion(LongSupplier version) {
         applied.set(0);
-        node.store.behave((command, done) -> {
+        node.store.handleWith((command, done) -> {
             long current = version.getAsLong();
             Condition condition = command.request().condition();
             if (condition == null || condition.holds(current)) {
                 applied.incrementAndGet();
-                done.accept(new Outcome.Applied(100, new byte[] {1}, MapHandler.SERVICE));
+                done.accept(new Outcome.Applied(100, new byte[] {1}, MapHandler.SERVING_INFO));
             } else {
                 done.accept(Outcome.NotApplied.mismatch(current));
             }

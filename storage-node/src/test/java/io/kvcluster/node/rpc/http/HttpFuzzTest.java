@@ -30,7 +30,7 @@ class HttpFuzzTest {
     private static final Set<Integer> DOCUMENTED = Set.of(200, 204, 207, 400, 404, 405, 406, 413, 415, 501);
 
     private static RpcFixture node;
-    private static int asked;
+    private static int requestCount;
     private static int unanswered;
 
     @BeforeContainer
@@ -42,60 +42,60 @@ class HttpFuzzTest {
     static void stop() throws Exception {
         node.close();
         assertThat(unanswered)
-                .as("requests without a response, out of " + asked)
-                .isLessThan(asked / 20);
+                .as("requests without a response, out of " + requestCount)
+                .isLessThan(requestCount / 20);
     }
 
     @Property(tries = 400)
     void anyPathAndQueryIsAnswered(@ForAll("targets") String target, @ForAll("methods") String method)
             throws Exception {
-        expectAnswer(method + " " + target + " HTTP/1.1\r\nContent-Length: 0", new byte[0]);
+        sendAndCheck(method + " " + target + " HTTP/1.1\r\nContent-Length: 0", new byte[0]);
     }
 
     @Property(tries = 400)
     void anyBodyIsAnswered(@ForAll("bodies") byte[] body, @ForAll("bodyPaths") String path) throws Exception {
-        expectAnswer(path + " HTTP/1.1\r\nContent-Length: " + body.length, body);
+        sendAndCheck(path + " HTTP/1.1\r\nContent-Length: " + body.length, body);
     }
 
     @Property(tries = 200)
     void anyChunksAreAnswered(@ForAll("bodies") byte[] body) throws Exception {
-        expectAnswer("PUT /kv/a HTTP/1.1\r\nTransfer-Encoding: chunked", body);
+        sendAndCheck("PUT /kv/a HTTP/1.1\r\nTransfer-Encoding: chunked", body);
     }
 
     @Property(tries = 300)
     void anyHeaderIsAnswered(@ForAll("headerNames") String name, @ForAll("texts") String value) throws Exception {
-        expectAnswer("GET /kv/a HTTP/1.1\r\n" + name + ": " + value, new byte[0]);
+        sendAndCheck("GET /kv/a HTTP/1.1\r\n" + name + ": " + value, new byte[0]);
     }
 
     @Property(tries = 300)
-    void anyBytesAtAllDoNoHarm(@ForAll byte[] bytes) throws Exception {
+    void theServerSurvivesArbitraryBytes(@ForAll byte[] bytes) throws Exception {
         try (RawHttp http = new RawHttp(node.http.port())) {
             http.sendBytes(bytes);
             http.sendBytes("\r\n\r\n".getBytes(ISO_8859_1));
             http.finishSending();
-            judge(http.response());
+            assertValidResponse(http.response());
         } catch (EOFException | SocketException closedWithoutAnswer) {
             // The bytes are not HTTP, so the transport closes the connection.
         }
-        assertThat(RawHttp.ask(node.http.port(), "GET /health HTTP/1.1").status())
+        assertThat(RawHttp.request(node.http.port(), "GET /health HTTP/1.1").status())
                 .isEqualTo(200);
     }
 
-    private static void expectAnswer(String head, byte[] body) throws IOException {
-        asked++;
+    private static void sendAndCheck(String head, byte[] body) throws IOException {
+        requestCount++;
         try (RawHttp http = new RawHttp(node.http.port())) {
             http.send(head, body);
             http.finishSending();
-            judge(http.response(head.startsWith("HEAD")));
+            assertValidResponse(http.response(head.startsWith("HEAD")));
         } catch (EOFException | SocketException closedWithoutAnswer) {
             // Caused by a header that leaves HTTP/1.1, such as Upgrade, or by bytes after the end of the request.
             unanswered++;
-            assertThat(RawHttp.ask(node.http.port(), "GET /health HTTP/1.1").status())
+            assertThat(RawHttp.request(node.http.port(), "GET /health HTTP/1.1").status())
                     .isEqualTo(200);
         }
     }
 
-    private static void judge(RawHttp.Response answer) {
+    private static void assertValidResponse(RawHttp.Response answer) {
         assertThat(DOCUMENTED).contains(answer.status());
         assertThat(answer.text())
                 .doesNotContain("\tat ")

@@ -28,7 +28,7 @@ class HttpKeysTest {
 
     @BeforeEach
     void start() throws Exception {
-        node = new RpcFixture(RpcFixture.PATIENT);
+        node = new RpcFixture(RpcFixture.LONG_TIMEOUT_LIMITS);
         for (int i = 0; i < 25; i++) {
             node.store.values.put(Key.of("key-%02d".formatted(i)), new byte[0]);
         }
@@ -41,12 +41,12 @@ class HttpKeysTest {
     }
 
     @Test
-    void pagesFollowEachOtherOverHttp() throws IOException {
+    void paginatesOverHttp() throws IOException {
         List<String> keys = new ArrayList<>();
         String after = "";
         JsonNode page;
         do {
-            page = RawHttp.ask(node.http.port(), "GET /keys?partition=0&limit=10" + after + " HTTP/1.1")
+            page = RawHttp.request(node.http.port(), "GET /keys?partition=0&limit=10" + after + " HTTP/1.1")
                     .json();
             page.get("keys").forEach(each -> keys.add(each.get("key").textValue()));
             after = "&after=" + keys.getLast();
@@ -56,28 +56,30 @@ class HttpKeysTest {
     }
 
     @Test
-    void keysByPrefixFollowEachOtherByNext() throws IOException {
+    void paginatesAPrefixSearchWithTheNextToken() throws IOException {
         List<String> keys = new ArrayList<>();
         String next = "";
         JsonNode page;
         do {
-            page = RawHttp.ask(node.http.port(), "GET /keys?prefix=key-1&limit=4" + next + " HTTP/1.1")
+            page = RawHttp.request(node.http.port(), "GET /keys?prefix=key-1&limit=4" + next + " HTTP/1.1")
                     .json();
             page.get("keys").forEach(each -> keys.add(each.get("key").textValue()));
             next = "&next=" + page.path("next").asText();
         } while (!page.get("last").booleanValue());
         assertThat(keys).hasSize(10).startsWith("key-10").endsWith("key-19");
         assertThat(page.has("partition")).isFalse();
-        assertThat(RawHttp.ask(node.http.port(), "GET /keys HTTP/1.1").json().get("keys"))
+        assertThat(RawHttp.request(node.http.port(), "GET /keys HTTP/1.1")
+                        .json()
+                        .get("keys"))
                 .hasSize(26);
-        assertThat(RawHttp.ask(node.http.port(), "GET /keys?prefix=_w&keyEncoding=base64url HTTP/1.1")
+        assertThat(RawHttp.request(node.http.port(), "GET /keys?prefix=_w&keyEncoding=base64url HTTP/1.1")
                         .json()
                         .get("keys"))
                 .hasSize(1);
     }
 
     @Test
-    void pagesFollowEachOtherOverGrpc() {
+    void paginatesOverGrpc() {
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", node.grpc.port())
                 .usePlaintext()
                 .build();

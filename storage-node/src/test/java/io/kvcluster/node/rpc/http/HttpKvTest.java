@@ -34,7 +34,7 @@ class HttpKvTest {
 
     @BeforeAll
     void start() throws Exception {
-        node = new RpcFixture(RpcFixture.PATIENT);
+        node = new RpcFixture(RpcFixture.LONG_TIMEOUT_LIMITS);
         client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     }
 
@@ -63,7 +63,7 @@ class HttpKvTest {
         assertThat(written.get("consistency").textValue()).isEqualTo("quorum");
         assertThat(written.get("node").textValue()).isEqualTo("demo-0");
         assertThat(written.get("replicas").intValue()).isEqualTo(2);
-        Command.Put seen = (Command.Put) node.store.seen.remove();
+        Command.Put seen = (Command.Put) node.store.receivedCommands.remove();
         assertThat(seen.request().level()).isEqualTo(ConsistencyLevel.QUORUM);
         assertThat(seen.value()).isEqualTo("value1".getBytes(UTF_8));
 
@@ -76,27 +76,27 @@ class HttpKvTest {
     }
 
     @Test
-    void aTimeToLiveIsGivenInAnyUnitAndInABatchToo() throws Exception {
+    void acceptsATtlInAnyUnitAndInBatches() throws Exception {
         put("/kv/a?ttl=90s", "{\"value\":\"v\"}");
         put("/kv/a?ttl=3650d", "{\"value\":\"v\"}");
         put("/kv/a", "{\"value\":\"v\"}");
         send(to("/batch")
                 .POST(HttpRequest.BodyPublishers.ofString(
                         "{\"operations\":[{\"type\":\"PUT\",\"key\":\"a\",\"value\":\"v\",\"ttl\":\"1500ms\"}]}")));
-        assertThat(node.store.seen.stream().map(seen -> ((Command.Put) seen).ttlMillis()))
+        assertThat(node.store.receivedCommands.stream().map(seen -> ((Command.Put) seen).ttlMillis()))
                 .containsExactly(90_000L, 315_360_000_000L, 0L, 1_500L);
     }
 
     @Test
-    void versionsAreStringsForTheyHaveMoreBitsThanAJsonNumberKeeps() throws Exception {
-        node.store.answer(new Outcome.Applied(-1L, new byte[0], MapHandler.SERVICE));
+    void versionsAreJsonStringsToPreserveAll64Bits() throws Exception {
+        node.store.respondWith(new Outcome.Applied(-1L, new byte[0], MapHandler.SERVING_INFO));
         JsonNode written = json(put("/kv/a", "{\"value\":\"v\"}"));
         assertThat(written.get("version").isTextual()).isTrue();
         assertThat(written.get("version").textValue()).isEqualTo("18446744073709551615");
     }
 
     @Test
-    void keysArePercentDecodedUtf8WithSlashesAndAll() throws Exception {
+    void keysArePercentDecodedAsUtf8IncludingSlashes() throws Exception {
         String[][] keys = {
             {"a%2Fb", "a/b"},
             {"a/b", "a/b"},
@@ -116,15 +116,15 @@ class HttpKvTest {
             {"%6B".repeat(Limits.KEY_BYTES), "k".repeat(Limits.KEY_BYTES)}
         };
         for (String[] key : keys) {
-            RawHttp.Response answer = RawHttp.ask(node.http.port(), "GET /kv/" + key[0] + " HTTP/1.1");
+            RawHttp.Response answer = RawHttp.request(node.http.port(), "GET /kv/" + key[0] + " HTTP/1.1");
             assertThat(answer.status()).isEqualTo(404);
             assertThat(answer.json().get("key").textValue()).isEqualTo(key[1]);
-            assertThat(node.store.seen.remove().key()).isEqualTo(Key.of(key[1]));
+            assertThat(node.store.receivedCommands.remove().key()).isEqualTo(Key.of(key[1]));
         }
     }
 
     @Test
-    void binaryKeysAndValuesTravelInBase64() throws Exception {
+    void binaryKeysAndValuesAreBase64Encoded() throws Exception {
         byte[] key = {(byte) 0xff, 0, (byte) 0xfe};
         byte[] value = {(byte) 0x80, 1, 2};
         String path = "/kv/" + Base64.getUrlEncoder().withoutPadding().encodeToString(key) + "?keyEncoding=base64url";
@@ -153,7 +153,7 @@ class HttpKvTest {
     }
 
     @Test
-    void aBodyOfUndeclaredLengthIsTakenUpToTheLimit() throws Exception {
+    void aChunkedBodyIsAcceptedUpToTheLimit() throws Exception {
         byte[] value = new byte[Limits.VALUE_BYTES];
         var put = send(to("/kv/chunked")
                 .header("Content-Type", "application/octet-stream")
@@ -173,7 +173,7 @@ class HttpKvTest {
     }
 
     @Test
-    void aValueOfTheLimitFitsInTheLongestFormOfJson() throws Exception {
+    void aMaximumValueIsAcceptedWhenFullyEscapedInJson() throws Exception {
         String body = "{\"value\":\"" + "\\u0001".repeat(Limits.VALUE_BYTES) + "\"}";
         assertThat(put("/kv/long", body).statusCode()).isEqualTo(200);
         assertThat(node.store.values.get(Key.of("long")))
@@ -182,22 +182,25 @@ class HttpKvTest {
     }
 
     @Test
-    void theContextOfAnAnswerIsTakenBackInHeaderOrBody() throws Exception {
+    void aReturnedContextIsAcceptedInHeaderOrBody() throws Exception {
         String context = json(put("/kv/a", "{\"value\":\"1\"}")).get("context").textValue();
-        node.store.seen.clear();
+        node.store.receivedCommands.clear();
         put("/kv/a", "{\"value\":\"2\",\"context\":\"" + context + "\"}");
-        assertThat(((Command.Put) node.store.seen.remove()).contextToken()).isEqualTo(new byte[] {1, 2});
+        assertThat(((Command.Put) node.store.receivedCommands.remove()).contextToken())
+                .isEqualTo(new byte[] {1, 2});
         send(to("/kv/a").header("X-KV-Context", context).DELETE());
-        assertThat(((Command.Delete) node.store.seen.remove()).contextToken()).isEqualTo(new byte[] {1, 2});
+        assertThat(((Command.Delete) node.store.receivedCommands.remove()).contextToken())
+                .isEqualTo(new byte[] {1, 2});
         byte[] longest = new byte[Limits.CONTEXT_TOKEN_BYTES];
         String text = Base64.getUrlEncoder().withoutPadding().encodeToString(longest);
         assertThat(send(to("/kv/a").header("X-KV-Context", text).DELETE()).statusCode())
                 .isEqualTo(200);
-        assertThat(((Command.Delete) node.store.seen.remove()).contextToken()).isEqualTo(longest);
+        assertThat(((Command.Delete) node.store.receivedCommands.remove()).contextToken())
+                .isEqualTo(longest);
     }
 
     @Test
-    void whatIsNotFoundIsAProblemWithTheContextThatCoversTheDeletes() throws Exception {
+    void notFoundIsAProblemWithTheContextThatCoversTheDeletes() throws Exception {
         var answer = send(to("/kv/nowhere"));
         assertThat(answer.headers().firstValue("Content-Type")).contains("application/problem+json");
         JsonNode problem = json(answer);
@@ -209,13 +212,13 @@ class HttpKvTest {
 
     @Test
     void siblingsAreAllReturned() throws Exception {
-        node.store.answer(new Outcome.Read(
+        node.store.respondWith(new Outcome.Read(
                 List.of(
                         new Outcome.Version(9, new byte[0], true),
                         new Outcome.Version(8, "eight".getBytes(UTF_8), false),
                         new Outcome.Version(7, new byte[] {(byte) 0xff}, false)),
                 new byte[] {1},
-                MapHandler.SERVICE));
+                MapHandler.SERVING_INFO));
         JsonNode read = json(send(to("/kv/a")));
         assertThat(read.get("value").textValue()).isEqualTo("eight");
         assertThat(read.get("version").textValue()).isEqualTo("8");
@@ -230,21 +233,21 @@ class HttpKvTest {
     }
 
     @Test
-    void theTimeoutAndTheRequestIdGoWithTheCommand() throws Exception {
+    void theTimeoutAndRequestIdArePassedToTheCommand() throws Exception {
         send(to("/kv/a?timeout=2s").header("X-Request-Id", "trace-1"));
-        Command command = node.store.seen.remove();
+        Command command = node.store.receivedCommands.remove();
         assertThat(command.request().requestId()).isEqualTo("trace-1");
         assertThat(TimeUnit.NANOSECONDS.toMillis(command.request().deadlineNanos() - RpcFixture.CLOCK.nanos()))
                 .isBetween(500L, 2_000L);
         send(to("/kv/a"));
         assertThat(TimeUnit.NANOSECONDS.toMillis(
-                        node.store.seen.remove().request().deadlineNanos() - RpcFixture.CLOCK.nanos()))
+                        node.store.receivedCommands.remove().request().deadlineNanos() - RpcFixture.CLOCK.nanos()))
                 .isBetween(3_000L, Limits.DEFAULT_DEADLINE_MILLIS);
     }
 
     @Test
-    void aWriteOfUnknownEndSaysThatItMayHaveBeenApplied() throws Exception {
-        node.store.answer(new Outcome.Unknown(Reason.PEER_LOST, "the coordinator went away"));
+    void aWriteWithUnknownOutcomeReportsThatItMayHaveBeenApplied() throws Exception {
+        node.store.respondWith(new Outcome.Unknown(Reason.PEER_LOST, "the coordinator went away"));
         var answer = put("/kv/a", "{\"value\":\"v\"}");
         assertThat(answer.statusCode()).isEqualTo(504);
         assertThat(json(answer).get("mayHaveBeenApplied").booleanValue()).isTrue();
@@ -256,29 +259,29 @@ class HttpKvTest {
     }
 
     @Test
-    void aHandlerThatNeverAnswersIsAnsweredAfterTheDeadline() throws Exception {
-        node.store.behave((_, _) -> {});
+    void anUnresponsiveHandlerTimesOutAfterTheDeadline() throws Exception {
+        node.store.handleWith((_, _) -> {});
         var answer = put("/kv/a?timeout=10ms", "{\"value\":\"v\"}");
         assertThat(answer.statusCode()).isEqualTo(504);
         assertThat(json(answer).get("reason").textValue()).isEqualTo("TIMEOUT");
     }
 
     @Test
-    void whatMaySucceedLaterSaysWhen() throws Exception {
-        node.store.answer(new Outcome.NotApplied(Reason.OVERLOADED, true, "the loop is full"));
+    void onlyRetryableErrorsHaveRetryAfter() throws Exception {
+        node.store.respondWith(new Outcome.NotApplied(Reason.OVERLOADED, true, "the loop is full"));
         var answer = put("/kv/a", "{\"value\":\"v\"}");
         assertThat(answer.statusCode()).isEqualTo(503);
         assertThat(answer.headers().firstValue("Retry-After")).contains("1");
         assertThat(json(answer).get("retryable").booleanValue()).isTrue();
-        node.store.answer(new Outcome.NotApplied(Reason.NOT_A_REPLICA, false, "demo-0 holds no copy"));
+        node.store.respondWith(new Outcome.NotApplied(Reason.NOT_A_REPLICA, false, "demo-0 holds no copy"));
         var elsewhere = put("/kv/a?consistency=local", "{\"value\":\"v\"}");
         assertThat(elsewhere.statusCode()).isEqualTo(421);
         assertThat(elsewhere.headers().firstValue("Retry-After")).isEmpty();
     }
 
     @Test
-    void aHandlerThatThrowsIsUnknownAndItsWordsStayInside() throws Exception {
-        node.store.behave((_, _) -> {
+    void aHandlerExceptionYieldsUnknownWithoutLeakingItsMessage() throws Exception {
+        node.store.handleWith((_, _) -> {
             throw new IllegalStateException("secret of the house");
         });
         var answer = put("/kv/a", "{\"value\":\"v\"}");
@@ -291,15 +294,15 @@ class HttpKvTest {
     void headIsGetWithoutItsBody() throws Exception {
         put("/kv/a", "{\"value\":\"v\"}");
         int length = send(to("/kv/a")).body().length;
-        RawHttp.Response head = RawHttp.ask(node.http.port(), "HEAD /kv/a HTTP/1.1");
+        RawHttp.Response head = RawHttp.request(node.http.port(), "HEAD /kv/a HTTP/1.1");
         assertThat(head.status()).isEqualTo(200);
         assertThat(head.header("Content-Length")).isEqualTo(Integer.toString(length));
-        assertThat(RawHttp.ask(node.http.port(), "HEAD /kv/none HTTP/1.1").status())
+        assertThat(RawHttp.request(node.http.port(), "HEAD /kv/none HTTP/1.1").status())
                 .isEqualTo(404);
     }
 
     @Test
-    void aBatchOfSuccessesIs200AndSaysThatItIsNoTransaction() throws Exception {
+    void aSuccessfulBatchIs200AndMarkedNonTransactional() throws Exception {
         var answer = post("/batch?consistency=one", """
                 {"operations":[
                  {"type":"PUT","key":"a","value":"1"},
@@ -314,12 +317,13 @@ class HttpKvTest {
         assertThat(results.get(0).get("status").intValue()).isEqualTo(200);
         assertThat(results.get(1).get("keyEncoding").textValue()).isEqualTo("base64url");
         assertThat(node.store.values.get(Key.of(new byte[] {(byte) 0xff}))).isEqualTo(new byte[] {(byte) 0xff});
-        assertThat(node.store.seen).allMatch(command -> command.request().level() == ConsistencyLevel.ONE);
+        assertThat(node.store.receivedCommands)
+                .allMatch(command -> command.request().level() == ConsistencyLevel.ONE);
     }
 
     @Test
     void aBatchWhoseResultsDifferIs207WithAStatusForEach() throws Exception {
-        node.store.when(command -> switch (new String(command.key().bytes(), UTF_8)) {
+        node.store.overrideOutcome(command -> switch (new String(command.key().bytes(), UTF_8)) {
             case "full" -> new Outcome.NotApplied(Reason.DISK_FULL, true, "the disk is full");
             case "lost" -> new Outcome.Unknown(Reason.TIMEOUT, "late");
             default -> null;

@@ -38,7 +38,7 @@ class HttpNodeTest {
     }
 
     @Test
-    void theRootTellsWhoItIsAndListsTheEndpoints() throws Exception {
+    void theRootIdentifiesTheNodeAndListsTheEndpoints() throws Exception {
         JsonNode index = get("/").json();
         assertThat(index.get("cluster").textValue()).isEqualTo("demo");
         assertThat(index.get("node").textValue()).isEqualTo("demo-0");
@@ -67,7 +67,7 @@ class HttpNodeTest {
     }
 
     @Test
-    void theMappingOfAPartitionThatMovesNamesBothSets() throws Exception {
+    void theMappingOfAMovingPartitionListsSourceAndTargetReplicas() throws Exception {
         assertThat(get("/mapping?key=a").json().has("move")).isFalse();
         node.moving = true;
         JsonNode mapping = get("/mapping?key=a").json();
@@ -79,7 +79,7 @@ class HttpNodeTest {
     }
 
     @Test
-    void theNodesAreAsTheAskedOneSeesThem() throws Exception {
+    void nodesReturnsTheViewOfTheQueriedNode() throws Exception {
         JsonNode nodes = get("/nodes").json();
         assertThat(nodes.get("asked").textValue()).isEqualTo("demo-0");
         JsonNode first = nodes.get("nodes").get(0);
@@ -107,8 +107,8 @@ class HttpNodeTest {
     }
 
     @Test
-    void beforeTheFirstRingItSaysSo() throws Exception {
-        node.ring = false;
+    void reportsNoRingBeforeTheFirstRing() throws Exception {
+        node.hasRing = false;
         for (String path : new String[] {"/ring", "/mapping?key=a"}) {
             RawHttp.Response answer = get(path);
             assertThat(answer.status()).isEqualTo(503);
@@ -142,7 +142,7 @@ class HttpNodeTest {
     @Test
     void metricsAreRenderedForWhatTheScraperAccepts() throws Exception {
         RawHttp.Response answer =
-                RawHttp.ask(node.http.port(), "GET /metrics HTTP/1.1\r\nAccept: application/openmetrics-text");
+                RawHttp.request(node.http.port(), "GET /metrics HTTP/1.1\r\nAccept: application/openmetrics-text");
         assertThat(answer.text()).isEqualTo("accept=application/openmetrics-text");
     }
 
@@ -178,41 +178,42 @@ class HttpNodeTest {
             assertThat(answer.get().status()).isEqualTo(400);
             assertThat(answer.get().json().get("detail").textValue()).contains("did not arrive within 300 ms");
             assertThat(answer.get().header("Connection")).isEqualTo("close");
-            assertThat(node.store.seen).isEmpty();
+            assertThat(node.store.receivedCommands).isEmpty();
         }
     }
 
     @Test
-    void aClientThatLeavesInTheMiddleOfItsBodyLeavesNothingBehind() throws Exception {
+    void aDisconnectDuringTheBodyReleasesTheRequest() throws Exception {
         try (RawHttp http = new RawHttp(node.http.port())) {
             http.send("PUT /kv/a HTTP/1.1\r\nContent-Length: 100000", "{\"value\":".getBytes());
             await().until(() -> node.http.inFlightRequests() == 1);
         }
         await().until(() -> node.http.inFlightRequests() == 0);
-        assertThat(node.store.seen).isEmpty();
+        assertThat(node.store.receivedCommands).isEmpty();
         assertThat(get("/kv/a").status()).isEqualTo(404);
     }
 
     @Test
-    void aClientThatLeavesBeforeItsAnswerDoesNoHarm() throws Exception {
+    void aDisconnectBeforeTheResponseReleasesTheRequest() throws Exception {
         var held = new CopyOnWriteArrayList<Consumer<Outcome>>();
-        node.store.behave((_, done) -> held.add(done));
+        node.store.handleWith((_, done) -> held.add(done));
         try (RawHttp http = new RawHttp(node.http.port())) {
             http.send("GET /kv/a HTTP/1.1", new byte[0]);
             await().until(() -> held.size() == 1);
         }
-        held.getFirst().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVICE));
+        held.getFirst().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO));
         await().until(() -> node.http.inFlightRequests() == 0);
         node.store.reset();
         assertThat(get("/kv/a").status()).isEqualTo(404);
     }
 
     @Test
-    void tooManyRequestsUnderWayAreRefusedAtOnceButProbesAreAnswered() throws Exception {
+    void requestsBeyondTheInFlightLimitAreRefusedButProbesAreServed() throws Exception {
         node.close();
-        node = new RpcFixture(RpcFixture.limits(2, RpcFixture.LIMITS.requestBytes(), Duration.ofSeconds(5)));
+        node = new RpcFixture(
+                RpcFixture.limits(2, RpcFixture.SHORT_TIMEOUT_LIMITS.requestBytes(), Duration.ofSeconds(5)));
         var held = new CopyOnWriteArrayList<Consumer<Outcome>>();
-        node.store.behave((_, done) -> held.add(done));
+        node.store.handleWith((_, done) -> held.add(done));
         try (RawHttp first = new RawHttp(node.http.port());
                 RawHttp second = new RawHttp(node.http.port())) {
             first.send("GET /kv/a HTTP/1.1", new byte[0]);
@@ -233,25 +234,25 @@ class HttpNodeTest {
     }
 
     @Test
-    void bodiesTogetherTakeNoMoreMemoryThanTheyMay() throws Exception {
+    void theTotalMemoryOfRequestBodiesIsBounded() throws Exception {
         node.close();
         node = new RpcFixture(RpcFixture.limits(64, RpcLimits.BODY_BYTES, Duration.ofSeconds(20)));
         try (RawHttp first = new RawHttp(node.http.port())) {
             first.send("POST /batch HTTP/1.1\r\nContent-Length: " + (RpcLimits.BODY_BYTES - 1), "{".getBytes());
             await().until(() -> node.http.inFlightRequests() == 1);
-            await().until(() -> RawHttp.ask(
+            await().until(() -> RawHttp.request(
                                     node.http.port(),
                                     "PUT /kv/a HTTP/1.1\r\nContent-Length: 13",
                                     "{\"value\":\"v\"}".getBytes())
                             .status()
                     == 503);
-            RawHttp.Response refused = RawHttp.ask(
+            RawHttp.Response refused = RawHttp.request(
                     node.http.port(), "PUT /kv/a HTTP/1.1\r\nContent-Length: 13", "{\"value\":\"v\"}".getBytes());
             assertThat(refused.json().get("reason").textValue()).isEqualTo("OVERLOADED");
             assertThat(refused.json().get("retryable").booleanValue()).isTrue();
         }
         await().until(() -> node.http.inFlightRequests() == 0);
-        assertThat(RawHttp.ask(
+        assertThat(RawHttp.request(
                                 node.http.port(),
                                 "PUT /kv/a HTTP/1.1\r\nContent-Length: 13",
                                 "{\"value\":\"v\"}".getBytes())
@@ -261,9 +262,9 @@ class HttpNodeTest {
     }
 
     @Test
-    void stoppingAnswersWhatIsUnderWayAndTakesNothingNew() throws Exception {
+    void stoppingCompletesInFlightRequestsAndRefusesNewOnes() throws Exception {
         var held = new CopyOnWriteArrayList<Consumer<Outcome>>();
-        node.store.behave((_, done) -> held.add(done));
+        node.store.handleWith((_, done) -> held.add(done));
         try (RawHttp http = new RawHttp(node.http.port())) {
             http.send("PUT /kv/a HTTP/1.1\r\nContent-Length: 13", "{\"value\":\"v\"}".getBytes());
             await().until(() -> held.size() == 1);
@@ -282,23 +283,23 @@ class HttpNodeTest {
             });
             assertThat(get("/health/live").status()).isEqualTo(200);
             assertThat(stopped).isNotDone();
-            held.getFirst().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVICE));
+            held.getFirst().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO));
             assertThat(http.response().status()).isEqualTo(200);
             assertThat(stopped.get(20, TimeUnit.SECONDS)).isTrue();
         }
     }
 
     @Test
-    void stoppingDoesNotWaitLongerThanItsGrace() throws Exception {
-        node.store.behave((_, _) -> {});
+    void stoppingWaitsAtMostTheGracePeriod() throws Exception {
+        node.store.handleWith((_, _) -> {});
         try (RawHttp http = new RawHttp(node.http.port())) {
             http.send("GET /kv/a HTTP/1.1", new byte[0]);
-            await().until(() -> node.store.seen.size() == 1);
+            await().until(() -> node.store.receivedCommands.size() == 1);
             assertThat(node.http.stop(Duration.ofMillis(50))).isFalse();
         }
     }
 
     private RawHttp.Response get(String path) throws IOException {
-        return RawHttp.ask(node.http.port(), "GET " + path + " HTTP/1.1");
+        return RawHttp.request(node.http.port(), "GET " + path + " HTTP/1.1");
     }
 }

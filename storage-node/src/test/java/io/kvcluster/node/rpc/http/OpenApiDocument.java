@@ -20,7 +20,7 @@ final class OpenApiDocument {
 
     private final JsonNode root;
     private final SchemaRegistry registry = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
-    private final Set<String> answered = new TreeSet<>();
+    private final Set<String> observedResponses = new TreeSet<>();
 
     OpenApiDocument(JsonNode root) {
         this.root = root;
@@ -67,21 +67,21 @@ final class OpenApiDocument {
     }
 
     /** Asserts that the response has a documented status and content type, and that a JSON body matches the schema. */
-    void covers(String operation, RawHttp.Response answer) {
-        JsonNode response = operations().get(operation).path("responses").path(Integer.toString(answer.status()));
+    void assertDescribes(String operation, RawHttp.Response actual) {
+        JsonNode response = operations().get(operation).path("responses").path(Integer.toString(actual.status()));
         assertThat(response.isMissingNode())
-                .as(operation + " answers " + answer.status() + ": " + answer.text())
+                .as(operation + " answers " + actual.status() + ": " + actual.text())
                 .isFalse();
-        answered.add(operation + " " + answer.status());
-        String type = answer.header("Content-Type").split(";", 2)[0];
+        observedResponses.add(operation + " " + actual.status());
+        String type = actual.header("Content-Type").split(";", 2)[0];
         JsonNode content = resolve(response).path("content");
         assertThat(content.has(type)).as(operation + " answers " + type).isTrue();
         if (type.endsWith("json")) {
-            fits(content.get(type).get("schema"), answer.json());
+            assertMatchesSchema(content.get(type).get("schema"), actual.json());
         }
     }
 
-    void fits(JsonNode schema, JsonNode json) {
+    void assertMatchesSchema(JsonNode schema, JsonNode json) {
         assertThat(schema(schema).validate(json)).as(json.toPrettyString()).isEmpty();
     }
 
@@ -90,13 +90,13 @@ final class OpenApiDocument {
     }
 
     /** Returns the documented responses that were never observed, for example "GET /nodes 503". */
-    Set<String> neverAnswered() {
+    Set<String> unobservedResponses() {
         Set<String> documented = new TreeSet<>();
         operations()
                 .forEach((operation, node) -> node.get("responses")
                         .fieldNames()
                         .forEachRemaining(status -> documented.add(operation + " " + status)));
-        documented.removeAll(answered);
+        documented.removeAll(observedResponses);
         return documented;
     }
 

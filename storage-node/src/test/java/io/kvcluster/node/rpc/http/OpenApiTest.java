@@ -48,7 +48,7 @@ class OpenApiTest {
 
     @BeforeAll
     void start() throws Exception {
-        node = new RpcFixture(RpcFixture.PATIENT);
+        node = new RpcFixture(RpcFixture.LONG_TIMEOUT_LIMITS);
     }
 
     @AfterAll
@@ -57,18 +57,18 @@ class OpenApiTest {
     }
 
     @BeforeEach
-    void readAsServed() throws IOException {
+    void fetchDocument() throws IOException {
         node.reset();
-        RawHttp.Response served = ask("GET /openapi", "");
+        RawHttp.Response served = request("GET /openapi", "");
         document = new OpenApiDocument(served.json());
         assertThat(served.status()).isEqualTo(200);
         assertThat(document.root().get("openapi").textValue()).startsWith("3.1.");
     }
 
     @Test
-    void pathsAndMethodsAreThoseOfTheServersOwnList() throws IOException {
+    void pathsAndMethodsMatchTheServersEndpointList() throws IOException {
         List<String> routes = StreamSupport.stream(
-                        ask("GET /", "").json().get("endpoints").spliterator(), false)
+                        request("GET /", "").json().get("endpoints").spliterator(), false)
                 .map(each ->
                         each.get("method").textValue() + " " + each.get("path").textValue())
                 .sorted()
@@ -77,7 +77,7 @@ class OpenApiTest {
     }
 
     @Test
-    void operationsHaveDistinctNamesAndEveryReferenceLeadsSomewhere() {
+    void operationIdsAreUniqueAndEveryReferenceResolves() {
         assertThat(document.operations().values().stream()
                         .map(operation -> operation.get("operationId").textValue()))
                 .doesNotHaveDuplicates();
@@ -97,8 +97,8 @@ class OpenApiTest {
     @Test
     void queryParametersAreExactlyThoseThatTheServerKnows() throws IOException {
         for (String operation : document.operations().keySet()) {
-            JsonNode refusal =
-                    ask(call(operation) + "?nonsense=1", body(operation)).json();
+            JsonNode refusal = request(requestLine(operation) + "?nonsense=1", body(operation))
+                    .json();
             String known = refusal.get("limit").textValue();
             TreeSet<String> documented = new TreeSet<>();
             document.parameters(operation, "query")
@@ -113,22 +113,22 @@ class OpenApiTest {
         for (String operation : document.operations().keySet()) {
             for (JsonNode parameter : document.parameters(operation, "query")) {
                 String name = parameter.get("name").textValue();
-                document.fits(parameter.get("schema"), parameter.get("example"));
+                document.assertMatchesSchema(parameter.get("schema"), parameter.get("example"));
                 String given = name + "=" + parameter.get("example").textValue();
-                String required = required(operation);
+                String required = requiredQuery(operation);
                 String query = required.isEmpty() || required.startsWith(name + "=") ? given : required + "&" + given;
-                RawHttp.Response answer = ask(call(operation) + "?" + query, body(operation));
-                document.covers(operation, answer);
+                RawHttp.Response answer = request(requestLine(operation) + "?" + query, body(operation));
+                document.assertDescribes(operation, answer);
                 assertThat(answer.status()).as(operation + " " + given).isIn(200, 404, 501);
             }
             for (JsonNode header : document.parameters(operation, "header")) {
-                document.fits(header.get("schema"), header.get("example"));
-                RawHttp.Response answer = askWith(
-                        full(operation),
+                document.assertMatchesSchema(header.get("schema"), header.get("example"));
+                RawHttp.Response answer = requestWithHeader(
+                        requestLineWithQuery(operation),
                         header.get("name").textValue() + ": "
                                 + header.get("example").textValue(),
                         body(operation));
-                document.covers(operation, answer);
+                document.assertDescribes(operation, answer);
                 assertThat(answer.status()).as(operation).isIn(200, 404);
             }
         }
@@ -153,13 +153,13 @@ class OpenApiTest {
             assertThat(document.accepts(parameter.get("schema"), HttpJson.MAPPER.valueToTree(value)))
                     .as(name)
                     .isFalse();
-            RawHttp.Response refused = ask("PUT /kv/a?" + name + "=" + value, "{\"value\":\"v\"}");
+            RawHttp.Response refused = request("PUT /kv/a?" + name + "=" + value, "{\"value\":\"v\"}");
             assertThat(refused.status()).as(name).isEqualTo(400);
         }
     }
 
     @Test
-    void levelsAndReasonsAreThoseOfTheNode() {
+    void levelsAndReasonsMatchTheEnums() {
         JsonNode schemas = document.root().get("components").get("schemas");
         assertThat(HttpJson.MAPPER.convertValue(schemas.get("Consistency").get("enum"), String[].class))
                 .containsExactlyInAnyOrder(Arrays.stream(ConsistencyLevel.values())
@@ -176,52 +176,52 @@ class OpenApiTest {
             JsonNode json =
                     operation.getValue().path("requestBody").path("content").path("application/json");
             for (JsonNode example : json.path("examples")) {
-                document.fits(json.get("schema"), example.get("value"));
-                RawHttp.Response answer =
-                        ask(call(operation.getKey()), example.get("value").toString());
-                document.covers(operation.getKey(), answer);
+                document.assertMatchesSchema(json.get("schema"), example.get("value"));
+                RawHttp.Response answer = request(
+                        requestLine(operation.getKey()), example.get("value").toString());
+                document.assertDescribes(operation.getKey(), answer);
             }
         }
     }
 
     @Test
-    void everyAnswerIsOneThatIsDescribedAndEveryDescribedStatusIsGiven() throws Exception {
-        successes();
-        refusals();
-        reasons();
-        states();
-        assertThat(document.neverAnswered()).isEmpty();
+    void everyResponseIsDocumentedAndEveryDocumentedStatusOccurs() throws Exception {
+        checkSuccesses();
+        checkInvalidRequests();
+        checkFailureReasons();
+        checkNodeStates();
+        assertThat(document.unobservedResponses()).isEmpty();
     }
 
-    private void successes() throws IOException {
+    private void checkSuccesses() throws IOException {
         for (String operation : document.operations().keySet()) {
-            document.covers(operation, ask(full(operation), body(operation)));
+            document.assertDescribes(operation, request(requestLineWithQuery(operation), body(operation)));
         }
-        document.covers("GET /kv", ask("GET /kv?key=a", ""));
-        document.covers("GET /read/{key}", ask("GET /read/a", ""));
-        document.covers("GET /keys", ask("GET /keys?partition=1", ""));
-        document.covers("GET /mapping", ask("GET /mapping?key=_w&keyEncoding=base64url", ""));
+        document.assertDescribes("GET /kv", request("GET /kv?key=a", ""));
+        document.assertDescribes("GET /read/{key}", request("GET /read/a", ""));
+        document.assertDescribes("GET /keys", request("GET /keys?partition=1", ""));
+        document.assertDescribes("GET /mapping", request("GET /mapping?key=_w&keyEncoding=base64url", ""));
         node.moving = true;
-        document.covers("GET /mapping", ask("GET /mapping?key=a", ""));
-        document.covers(
+        document.assertDescribes("GET /mapping", request("GET /mapping?key=a", ""));
+        document.assertDescribes(
                 "PUT /kv/{key}",
-                ask("PUT /kv/_w?keyEncoding=base64url", "{\"value\":\"/w==\",\"encoding\":\"base64\"}"));
-        document.covers("GET /kv/{key}", ask("GET /kv/_w?keyEncoding=base64url", ""));
-        document.covers("GET /keys", ask("GET /keys?partition=0", ""));
-        document.covers("GET /kv/{key}", ask("GET /kv/nothing", ""));
-        document.covers(
+                request("PUT /kv/_w?keyEncoding=base64url", "{\"value\":\"/w==\",\"encoding\":\"base64\"}"));
+        document.assertDescribes("GET /kv/{key}", request("GET /kv/_w?keyEncoding=base64url", ""));
+        document.assertDescribes("GET /keys", request("GET /keys?partition=0", ""));
+        document.assertDescribes("GET /kv/{key}", request("GET /kv/nothing", ""));
+        document.assertDescribes(
                 "POST /batch",
-                ask(
+                request(
                         "POST /batch",
                         "{\"operations\":[{\"type\":\"GET\",\"key\":\"nothing\"},{\"type\":\"PUT\",\"key\":\"k\",\"value\":\"v\"}]}"));
         List<Outcome.Version> siblings = List.of(
                 new Outcome.Version(3, NOTHING, true),
                 new Outcome.Version(2, "two".getBytes(UTF_8), 0, 3, false, 1_893_456_000_000L),
                 new Outcome.Version(1, new byte[] {-1}, false));
-        node.store.answer(new Outcome.Read(siblings, new byte[] {1}, MapHandler.SERVICE));
-        document.covers("GET /kv/{key}", ask("GET /kv/a", ""));
-        RawHttp.Response bytes = askWith("GET /kv/a", "Accept: application/octet-stream", "");
-        document.covers("GET /kv/{key}", bytes);
+        node.store.respondWith(new Outcome.Read(siblings, new byte[] {1}, MapHandler.SERVING_INFO));
+        document.assertDescribes("GET /kv/{key}", request("GET /kv/a", ""));
+        RawHttp.Response bytes = requestWithHeader("GET /kv/a", "Accept: application/octet-stream", "");
+        document.assertDescribes("GET /kv/{key}", bytes);
         assertThat(bytes.headers()).containsKeys(headers());
         node.store.reset();
     }
@@ -237,74 +237,78 @@ class OpenApiTest {
     }
 
     /** Checks the responses to all cases of {@link HttpBadInputTest}, and to invalid input on each operation. */
-    private void refusals() throws IOException {
+    private void checkInvalidRequests() throws IOException {
         for (HttpBadInputTest.Bad bad : HttpBadInputTest.table().toList()) {
-            RawHttp.Response answer = RawHttp.ask(node.http.port(), bad.head(), bad.body());
-            document.fits(document.root().at("/components/schemas/Problem"), answer.json());
+            RawHttp.Response answer = RawHttp.request(node.http.port(), bad.head(), bad.body());
+            document.assertMatchesSchema(document.root().at("/components/schemas/Problem"), answer.json());
             String[] line = bad.head().split("[ ?]", 3);
             String operation = line[0] + " " + (line[1].startsWith("/kv/") ? "/kv/{key}" : line[1]);
             if (document.operations().containsKey(operation) && answer.status() != 431 && answer.status() != 414) {
-                document.covers(operation, answer);
+                document.assertDescribes(operation, answer);
             }
         }
         for (String operation : List.of("PUT /kv/{key}", "POST /batch", "POST /write", "PUT /kv")) {
-            document.covers(operation, askWith(call(operation), "Content-Encoding: gzip", body(operation)));
+            document.assertDescribes(
+                    operation, requestWithHeader(requestLine(operation), "Content-Encoding: gzip", body(operation)));
         }
         for (String operation : document.operations().keySet()) {
-            document.covers(operation, ask(call(operation) + "?nonsense=1", body(operation)));
-            document.covers(operation, askWith(call(operation), "Origin: https://evil.example", body(operation)));
+            document.assertDescribes(operation, request(requestLine(operation) + "?nonsense=1", body(operation)));
+            document.assertDescribes(
+                    operation,
+                    requestWithHeader(requestLine(operation), "Origin: https://evil.example", body(operation)));
         }
     }
 
-    private void reasons() throws IOException {
+    private void checkFailureReasons() throws IOException {
         for (Reason reason : Reason.values()) {
             for (String operation : OPERATIONS) {
-                node.store.answer(new Outcome.NotApplied(reason, true, "no"));
+                node.store.respondWith(new Outcome.NotApplied(reason, true, "no"));
                 boolean aboutTheRequest = reason.ordinal() < Reason.NOT_BUILT.ordinal();
                 boolean ofAnotherOperation = reason == Reason.VERSION_MISMATCH && operation.startsWith("GET");
                 if (!aboutTheRequest && !ofAnotherOperation) {
-                    document.covers(operation, ask(full(operation), body(operation)));
+                    document.assertDescribes(operation, request(requestLineWithQuery(operation), body(operation)));
                 }
-                node.store.answer(new Outcome.Unknown(reason, "who knows"));
-                document.covers(operation, ask(full(operation), body(operation)));
+                node.store.respondWith(new Outcome.Unknown(reason, "who knows"));
+                document.assertDescribes(operation, request(requestLineWithQuery(operation), body(operation)));
             }
         }
         node.store.reset();
     }
 
     /** Checks the responses of a node that has no ring, has failed or is overloaded. */
-    private void states() throws Exception {
-        node.ring = false;
-        document.covers("GET /ring", ask("GET /ring", ""));
-        document.covers("GET /mapping", ask("GET /mapping?key=a", ""));
-        document.covers("GET /nodes", ask("GET /nodes", ""));
+    private void checkNodeStates() throws Exception {
+        node.hasRing = false;
+        document.assertDescribes("GET /ring", request("GET /ring", ""));
+        document.assertDescribes("GET /mapping", request("GET /mapping?key=a", ""));
+        document.assertDescribes("GET /nodes", request("GET /nodes", ""));
         node.health = new HealthView.Health(NodeStatus.Phase.FAILED, "the disk");
         for (String path : List.of("/health", "/health/live", "/health/ready")) {
-            document.covers("GET " + path, ask("GET " + path, ""));
+            document.assertDescribes("GET " + path, request("GET " + path, ""));
         }
         try (RpcFixture full = new RpcFixture(RpcFixture.limits(1, RpcLimits.BODY_BYTES, Duration.ofSeconds(10)));
                 RawHttp waiting = new RawHttp(full.http.port())) {
-            full.store.behave((_, _) -> {});
+            full.store.handleWith((_, _) -> {});
             waiting.send("GET /kv/a HTTP/1.1", NOTHING);
             await().until(() -> full.http.inFlightRequests() == 1);
             for (String operation : document.operations().keySet()) {
                 if (!HttpRoutes.isMonitoringPath(operation.substring(operation.indexOf('/')))) {
-                    document.covers(
-                            operation, RawHttp.ask(full.http.port(), head(call(operation), "", body(operation))));
+                    document.assertDescribes(
+                            operation,
+                            RawHttp.request(full.http.port(), head(requestLine(operation), "", body(operation))));
                 }
             }
         }
     }
 
-    private static String call(String operation) {
+    private static String requestLine(String operation) {
         return operation.replace("{key}", "a");
     }
 
-    private static String full(String operation) {
-        return call(operation) + (required(operation).isEmpty() ? "" : "?" + required(operation));
+    private static String requestLineWithQuery(String operation) {
+        return requestLine(operation) + (requiredQuery(operation).isEmpty() ? "" : "?" + requiredQuery(operation));
     }
 
-    private static String required(String operation) {
+    private static String requiredQuery(String operation) {
         return switch (operation) {
             case "GET /mapping", "GET /kv" -> "key=a";
             default -> "";
@@ -320,12 +324,12 @@ class OpenApiTest {
         };
     }
 
-    private RawHttp.Response ask(String call, String body) throws IOException {
-        return RawHttp.ask(node.http.port(), head(call, "", body), body.getBytes(UTF_8));
+    private RawHttp.Response request(String call, String body) throws IOException {
+        return RawHttp.request(node.http.port(), head(call, "", body), body.getBytes(UTF_8));
     }
 
-    private RawHttp.Response askWith(String call, String header, String body) throws IOException {
-        return RawHttp.ask(node.http.port(), head(call, "\r\n" + header, body), body.getBytes(UTF_8));
+    private RawHttp.Response requestWithHeader(String call, String header, String body) throws IOException {
+        return RawHttp.request(node.http.port(), head(call, "\r\n" + header, body), body.getBytes(UTF_8));
     }
 
     private static String head(String call, String header, String body) {

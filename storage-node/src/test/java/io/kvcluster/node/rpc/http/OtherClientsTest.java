@@ -31,7 +31,7 @@ class OtherClientsTest {
 
     @BeforeAll
     void start() throws Exception {
-        node = new RpcFixture(RpcFixture.PATIENT);
+        node = new RpcFixture(RpcFixture.LONG_TIMEOUT_LIMITS);
     }
 
     @AfterAll
@@ -48,7 +48,7 @@ class OtherClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"chunked", "Chunked", "CHUNKED"})
-    void chunksAreReadHoweverTheNameOfTheirCodingIsWritten(String coding) throws Exception {
+    void theChunkedCodingNameIsCaseInsensitive(String coding) throws Exception {
         put("Content-Type: application/octet-stream\r\nTransfer-Encoding: " + coding, "5\r\nvalue\r\n0\r\n\r\n");
         assertThat(stored()).isEqualTo("value");
     }
@@ -74,7 +74,7 @@ class OtherClientsTest {
     }
 
     @Test
-    void manySmallBodiesInChunksAreTakenAtTheSameTime() throws Exception {
+    void manySmallChunkedBodiesAreAcceptedConcurrently() throws Exception {
         try (RpcFixture small =
                 new RpcFixture(RpcFixture.limits(64, 2L * RpcLimits.BODY_BYTES, Duration.ofSeconds(60)))) {
             List<RawHttp> clients = new ArrayList<>();
@@ -98,7 +98,7 @@ class OtherClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"100-continue", "100-Continue"})
-    void whoeverAsksMaySendItsBody(String expected) throws Exception {
+    void expectContinueGetsAnInterimResponse(String expected) throws Exception {
         try (RawHttp http = new RawHttp(node.http.port())) {
             http.send("PUT /kv/k HTTP/1.1\r\nContent-Length: 5\r\nExpect: " + expected, new byte[0]);
             assertThat(http.response(true).status()).isEqualTo(100);
@@ -138,7 +138,7 @@ class OtherClientsTest {
     }
 
     @Test
-    void markedAndDeclaredCharsetsAreRead() throws Exception {
+    void byteOrderMarksAndDeclaredCharsetsAreHonoured() throws Exception {
         String json = "{\"value\":\"\u00e9t\u00e9\"}";
         putWithLength("Content-Type: application/json", ("\ufeff" + json).getBytes(UTF_8));
         assertThat(stored()).isEqualTo("\u00e9t\u00e9");
@@ -159,14 +159,15 @@ class OtherClientsTest {
         "http://node?x=1, /?x=1"
     })
     void absoluteTargetsAreServed(String target, String same) throws Exception {
-        RawHttp.Response answer = ask("GET " + target + " HTTP/1.1");
-        assertThat(answer.status()).isEqualTo(ask("GET " + same + " HTTP/1.1").status());
+        RawHttp.Response answer = request("GET " + target + " HTTP/1.1");
+        assertThat(answer.status())
+                .isEqualTo(request("GET " + same + " HTTP/1.1").status());
         assertThat(answer.text()).doesNotContain("UNKNOWN_PATH");
     }
 
     @Test
-    void aKeyMayLookLikeAnAddress() throws Exception {
-        RawHttp.ask(node.http.port(), "PUT /kv/http://x/y HTTP/1.1\r\nContent-Length: 1", new byte[] {'v'});
+    void aKeyMayLookLikeAUrl() throws Exception {
+        RawHttp.request(node.http.port(), "PUT /kv/http://x/y HTTP/1.1\r\nContent-Length: 1", new byte[] {'v'});
         assertThat(node.store.values).containsKey(Key.of("http://x/y"));
     }
 
@@ -186,7 +187,7 @@ class OtherClientsTest {
     }
 
     @Test
-    void theConnectionEndsWhenTheClientWantsItTo() throws Exception {
+    void connectionCloseIsHonoured() throws Exception {
         try (RawHttp http = new RawHttp(node.http.port())) {
             http.send("GET /kv/k HTTP/1.1\r\nConnection: Close", new byte[0]);
             assertThat(http.response().status()).isEqualTo(404);
@@ -195,17 +196,17 @@ class OtherClientsTest {
     }
 
     @Test
-    void aRangeIsNoReasonToGiveAPart() throws Exception {
+    void aRangeHeaderIsIgnored() throws Exception {
         node.store.values.put(Key.of("k"), "value".getBytes(UTF_8));
-        RawHttp.Response answer = ask(
+        RawHttp.Response answer = request(
                 "GET /kv/k HTTP/1.1\r\nRange: bytes=1-2\r\nAccept: Application/Octet-Stream\r\nIf-None-Match: \"x\"");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.text()).isEqualTo("value");
     }
 
     @Test
-    void theServerAsAWholeSaysWhatItHears() throws Exception {
-        RawHttp.Response answer = ask("OPTIONS * HTTP/1.1");
+    void optionsAsteriskListsTheAllowedMethods() throws Exception {
+        RawHttp.Response answer = request("OPTIONS * HTTP/1.1");
         assertThat(answer.status()).isEqualTo(204);
         assertThat(answer.header("Allow")).contains("PUT").contains("HEAD").contains("OPTIONS");
     }
@@ -214,8 +215,8 @@ class OtherClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http://localhost", "https://LOCALHOST", "https://shop.example"})
-    void pagesOfTheNodeAndOfAllowedSitesAreServed(String origin) throws Exception {
-        assertThat(ask("GET /nodes HTTP/1.1\r\nOrigin: " + origin).status()).isEqualTo(200);
+    void sameOriginAndAllowedOriginsAreServed(String origin) throws Exception {
+        assertThat(request("GET /nodes HTTP/1.1\r\nOrigin: " + origin).status()).isEqualTo(200);
     }
 
     private void put(String headers, String body) throws IOException {
@@ -223,7 +224,7 @@ class OtherClientsTest {
     }
 
     private void put(String headers, byte[] body) throws IOException {
-        RawHttp.Response answer = RawHttp.ask(node.http.port(), "PUT /kv/k HTTP/1.1\r\n" + headers, body);
+        RawHttp.Response answer = RawHttp.request(node.http.port(), "PUT /kv/k HTTP/1.1\r\n" + headers, body);
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     }
 
@@ -231,8 +232,8 @@ class OtherClientsTest {
         put(header + "\r\nContent-Length: " + body.length, body);
     }
 
-    private RawHttp.Response ask(String head) throws IOException {
-        return RawHttp.ask(node.http.port(), head);
+    private RawHttp.Response request(String head) throws IOException {
+        return RawHttp.request(node.http.port(), head);
     }
 
     private String stored() {

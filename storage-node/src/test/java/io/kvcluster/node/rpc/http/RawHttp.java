@@ -44,12 +44,12 @@ final class RawHttp implements AutoCloseable {
         }
     }
 
-    static Response ask(int port, String head) throws IOException {
-        return ask(port, head, new byte[0]);
+    static Response request(int port, String head) throws IOException {
+        return request(port, head, new byte[0]);
     }
 
     /** @param head the request line and headers, without the Host header and the final empty line */
-    static Response ask(int port, String head, byte[] body) throws IOException {
+    static Response request(int port, String head, byte[] body) throws IOException {
         try (RawHttp http = new RawHttp(port)) {
             http.send(head, body);
             return http.response(head.startsWith("HEAD"));

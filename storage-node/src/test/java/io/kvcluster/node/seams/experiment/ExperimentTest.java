@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ExperimentTest {
-    private static final int LOOK_MILLIS = 60;
+    private static final int POLL_MILLIS = 60;
 
     @TempDir
     private Path directory;
@@ -39,7 +39,7 @@ class ExperimentTest {
 
     private void write(String text) throws IOException {
         Files.writeString(file, text);
-        world.runForMillis(LOOK_MILLIS);
+        world.runForMillis(POLL_MILLIS);
     }
 
     private String applied() throws IOException {
@@ -55,19 +55,19 @@ class ExperimentTest {
     }
 
     @Test
-    void aFaultHoldsSoonAfterItWasWrittenAndUntilTheFileIsGone() throws IOException {
+    void aFaultAppliesFromTheNextPollUntilTheFileIsDeleted() throws IOException {
         write("clock.offset-millis=1500");
         assertThat(experiment.clock().wallMillis()).isEqualTo(real.wallMillis() + 1500);
         assertThat(applied()).isEqualTo("clock.offset-millis=1500");
 
         Files.delete(file);
-        world.runForMillis(LOOK_MILLIS);
+        world.runForMillis(POLL_MILLIS);
         assertThat(experiment.clock().wallMillis()).isEqualTo(real.wallMillis());
         assertThat(applied()).isEmpty();
     }
 
     @Test
-    void aDriftingClockIsRightWhenItBeginsAndOnlyItsWallTimeDrifts() throws IOException {
+    void driftStartsAtZeroAndAffectsOnlyWallTime() throws IOException {
         write("clock.drift-ppm=1000");
         assertThat(experiment.clock().wallMillis() - real.wallMillis()).isBetween(0L, 1L);
         world.runForMillis(100_000);
@@ -76,7 +76,7 @@ class ExperimentTest {
     }
 
     @Test
-    void aFullDiskRefusesFilesAndGrowthButNotWhatIsAllocated() throws IOException {
+    void aFullDiskRefusesNewAllocationsButAllowsOverwrites() throws IOException {
         Disk disk = experiment.disk(new FileDisk(directory.resolve("data")));
         try (Disk.DiskFile allocated = disk.create("allocated", 100)) {
             write("disk.free-bytes=10");
@@ -115,7 +115,7 @@ class ExperimentTest {
     }
 
     @Test
-    void aFileThatCannotBeUnderstoodChangesNothing() throws IOException {
+    void anInvalidFileKeepsThePreviousFaults() throws IOException {
         write("clock.offset-millis=7");
         write("clock.offset-millis=soon");
         assertThat(experiment.clock().wallMillis()).isEqualTo(real.wallMillis() + 7);
@@ -125,7 +125,7 @@ class ExperimentTest {
     }
 
     @Test
-    void aNodeDoesNotStartWithAFileThatItDoesNotUnderstand() throws IOException {
+    void anInvalidFileFailsStartup() throws IOException {
         Files.writeString(file, "peers.cut=maybe");
         assertThatThrownBy(() -> Experiment.watching(file, real))
                 .isInstanceOf(IOException.class)

@@ -19,17 +19,17 @@ class FaultInjectingTransportTest {
     private final SimNetwork<String> network = new SimNetwork<>(world);
     private final Transport<String> plain = network.join("b");
     private Faults faults = Faults.NONE;
-    private final FaultInjectingTransport<String> cut = new FaultInjectingTransport<>(
+    private final FaultInjectingTransport<String> faulty = new FaultInjectingTransport<>(
             network.join("a"), () -> faults, new SimClock(world), new SimLoop(world, "experiment", 64), String::length);
 
     /** One end of a link, which records the frames that it receives. */
-    private static final class End implements Transport.Listener<String> {
-        private final List<String> heard = new ArrayList<>();
+    private static final class LinkEnd implements Transport.Listener<String> {
+        private final List<String> receivedFrames = new ArrayList<>();
         private final ArrayDeque<String> toSend = new ArrayDeque<>();
         private Transport.Link<String> link;
-        private String ended = "";
+        private String closeReason = "";
 
-        void say(String word) {
+        void send(String word) {
             toSend.add(word);
             link.wake();
         }
@@ -41,8 +41,8 @@ class FaultInjectingTransportTest {
 
         @Override
         public void received(String word) {
-            assertThat(ended).isEmpty();
-            heard.add(word);
+            assertThat(closeReason).isEmpty();
+            receivedFrames.add(word);
         }
 
         @Override
@@ -54,190 +54,190 @@ class FaultInjectingTransportTest {
 
         @Override
         public void closed(String why) {
-            assertThat(ended).isEmpty();
-            ended = why;
+            assertThat(closeReason).isEmpty();
+            closeReason = why;
         }
 
         boolean isOpen() {
-            return link != null && ended.isEmpty();
+            return link != null && closeReason.isEmpty();
         }
     }
 
-    private final End a = new End();
-    private final End b = new End();
+    private final LinkEnd a = new LinkEnd();
+    private final LinkEnd b = new LinkEnd();
 
     private void linkFromAToB() {
         plain.accept(link -> b);
-        cut.connect("b", false, a);
+        faulty.connect("b", false, a);
         world.runForMillis(10);
         assertThat(a.isOpen() && b.isOpen()).isTrue();
     }
 
     private void linkFromBToA() {
-        cut.accept(link -> a);
+        faulty.accept(link -> a);
         plain.connect("a", false, b);
         world.runForMillis(10);
         assertThat(a.isOpen() && b.isOpen()).isTrue();
     }
 
-    private void suffer(String text) {
+    private void injectFaults(String text) {
         faults = Faults.parse(text);
-        cut.faultsChanged();
+        faulty.faultsChanged();
         world.runForMillis(10);
     }
 
-    private void bothSay(String word) {
-        a.say(word);
-        b.say(word);
+    private void sendFromBothEnds(String word) {
+        a.send(word);
+        b.send(word);
         world.runForMillis(20);
     }
 
     @Test
     void withoutFaultsEverythingPassesBothWays() {
         linkFromAToB();
-        bothSay("one");
-        assertThat(a.heard).containsExactly("one");
-        assertThat(b.heard).containsExactly("one");
+        sendFromBothEnds("one");
+        assertThat(a.receivedFrames).containsExactly("one");
+        assertThat(b.receivedFrames).containsExactly("one");
         a.link.close("done");
         world.runForMillis(10);
-        assertThat(List.of(a.ended, b.ended)).containsExactly("done", "done");
+        assertThat(List.of(a.closeReason, b.closeReason)).containsExactly("done", "done");
     }
 
     @Test
-    void aCutHoldsBothWaysAndWhatWaitedArrivesInOrderWhenItHealsInTime() {
+    void aCutBlocksBothDirectionsAndQueuedFramesArriveInOrderAfterHealing() {
         linkFromBToA();
-        bothSay("one");
-        suffer("peers.cut=both");
-        bothSay("two");
-        bothSay("three");
+        sendFromBothEnds("one");
+        injectFaults("peers.cut=both");
+        sendFromBothEnds("two");
+        sendFromBothEnds("three");
         world.runForMillis(3_000);
-        assertThat(a.heard).containsExactly("one");
-        assertThat(b.heard).containsExactly("one");
+        assertThat(a.receivedFrames).containsExactly("one");
+        assertThat(b.receivedFrames).containsExactly("one");
 
-        suffer("");
-        bothSay("four");
-        assertThat(a.heard).containsExactly("one", "two", "three", "four");
-        assertThat(b.heard).containsExactly("one", "two", "three", "four");
+        injectFaults("");
+        sendFromBothEnds("four");
+        assertThat(a.receivedFrames).containsExactly("one", "two", "three", "four");
+        assertThat(b.receivedFrames).containsExactly("one", "two", "three", "four");
     }
 
     @Test
     void aOneWayCutLetsTheOtherWayThrough() {
         linkFromAToB();
-        suffer("peers.cut=to");
-        bothSay("x");
-        assertThat(a.heard).containsExactly("x");
-        assertThat(b.heard).isEmpty();
+        injectFaults("peers.cut=to");
+        sendFromBothEnds("x");
+        assertThat(a.receivedFrames).containsExactly("x");
+        assertThat(b.receivedFrames).isEmpty();
 
-        suffer("peers.cut=from");
-        bothSay("y");
-        assertThat(a.heard).containsExactly("x");
-        assertThat(b.heard).containsExactly("x", "y");
+        injectFaults("peers.cut=from");
+        sendFromBothEnds("y");
+        assertThat(a.receivedFrames).containsExactly("x");
+        assertThat(b.receivedFrames).containsExactly("x", "y");
     }
 
     @Test
-    void anEndDoesNotGetThroughACut() {
+    void aCloseDoesNotCrossACut() {
         linkFromAToB();
-        suffer("peers.cut=both");
+        injectFaults("peers.cut=both");
         a.link.close("silent");
         world.runForMillis(500);
-        assertThat(a.ended).isEqualTo("silent");
+        assertThat(a.closeReason).isEqualTo("silent");
         assertThat(b.isOpen()).isTrue();
-        suffer("");
+        injectFaults("");
         assertThat(b.isOpen()).isFalse();
     }
 
     @Test
-    void theOtherSidesEndIsHeardAfterTheCutOrNotAtAllWhenThisSideGaveUpBefore() {
+    void aRemoteCloseIsDeliveredAfterHealingUnlessTheLinkWasClosedLocally() {
         linkFromAToB();
-        suffer("peers.cut=from");
+        injectFaults("peers.cut=from");
         b.link.close("silent");
         world.runForMillis(500);
         assertThat(a.isOpen()).isTrue();
         a.link.close("silent too");
         world.runForMillis(10);
-        assertThat(a.ended).isEqualTo("silent too");
+        assertThat(a.closeReason).isEqualTo("silent too");
 
-        suffer("");
-        End again = new End();
-        cut.connect("b", false, again);
+        injectFaults("");
+        LinkEnd again = new LinkEnd();
+        faulty.connect("b", false, again);
         world.runForMillis(10);
-        suffer("peers.cut=from");
-        b.ended = "";
+        injectFaults("peers.cut=from");
+        b.closeReason = "";
         b.link.close("silent");
         world.runForMillis(500);
         assertThat(again.isOpen()).isTrue();
-        suffer("");
-        assertThat(again.ended).isNotEmpty();
+        injectFaults("");
+        assertThat(again.closeReason).isNotEmpty();
     }
 
     @Test
-    void whoIsDialledThroughACutHearsNothingAndWhoDialsTimesOut() {
+    void diallingThroughACutTimesOutWithoutReachingThePeer() {
         plain.accept(link -> b);
-        suffer("peers.cut=to");
-        cut.connect("b:50052", false, a);
+        injectFaults("peers.cut=to");
+        faulty.connect("b:50052", false, a);
         world.runForMillis(1_900);
-        assertThat(a.ended).isEmpty();
+        assertThat(a.closeReason).isEmpty();
         world.runForMillis(200);
-        assertThat(a.ended).contains("timed out");
+        assertThat(a.closeReason).contains("timed out");
         assertThat(b.link).isNull();
     }
 
     @Test
     void aLinkThatComesInWhileCutOffIsIgnoredUntilTheCutHeals() {
-        cut.accept(link -> {
+        faulty.accept(link -> {
             throw new AssertionError("heard of a link through a cut");
         });
-        suffer("peers.cut=both");
+        injectFaults("peers.cut=both");
         plain.connect("a", false, b);
         world.runForMillis(1_000);
-        b.say("hello?");
+        b.send("hello?");
         world.runForMillis(1_000);
-        assertThat(b.heard).isEmpty();
+        assertThat(b.receivedFrames).isEmpty();
         assertThat(b.isOpen()).isTrue();
-        suffer("");
+        injectFaults("");
         assertThat(b.isOpen()).isFalse();
     }
 
     @Test
     void onASlowLinkEachFrameIsLateAndTheOrderStays() {
         linkFromAToB();
-        suffer("peers.delay-millis=100");
-        IntStream.range(0, 50).forEach(i -> a.say("w" + i));
+        injectFaults("peers.delay-millis=100");
+        IntStream.range(0, 50).forEach(i -> a.send("w" + i));
         world.runForMillis(95);
-        assertThat(b.heard).isEmpty();
+        assertThat(b.receivedFrames).isEmpty();
         world.runForMillis(50);
-        assertThat(b.heard)
+        assertThat(b.receivedFrames)
                 .containsExactlyElementsOf(
                         IntStream.range(0, 50).mapToObj(i -> "w" + i).toList());
-        b.say("back");
+        b.send("back");
         world.runForMillis(95);
-        assertThat(a.heard).isEmpty();
+        assertThat(a.receivedFrames).isEmpty();
         world.runForMillis(20);
-        assertThat(a.heard).containsExactly("back");
+        assertThat(a.receivedFrames).containsExactly("back");
     }
 
     @Test
-    void whatWaitsIsBoundedBecauseTheLinkIsNotReady() {
+    void backpressureBoundsTheFramesQueuedBehindACut() {
         linkFromAToB();
-        suffer("peers.cut=to");
+        injectFaults("peers.cut=to");
         String large = "x".repeat(100_000);
         IntStream.range(0, 100).forEach(i -> a.toSend.add(large));
         a.link.wake();
         world.runForMillis(100);
         assertThat(a.toSend).hasSizeBetween(90, 96);
         assertThat(a.link.isReady()).isFalse();
-        suffer("");
+        injectFaults("");
         world.runForMillis(1_000);
-        assertThat(b.heard).hasSize(100);
+        assertThat(b.receivedFrames).hasSize(100);
     }
 
     @Test
-    void onlyTheNamedHostsAreConcerned() {
+    void faultsAffectOnlyTheListedHosts() {
         linkFromAToB();
-        suffer("peers.cut=both\npeers.hosts=c,d");
-        bothSay("one");
-        assertThat(a.heard).containsExactly("one");
-        assertThat(b.heard).containsExactly("one");
+        injectFaults("peers.cut=both\npeers.hosts=c,d");
+        sendFromBothEnds("one");
+        assertThat(a.receivedFrames).containsExactly("one");
+        assertThat(b.receivedFrames).containsExactly("one");
     }
 
     @Test

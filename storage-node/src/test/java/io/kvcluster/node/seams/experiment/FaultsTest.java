@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class FaultsTest {
     @Test
-    void anEmptyFileIsHealth() {
+    void anEmptyFileMeansNoFaults() {
         assertThat(Faults.parse("")).isEqualTo(Faults.NONE);
         assertThat(Faults.parse("# nothing\n\n")).isEqualTo(Faults.NONE);
     }
@@ -43,7 +43,7 @@ class FaultsTest {
     }
 
     @Test
-    void withoutHostsAllPeersAreMeant() {
+    void withoutHostsFaultsApplyToAllPeers() {
         Faults faults = Faults.parse("peers.cut=from");
         assertThat(faults.blocksFrom("anywhere")).isTrue();
         assertThat(faults.blocksTo("anywhere")).isFalse();
@@ -60,7 +60,7 @@ class FaultsTest {
             disk.free-bytes=-5      | disk.free-bytes is "-5": it must be a whole number from 0
             disk.power-cuts=once    | disk.power-cuts is "once": it must be a whole number from 0
             """)
-    void whatCannotBeUnderstoodIsRefusedWithFieldValueAndRule(String line, String message) {
+    void invalidLinesAreRefusedWithFieldValueAndRule(String line, String message) {
         assertThatThrownBy(() -> Faults.parse(line))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);

@@ -16,12 +16,12 @@ class CachedIndexTest {
 
     private final Index file = IndexFactory.heap().create("file");
     private final CachedIndex cached = new CachedIndex(file, BOUNDS);
-    private final Index twin = IndexFactory.heap().create("twin");
+    private final Index uncached = IndexFactory.heap().create("twin");
 
     CachedIndexTest() {
         for (int partition = 0; partition < PARTITIONS; partition++) {
             file.load(partition).finish();
-            twin.load(partition).finish();
+            uncached.load(partition).finish();
         }
     }
 
@@ -33,13 +33,13 @@ class CachedIndexTest {
         return new IndexEntry(step, new Location(1, step, 10), new byte[metaBytes]);
     }
 
-    private static void same(IndexEntry left, IndexEntry right) {
+    private static void assertSameEntry(IndexEntry left, IndexEntry right) {
         assertThat(left == null ? null : left.encode()).isEqualTo(right == null ? null : right.encode());
     }
 
     /** A few keys are hot, so that some changes are coalesced and others are evicted by the limits. */
     @Test
-    void behavesAsAnIndexWithoutIt() {
+    void behavesLikeUncachedIndex() {
         SplittableRandom random = new SplittableRandom(7);
         for (int step = 0; step < 20_000; step++) {
             int partition = random.nextInt(PARTITIONS);
@@ -47,17 +47,17 @@ class CachedIndexTest {
             int choice = random.nextInt(100);
             if (choice < 50) {
                 IndexEntry entry = entry(step, random.nextInt(80));
-                assertThat(cached.put(partition, key, entry)).isEqualTo(twin.put(partition, key, entry));
+                assertThat(cached.put(partition, key, entry)).isEqualTo(uncached.put(partition, key, entry));
             } else if (choice < 97) {
-                same(cached.get(partition, key), twin.get(partition, key));
+                assertSameEntry(cached.get(partition, key), uncached.get(partition, key));
             } else if (choice < 99) {
                 cached.remove(partition, key);
-                twin.remove(partition, key);
+                uncached.remove(partition, key);
             } else {
                 Optional<Key> after = Optional.of(key);
                 assertThat(cached.page(partition, after, 20))
                         .usingRecursiveComparison()
-                        .isEqualTo(twin.page(partition, after, 20));
+                        .isEqualTo(uncached.page(partition, after, 20));
             }
             assertThat(cached.cachedEntries()).isLessThanOrEqualTo(BOUNDS.entries());
         }
@@ -65,7 +65,7 @@ class CachedIndexTest {
         for (int partition = 0; partition < PARTITIONS; partition++) {
             assertThat(file.page(partition, Optional.empty(), 2 * KEYS))
                     .usingRecursiveComparison()
-                    .isEqualTo(twin.page(partition, Optional.empty(), 2 * KEYS));
+                    .isEqualTo(uncached.page(partition, Optional.empty(), 2 * KEYS));
         }
     }
 
@@ -80,7 +80,7 @@ class CachedIndexTest {
     }
 
     @Test
-    void changesThatWaitAreBounded() {
+    void boundsDirtyEntries() {
         for (int number = 0; number < BOUNDS.dirtyEntries() + 10; number++) {
             cached.put(0, key(number), entry(number, 8));
         }

@@ -28,7 +28,7 @@ class MapDbIndexTest {
     private Path directory;
 
     @Test
-    void pagesAndLookupsAgreeWithTheIndexOnTheHeapForKeysOfEveryByte() throws Exception {
+    void matchesHeapIndexForArbitraryBinaryKeys() throws Exception {
         FileDisk disk = new FileDisk(directory);
         Index mapDb = IndexFactory.mapDb(disk, 32L << 20).create("a.db");
         Index heap = IndexFactory.heap().create("b");

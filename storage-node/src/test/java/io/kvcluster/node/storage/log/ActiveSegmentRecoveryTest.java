@@ -15,28 +15,28 @@ import org.junit.jupiter.api.Test;
 class ActiveSegmentRecoveryTest {
     private static final int FIRST = SegmentHeader.BYTES;
 
-    private final ActiveSegmentRecovery found = new ActiveSegmentRecovery(10, 9, 100);
+    private final ActiveSegmentRecovery recovery = new ActiveSegmentRecovery(10, 9, 100);
     private int offset = FIRST;
 
-    private ActiveSegmentRecoveryTest group(long durableLsn, long hlcFloor) {
+    private ActiveSegmentRecoveryTest batch(long durableLsn, long hlcFloor) {
         ByteBuffer payload = ByteBuffer.allocate(ControlEntryType.BATCH_HEADER_PAYLOAD_BYTES);
         ControlEntryType.putBatchHeader(payload, new BatchHeader(durableLsn, hlcFloor, 1, 64));
-        found.onEntry(new Header(ControlEntryType.BATCH_HEADER, 0, 0, 0, place(56)), payload, 0);
+        recovery.onEntry(new Header(ControlEntryType.BATCH_HEADER, 0, 0, 0, nextLocation(56)), payload, 0);
         return this;
     }
 
     private ActiveSegmentRecoveryTest record(long lsn, long hlc) {
-        found.onEntry(new Header(TestEntry.KEYED, 1, lsn, hlc, place(60)), ByteBuffer.allocate(0), 0);
+        recovery.onEntry(new Header(TestEntry.KEYED, 1, lsn, hlc, nextLocation(60)), ByteBuffer.allocate(0), 0);
         return this;
     }
 
     private ActiveSegmentRecoveryTest invalid(int bytes) {
-        found.onCorruptRange(offset, offset + bytes);
+        recovery.onCorruptRange(offset, offset + bytes);
         offset += bytes;
         return this;
     }
 
-    private Location place(int length) {
+    private Location nextLocation(int length) {
         Location at = new Location(1, offset, length);
         offset += LogFormat.pad(length);
         return at;
@@ -44,103 +44,103 @@ class ActiveSegmentRecoveryTest {
 
     @Test
     void anEmptySegmentHasNothingToKeepAndNothingIsMissing() {
-        assertThat(found.durableLsn()).isEqualTo(9);
-        assertThat(found.lastLsn()).isEqualTo(9);
-        assertThat(found.durableEnd()).isEqualTo(FIRST);
-        assertThat(found.end()).isEqualTo(FIRST);
-        assertThat(found.missingDurableEntries()).isZero();
-        assertThat(found.tailEntries()).isZero();
-        assertThat(found.tailLost()).isFalse();
-        assertThat(found.isIntact()).isTrue();
-        assertThat(found.hlcFloor()).isEqualTo(100);
+        assertThat(recovery.durableLsn()).isEqualTo(9);
+        assertThat(recovery.lastLsn()).isEqualTo(9);
+        assertThat(recovery.durableEnd()).isEqualTo(FIRST);
+        assertThat(recovery.end()).isEqualTo(FIRST);
+        assertThat(recovery.missingDurableEntries()).isZero();
+        assertThat(recovery.tailEntries()).isZero();
+        assertThat(recovery.tailLost()).isFalse();
+        assertThat(recovery.isIntact()).isTrue();
+        assertThat(recovery.hlcFloor()).isEqualTo(100);
     }
 
     @Test
-    void recordsUpToTheLsnThatALaterGroupNamesAreDurable() {
-        group(9, 0).record(10, 0).record(11, 0).group(11, 0).record(12, 0);
-        assertThat(found.durableLsn()).isEqualTo(11);
-        assertThat(found.durableEnd()).isEqualTo(FIRST + 56 + 64 + 64);
-        assertThat(found.lastLsn()).isEqualTo(12);
-        assertThat(found.end()).isEqualTo(offset);
-        assertThat(found.tailEntries()).isEqualTo(1);
-        assertThat(found.missingDurableEntries()).isZero();
-        assertThat(found.isIntact()).isTrue();
+    void recordsUpToDurableLsnOfLaterBatchAreDurable() {
+        batch(9, 0).record(10, 0).record(11, 0).batch(11, 0).record(12, 0);
+        assertThat(recovery.durableLsn()).isEqualTo(11);
+        assertThat(recovery.durableEnd()).isEqualTo(FIRST + 56 + 64 + 64);
+        assertThat(recovery.lastLsn()).isEqualTo(12);
+        assertThat(recovery.end()).isEqualTo(offset);
+        assertThat(recovery.tailEntries()).isEqualTo(1);
+        assertThat(recovery.missingDurableEntries()).isZero();
+        assertThat(recovery.isIntact()).isTrue();
     }
 
     @Test
-    void aGroupThatNamesAnOlderLsnChangesNothing() {
-        group(9, 0).record(10, 0).group(10, 0).record(11, 0).group(9, 0).record(12, 0);
-        assertThat(found.durableLsn()).isEqualTo(10);
-        assertThat(found.tailEntries()).isEqualTo(2);
+    void ignoresBatchWithOlderDurableLsn() {
+        batch(9, 0).record(10, 0).batch(10, 0).record(11, 0).batch(9, 0).record(12, 0);
+        assertThat(recovery.durableLsn()).isEqualTo(10);
+        assertThat(recovery.tailEntries()).isEqualTo(2);
     }
 
     @Test
-    void recordsThatFollowTheirOwnDurabilityAreDurableAtOnce() {
-        group(11, 0).record(10, 0).record(11, 0);
-        assertThat(found.tailEntries()).isZero();
-        assertThat(found.durableEnd()).isEqualTo(offset);
-        assertThat(found.isIntact()).isTrue();
+    void recordsCoveredByPrecedingBatchHeaderAreDurable() {
+        batch(11, 0).record(10, 0).record(11, 0);
+        assertThat(recovery.tailEntries()).isZero();
+        assertThat(recovery.durableEnd()).isEqualTo(offset);
+        assertThat(recovery.isIntact()).isTrue();
     }
 
     @Test
-    void whatIsMissingBelowTheDurableLsnIsCorruption() {
-        group(9, 0).record(10, 0).invalid(128).group(13, 0).record(14, 0);
-        assertThat(found.missingDurableEntries()).isEqualTo(3);
-        assertThat(found.durableEnd()).isEqualTo(FIRST + 56 + 64);
-        assertThat(found.tailEntries()).isEqualTo(1);
-        assertThat(found.isIntact()).isFalse();
+    void missingRecordsBelowDurableLsnAreCorruption() {
+        batch(9, 0).record(10, 0).invalid(128).batch(13, 0).record(14, 0);
+        assertThat(recovery.missingDurableEntries()).isEqualTo(3);
+        assertThat(recovery.durableEnd()).isEqualTo(FIRST + 56 + 64);
+        assertThat(recovery.tailEntries()).isEqualTo(1);
+        assertThat(recovery.isIntact()).isFalse();
     }
 
     @Test
-    void zeroesInTheMiddleAreMissedLikeInvalidBytes() {
+    void zeroedRangeCountsAsMissingRecords() {
         record(10, 0);
         offset += 4096;
-        group(12, 0).record(13, 0);
-        assertThat(found.missingDurableEntries()).isEqualTo(2);
+        batch(12, 0).record(13, 0);
+        assertThat(recovery.missingDurableEntries()).isEqualTo(2);
     }
 
     @Test
     void invalidBytesAfterTheDurablePartAreALostTail() {
-        group(9, 0).record(10, 0).group(10, 0).invalid(64);
-        assertThat(found.missingDurableEntries()).isZero();
-        assertThat(found.tailLost()).isTrue();
-        assertThat(found.isIntact()).isFalse();
+        batch(9, 0).record(10, 0).batch(10, 0).invalid(64);
+        assertThat(recovery.missingDurableEntries()).isZero();
+        assertThat(recovery.tailLost()).isTrue();
+        assertThat(recovery.isIntact()).isFalse();
     }
 
     @Test
     void aGapOfLsnsInTheTailIsALostTail() {
-        group(9, 0).record(10, 0).record(12, 0);
-        assertThat(found.missingDurableEntries()).isZero();
-        assertThat(found.tailEntries()).isEqualTo(2);
-        assertThat(found.tailLost()).isTrue();
-        assertThat(found.isIntact()).isFalse();
+        batch(9, 0).record(10, 0).record(12, 0);
+        assertThat(recovery.missingDurableEntries()).isZero();
+        assertThat(recovery.tailEntries()).isEqualTo(2);
+        assertThat(recovery.tailLost()).isTrue();
+        assertThat(recovery.isIntact()).isFalse();
     }
 
     @Test
     void invalidBytesInsideTheDurablePartThatCostNoRecordAreNoLoss() {
-        invalid(56).record(10, 0).record(11, 0).group(11, 0);
-        assertThat(found.missingDurableEntries()).isZero();
-        assertThat(found.tailLost()).isFalse();
-        assertThat(found.isIntact()).isTrue();
+        invalid(56).record(10, 0).record(11, 0).batch(11, 0);
+        assertThat(recovery.missingDurableEntries()).isZero();
+        assertThat(recovery.tailLost()).isFalse();
+        assertThat(recovery.isIntact()).isTrue();
     }
 
     @Test
-    void theHlcFloorIsTheGreatestOfHeaderGroupsAndRecords() {
-        group(9, 200).record(10, 150);
-        assertThat(found.hlcFloor()).isEqualTo(200);
+    void hlcFloorIsMaximumOfHeaderBatchesAndRecords() {
+        batch(9, 200).record(10, 150);
+        assertThat(recovery.hlcFloor()).isEqualTo(200);
         record(11, 300);
-        assertThat(found.hlcFloor()).isEqualTo(300);
+        assertThat(recovery.hlcFloor()).isEqualTo(300);
     }
 
     @Test
-    void aHeaderThatKnowsLessThanItsFirstLsnMeansNothingOfThisSegmentIsDurable() {
+    void durableLsnStartsJustBelowFirstLsnWhenHeaderHasLowerOne() {
         ActiveSegmentRecovery unknown = new ActiveSegmentRecovery(10, 0, 0);
         assertThat(unknown.durableLsn()).isEqualTo(9);
         assertThat(unknown.missingDurableEntries()).isZero();
     }
 
     @Test
-    void lsnsThatDoNotAscendAreABug() {
+    void rejectsNonAscendingLsns() {
         record(10, 0);
         assertThatThrownBy(() -> record(10, 0)).hasMessageContaining("LSNs must ascend");
     }

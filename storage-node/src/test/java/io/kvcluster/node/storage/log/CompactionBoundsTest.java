@@ -9,14 +9,14 @@ class CompactionBoundsTest {
     private static final CompactionBounds BOUNDS = CompactionBounds.DEFAULT;
 
     @Test
-    void theUsualPaceIsKeptWhileThereIsLittleToGiveBack() {
+    void urgencyIsOneWhileLittleSpaceIsReclaimable() {
         assertThat(CompactionBounds.urgency(0, 0)).isEqualTo(1);
         assertThat(CompactionBounds.urgency(155, 100)).isEqualTo(1);
         assertThat(CompactionBounds.urgency(100, 100)).isEqualTo(1);
     }
 
     @Test
-    void thePaceGrowsEvenlyWithWhatThereIsToGiveBack() {
+    void urgencyGrowsLinearlyWithReclaimableSpace() {
         assertThat(CompactionBounds.urgency(1_700, 1_000)).isCloseTo(8.5, within(1e-9));
         assertThat(CompactionBounds.urgency(185, 100)).isCloseTo(CompactionBounds.MAX_URGENCY, within(1e-9));
         assertThat(CompactionBounds.urgency(500, 100)).isEqualTo(CompactionBounds.MAX_URGENCY);
@@ -24,7 +24,7 @@ class CompactionBoundsTest {
     }
 
     @Test
-    void whatIsRewrittenDependsOnSpaceAndDebt() {
+    void liveThresholdDependsOnFreeSpaceAndUrgency() {
         assertThat(BOUNDS.liveThresholdPercent(false, false, 1)).isEqualTo(50);
         assertThat(BOUNDS.liveThresholdPercent(false, false, CompactionBounds.MAX_URGENCY))
                 .isEqualTo(65);

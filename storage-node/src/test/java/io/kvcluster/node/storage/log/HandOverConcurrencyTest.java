@@ -9,57 +9,57 @@ import org.junit.jupiter.api.Test;
 
 /** Uses Lincheck to explore thread interleavings at the points where the log's threads share state. */
 class HandOverConcurrencyTest {
-    private static final int ORDERS = 1_000;
+    private static final int INTERLEAVINGS = 1_000;
 
     /** A minimal model of the log's event loop: it counts requested wakeups and the entries taken from the queue. */
-    private static final class Log {
-        private final boolean asksFirst;
+    private static final class WriterModel {
+        private final boolean clearsWakeupFirst;
         private final AppendQueue inbox = new AppendQueue(10, 1_000);
-        private final AtomicInteger turns = new AtomicInteger();
+        private final AtomicInteger pendingWakeups = new AtomicInteger();
         private int taken;
 
-        private Log(boolean asksFirst) {
-            this.asksFirst = asksFirst;
+        private WriterModel(boolean clearsWakeupFirst) {
+            this.clearsWakeupFirst = clearsWakeupFirst;
         }
 
         private void append() {
             inbox.offer(LogEntry.idleMark(), false);
             if (inbox.tryClaimWakeup()) {
-                turns.incrementAndGet();
+                pendingWakeups.incrementAndGet();
             }
         }
 
         /** {@link LogWriter} clears the wakeup flag before it drains the queue. The reverse order can lose a wakeup. */
-        private void turnIfAsked() {
-            if (turns.get() == 0) {
+        private void drainIfWoken() {
+            if (pendingWakeups.get() == 0) {
                 return;
             }
-            turns.decrementAndGet();
-            if (asksFirst) {
+            pendingWakeups.decrementAndGet();
+            if (clearsWakeupFirst) {
                 inbox.clearWakeup();
             }
             while (!inbox.isEmpty()) {
                 inbox.take();
                 taken++;
             }
-            if (!asksFirst) {
+            if (!clearsWakeupFirst) {
                 inbox.clearWakeup();
             }
         }
     }
 
-    private static void twoAppendWhileTheLogTakes(boolean asksFirst) {
-        Log log = new Log(asksFirst);
+    private static void appendFromTwoThreadsWhileDraining(boolean clearsWakeupFirst) {
+        WriterModel log = new WriterModel(clearsWakeupFirst);
         Thread one = new Thread(log::append);
         Thread two = new Thread(log::append);
         one.start();
         two.start();
-        log.turnIfAsked();
-        log.turnIfAsked();
+        log.drainIfWoken();
+        log.drainIfWoken();
         join(one);
         join(two);
-        log.turnIfAsked();
-        log.turnIfAsked();
+        log.drainIfWoken();
+        log.drainIfWoken();
         require(log.inbox.isEmpty(), "an entry waits and nobody comes");
         require(log.taken == 2 && log.inbox.depth() == 0, "each entry is taken once");
     }
@@ -79,20 +79,21 @@ class HandOverConcurrencyTest {
     }
 
     @Test
-    void whatIsAppendedIsTakenOnceHoweverThreadsMeet() {
-        Lincheck.runConcurrentTest(ORDERS, () -> twoAppendWhileTheLogTakes(true));
+    void drainsEachEntryOnceInEveryInterleaving() {
+        Lincheck.runConcurrentTest(INTERLEAVINGS, () -> appendFromTwoThreadsWhileDraining(true));
     }
 
     @Test
-    void aLogThatSaysThatItCameAfterItTookLosesAnEntryAndIsCaught() {
-        assertThatThrownBy(() -> Lincheck.runConcurrentTest(ORDERS, () -> twoAppendWhileTheLogTakes(false)))
+    void detectsLostWakeupWhenFlagIsClearedAfterDraining() {
+        assertThatThrownBy(
+                        () -> Lincheck.runConcurrentTest(INTERLEAVINGS, () -> appendFromTwoThreadsWhileDraining(false)))
                 .isInstanceOf(LincheckAssertionError.class)
                 .hasMessageContaining("an entry waits and nobody comes");
     }
 
     @Test
-    void aSegmentIsRemovedOnceAndNeverUnderAReader() {
-        Lincheck.runConcurrentTest(ORDERS, () -> {
+    void removesSegmentOnceAndNeverDuringARead() {
+        Lincheck.runConcurrentTest(INTERLEAVINGS, () -> {
             SegmentFile.ReferenceCount readers = new SegmentFile.ReferenceCount();
             AtomicInteger removed = new AtomicInteger();
             AtomicInteger readAfterRemoval = new AtomicInteger();

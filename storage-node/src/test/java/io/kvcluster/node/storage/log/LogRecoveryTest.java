@@ -34,13 +34,13 @@ class LogRecoveryTest {
     }
 
     /** Writes a segment file directly, bypassing the log. */
-    private final class Crafted {
+    private final class CraftedSegment {
         private final LogFormat format;
         private final DiskFile file;
-        private final CommitBatchBuffer group = new CommitBatchBuffer(8 << 10);
+        private final CommitBatchBuffer batch = new CommitBatchBuffer(8 << 10);
         private int position = SegmentHeader.BYTES;
 
-        private Crafted(int number, int previous, int previousEnd, long firstLsn, long durableLsn, int length)
+        private CraftedSegment(int number, int previous, int previousEnd, long firstLsn, long durableLsn, int length)
                 throws IOException {
             format = FORMATS.of(number);
             file = disk.create(SegmentFile.name(number), length);
@@ -49,17 +49,17 @@ class LogRecoveryTest {
             file.write(header.encode(), 0);
         }
 
-        private Crafted group(long durableLsn, long... lsns) throws IOException {
-            return group(TestEntry.KEYED, durableLsn, lsns);
+        private CraftedSegment batch(long durableLsn, long... lsns) throws IOException {
+            return batch(TestEntry.KEYED, durableLsn, lsns);
         }
 
-        private Crafted group(TestEntry type, long durableLsn, long... lsns) throws IOException {
-            group.reset(position);
+        private CraftedSegment batch(TestEntry type, long durableLsn, long... lsns) throws IOException {
+            batch.reset(position);
             for (long lsn : lsns) {
                 byte[] payload = TestEntry.payload("key-" + lsn, 0);
-                group.add(format, type.with(1, lsn * 10, payload), lsn);
+                batch.add(format, type.with(1, lsn * 10, payload), lsn);
             }
-            var bytes = group.finish(format, durableLsn, 60);
+            var bytes = batch.finish(format, durableLsn, 60);
             int length = bytes.remaining();
             file.write(bytes, position);
             position += length;
@@ -67,11 +67,11 @@ class LogRecoveryTest {
         }
 
         /** Writes a batch that contains one record with a value of the given size. */
-        private Crafted large(long durableLsn, long lsn, int bytes) throws IOException {
-            group.reset(position);
+        private CraftedSegment large(long durableLsn, long lsn, int bytes) throws IOException {
+            batch.reset(position);
             byte[] payload = TestEntry.payload("key-" + lsn, bytes);
-            group.add(format, TestEntry.entry(1, 0, payload), lsn);
-            var all = group.finish(format, durableLsn, 60);
+            batch.add(format, TestEntry.entry(1, 0, payload), lsn);
+            var all = batch.finish(format, durableLsn, 60);
             int length = all.remaining();
             file.write(all, position);
             position += length;
@@ -79,7 +79,7 @@ class LogRecoveryTest {
         }
 
         /** Leaves a range of zeroes, as a lost page would. */
-        private Crafted zeroes(int bytes) {
+        private CraftedSegment zeroes(int bytes) {
             position += bytes;
             return this;
         }
@@ -89,8 +89,8 @@ class LogRecoveryTest {
         }
     }
 
-    private Crafted first() throws IOException {
-        return new Crafted(1, 0, 0, 1, 0, SEGMENT_BYTES);
+    private CraftedSegment first() throws IOException {
+        return new CraftedSegment(1, 0, 0, 1, 0, SEGMENT_BYTES);
     }
 
     private static List<String> contents(SimulatedDisk disk, SealedSegment segment) throws IOException {
@@ -125,9 +125,9 @@ class LogRecoveryTest {
 
     @Test
     void theTailIsCopiedIntoANewSegmentAndTheOldOneEndsBeforeIt() throws Exception {
-        Crafted old = first().group(0, 1, 2);
+        CraftedSegment old = first().batch(0, 1, 2);
         int durableEnd = old.end();
-        old.group(2, 3, 4);
+        old.batch(2, 3, 4);
 
         RecoveredLog log = recover();
 
@@ -149,8 +149,8 @@ class LogRecoveryTest {
     }
 
     @Test
-    void aTailWithHolesIsCopiedUnderDenseNumbers() throws Exception {
-        first().group(0, 1).group(1, 2).zeroes(256).group(1, 5, 6);
+    void copiesTailWithHolesUnderConsecutiveLsns() throws Exception {
+        first().batch(0, 1).batch(1, 2).zeroes(256).batch(1, 5, 6);
 
         RecoveredLog log = recover();
 
@@ -162,12 +162,12 @@ class LogRecoveryTest {
 
     /** Otherwise a Raft log would have a gap, as if an acknowledged entry had been lost. */
     @Test
-    void afterAHoleInTheTailNothingIsKeptThatRestsOnWhatWasBefore() throws Exception {
-        first().group(0, 1)
-                .group(TestEntry.CHAINED, 1, 2)
+    void discardsDependentEntriesAfterHoleInTail() throws Exception {
+        first().batch(0, 1)
+                .batch(TestEntry.CHAINED, 1, 2)
                 .zeroes(256)
-                .group(TestEntry.CHAINED, 1, 4)
-                .group(1, 5);
+                .batch(TestEntry.CHAINED, 1, 4)
+                .batch(1, 5);
 
         RecoveredLog log = recover();
 
@@ -178,8 +178,8 @@ class LogRecoveryTest {
 
     @Test
     void aSegmentWithoutAnythingDurableIsReplacedByItsCopy() throws Exception {
-        Crafted one = first().group(0, 1, 2);
-        new Crafted(2, 1, one.end(), 3, 2, SEGMENT_BYTES).group(2, 3);
+        CraftedSegment one = first().batch(0, 1, 2);
+        new CraftedSegment(2, 1, one.end(), 3, 2, SEGMENT_BYTES).batch(2, 3);
         disk.overwrite(SegmentFile.path(2, SegmentIndex.SUFFIX), new byte[1]);
 
         RecoveredLog log = recover();
@@ -194,9 +194,9 @@ class LogRecoveryTest {
 
     @Test
     void aReplacedSegmentThatIsStillThereIsRemovedAtTheNextStart() throws Exception {
-        Crafted one = first().group(0, 1, 2);
-        new Crafted(2, 1, one.end(), 3, 2, SEGMENT_BYTES).group(2, 3);
-        new Crafted(3, 1, one.end(), 3, 3, SEGMENT_BYTES).group(2, 3).group(3, 4);
+        CraftedSegment one = first().batch(0, 1, 2);
+        new CraftedSegment(2, 1, one.end(), 3, 2, SEGMENT_BYTES).batch(2, 3);
+        new CraftedSegment(3, 1, one.end(), 3, 3, SEGMENT_BYTES).batch(2, 3).batch(3, 4);
 
         RecoveredLog log = recover();
 
@@ -211,11 +211,11 @@ class LogRecoveryTest {
      * segment did.
      */
     @Test
-    void aCopiedSegmentThatIsBackBesideLaterOnesIsAnOrphan() throws Exception {
-        Crafted one = first().group(0, 1, 2);
-        new Crafted(2, 1, one.end(), 3, 2, SEGMENT_BYTES).group(2, 3);
-        Crafted three = new Crafted(3, 1, one.end(), 3, 3, SEGMENT_BYTES).group(2, 3);
-        new Crafted(4, 3, three.end(), 4, 3, SEGMENT_BYTES).group(3, 4);
+    void removesCopiedSegmentThatReappearsAfterPowerCut() throws Exception {
+        CraftedSegment one = first().batch(0, 1, 2);
+        new CraftedSegment(2, 1, one.end(), 3, 2, SEGMENT_BYTES).batch(2, 3);
+        CraftedSegment three = new CraftedSegment(3, 1, one.end(), 3, 3, SEGMENT_BYTES).batch(2, 3);
+        new CraftedSegment(4, 3, three.end(), 4, 3, SEGMENT_BYTES).batch(3, 4);
 
         RecoveredLog log = recover();
 
@@ -226,8 +226,8 @@ class LogRecoveryTest {
     }
 
     @Test
-    void corruptionOfTheOnlyDurableRecordKeepsTheSegmentAsItsWitness() throws Exception {
-        first().zeroes(128).group(1, 2);
+    void keepsSegmentWhoseOnlyDurableRecordIsCorrupt() throws Exception {
+        first().zeroes(128).batch(1, 2);
 
         RecoveredLog log = recover();
 
@@ -237,11 +237,11 @@ class LogRecoveryTest {
     }
 
     @Test
-    void aSealedSegmentEndsWhereTheNextOneSays() throws Exception {
-        Crafted one = first().group(0, 1);
+    void truncatesSealedSegmentToEndRecordedInNextHeader() throws Exception {
+        CraftedSegment one = first().batch(0, 1);
         int end = one.end();
-        one.group(1, 2);
-        new Crafted(2, 1, end, 2, 1, SEGMENT_BYTES).group(1, 2).group(2, 3);
+        one.batch(1, 2);
+        new CraftedSegment(2, 1, end, 2, 1, SEGMENT_BYTES).batch(1, 2).batch(2, 3);
 
         RecoveredLog log = recover();
 
@@ -252,11 +252,12 @@ class LogRecoveryTest {
 
     @Test
     void recordsWithoutHeadersAreStillFoundAndTheBoundsAreUnknown() throws Exception {
-        Crafted one = first().group(0, 1);
-        new Crafted(2, 1, one.end(), 2, 1, SEGMENT_BYTES).group(1, 2, 3);
-        Crafted three =
-                new Crafted(3, 2, 8 << 10, 4, 3, SEGMENT_BYTES).group(3, 4).group(4, 5);
-        disk.flip(SegmentFile.name(2), 9, 1);
+        CraftedSegment one = first().batch(0, 1);
+        new CraftedSegment(2, 1, one.end(), 2, 1, SEGMENT_BYTES).batch(1, 2, 3);
+        CraftedSegment three = new CraftedSegment(3, 2, 8 << 10, 4, 3, SEGMENT_BYTES)
+                .batch(3, 4)
+                .batch(4, 5);
+        disk.flipBit(SegmentFile.name(2), 9, 1);
 
         RecoveredLog log = recover();
 
@@ -272,10 +273,10 @@ class LogRecoveryTest {
     }
 
     @Test
-    void aLastSegmentWithoutHeaderAndWithoutRecordsLosesNoNumbers() throws Exception {
-        Crafted one = first().group(0, 1);
-        new Crafted(2, 1, one.end(), 2, 1, SEGMENT_BYTES);
-        disk.flip(SegmentFile.name(2), 9, 1);
+    void emptyLastSegmentWithDamagedHeaderPreservesLsnAndHlcFloor() throws Exception {
+        CraftedSegment one = first().batch(0, 1);
+        new CraftedSegment(2, 1, one.end(), 2, 1, SEGMENT_BYTES);
+        disk.flipBit(SegmentFile.name(2), 9, 1);
 
         RecoveredLog log = recover();
 
@@ -287,8 +288,8 @@ class LogRecoveryTest {
 
     @Test
     void aSingleSegmentWithoutHeaderKeepsItsRecords() throws Exception {
-        first().group(0, 1).group(1, 2);
-        disk.flip(SegmentFile.name(1), 9, 1);
+        first().batch(0, 1).batch(1, 2);
+        disk.flipBit(SegmentFile.name(1), 9, 1);
 
         RecoveredLog log = recover();
 
@@ -300,8 +301,8 @@ class LogRecoveryTest {
 
     @Test
     void missingSegmentsAreDamage() throws Exception {
-        new Crafted(2, 1, 8 << 10, 5, 4, SEGMENT_BYTES).group(4, 5);
-        new Crafted(4, 3, 8 << 10, 9, 8, SEGMENT_BYTES).group(8, 9);
+        new CraftedSegment(2, 1, 8 << 10, 5, 4, SEGMENT_BYTES).batch(4, 5);
+        new CraftedSegment(4, 3, 8 << 10, 9, 8, SEGMENT_BYTES).batch(8, 9);
 
         RecoveredLog log = recover();
 
@@ -313,10 +314,10 @@ class LogRecoveryTest {
 
     @Test
     void aTailLongerThanTheConfiguredSegmentIsCopiedWhole() throws Exception {
-        Crafted old = new Crafted(1, 0, 0, 1, 0, 4 * SEGMENT_BYTES).group(0, 1);
+        CraftedSegment old = new CraftedSegment(1, 0, 0, 1, 0, 4 * SEGMENT_BYTES).batch(0, 1);
         long lsn = 2;
         while (old.end() < 3 * SEGMENT_BYTES) {
-            old.group(1, lsn++, lsn++, lsn++);
+            old.batch(1, lsn++, lsn++, lsn++);
         }
 
         RecoveredLog log = recover();
@@ -328,7 +329,7 @@ class LogRecoveryTest {
 
     @Test
     void aTailOfManyMebibytesIsCopiedInChunksAndLargeRecordsGoAlone() throws Exception {
-        Crafted old = new Crafted(1, 0, 0, 1, 0, 8 << 20).group(0, 1);
+        CraftedSegment old = new CraftedSegment(1, 0, 0, 1, 0, 8 << 20).batch(0, 1);
         List<String> expected = new ArrayList<>();
         for (long lsn = 2; old.end() < 6 << 20; lsn++) {
             old.large(1, lsn, lsn % 20 == 7 ? 3 << 19 : 50_000);
@@ -346,7 +347,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void whatRecoveryReturnsOutlivesAPowerCutRightAfterIt() throws Exception {
+    void recoveredLogSurvivesImmediatePowerCut() throws Exception {
         for (int seed = 0; seed < 20; seed++) {
             disk = new SimulatedDisk(new SplittableRandom(seed));
             RecoveredLog begun = recover();
@@ -355,7 +356,7 @@ class LogRecoveryTest {
 
             disk = new SimulatedDisk(new SplittableRandom(seed));
             makeDirectory();
-            first().group(0, 1).group(1, 2, 3, 4);
+            first().batch(0, 1).batch(1, 2, 3, 4);
             disk.open(SegmentFile.name(1)).force();
             disk.syncDirectory(SegmentFile.DIRECTORY);
             disk.syncDirectory("");
@@ -375,8 +376,8 @@ class LogRecoveryTest {
     }
 
     @Test
-    void filesThatNeverGotTheirNameAreRemovedAndOthersLeftAlone() throws Exception {
-        first().group(0, 1);
+    void removesTemporaryFilesAndKeepsUnknownOnes() throws Exception {
+        first().batch(0, 1);
         disk.overwrite("log/00000002.tmp", new byte[10]);
         disk.overwrite("log/00000001.hints.tmp", new byte[10]);
         disk.overwrite("log/notes.txt", new byte[10]);
@@ -389,18 +390,18 @@ class LogRecoveryTest {
     }
 
     @Test
-    void aRecoveryThatIsCutAnywhereIsDoneAgainWithTheSameResult() throws Exception {
+    void interruptedRecoveryRepeatsWithSameResult() throws Exception {
         for (int calls = 0; calls < 14; calls++) {
             disk = new SimulatedDisk(new SplittableRandom(calls));
             makeDirectory();
-            first().group(0, 1, 2).group(2, 3).zeroes(64).group(3, 5);
+            first().batch(0, 1, 2).batch(2, 3).zeroes(64).batch(3, 5);
             disk.open(SegmentFile.name(1)).force();
             disk.syncDirectory("");
             disk.syncDirectory(SegmentFile.DIRECTORY);
             disk.cutAfter(calls);
             try {
                 recover();
-                disk.processEnded();
+                disk.onProcessExit();
             } catch (PowerCut cut) {
                 disk = disk.afterPowerCut();
             }
@@ -417,17 +418,17 @@ class LogRecoveryTest {
 
     // --- after compaction ---
 
-    private void removed(SegmentGaps.Gap... gaps) throws IOException {
+    private void saveGaps(SegmentGaps.Gap... gaps) throws IOException {
         new SegmentGaps(List.of(gaps)).save(disk);
     }
 
     @Test
     void removedSegmentsAreNoDamageAndTheSegmentBeforeThemKeepsItsBounds() throws Exception {
-        Crafted one = first().group(0, 1, 2);
+        CraftedSegment one = first().batch(0, 1, 2);
         int end = one.end();
-        one.group(2, 3);
-        new Crafted(4, 3, 9_000, 20, 19, SEGMENT_BYTES).group(19, 20).group(20, 21);
-        removed(new SegmentGaps.Gap(1, end, 3, 2, 3, 19, 55));
+        one.batch(2, 3);
+        new CraftedSegment(4, 3, 9_000, 20, 19, SEGMENT_BYTES).batch(19, 20).batch(20, 21);
+        saveGaps(new SegmentGaps.Gap(1, end, 3, 2, 3, 19, 55));
 
         RecoveredLog log = recover();
 
@@ -438,7 +439,7 @@ class LogRecoveryTest {
         assertThat(disk.content(SegmentFile.name(1))).hasSize(end);
         assertThat(new SegmentContents(disk, FORMATS).scan(log.sealed().getFirst(), new SegmentSummary(9)))
                 .isEmpty();
-        disk.flip(SegmentFile.name(1), SegmentHeader.BYTES + CommitBatchBuffer.HEADER_BYTES + 8L, 1);
+        disk.flipBit(SegmentFile.name(1), SegmentHeader.BYTES + CommitBatchBuffer.HEADER_BYTES + 8L, 1);
         assertThat(new SegmentContents(disk, FORMATS).scan(log.sealed().getFirst(), new SegmentSummary(9)))
                 .as("a record that is lost before a gap is found missing")
                 .contains(new Damage(1, 1, "durable records are corrupt or missing"));
@@ -446,8 +447,8 @@ class LogRecoveryTest {
 
     @Test
     void theFirstSegmentsMayBeRemoved() throws Exception {
-        new Crafted(4, 3, 9_000, 20, 19, SEGMENT_BYTES).group(19, 20).group(20, 21);
-        removed(new SegmentGaps.Gap(0, 0, 0, 1, 3, 19, 55));
+        new CraftedSegment(4, 3, 9_000, 20, 19, SEGMENT_BYTES).batch(19, 20).batch(20, 21);
+        saveGaps(new SegmentGaps.Gap(0, 0, 0, 1, 3, 19, 55));
 
         RecoveredLog log = recover();
 
@@ -456,10 +457,10 @@ class LogRecoveryTest {
     }
 
     @Test
-    void whatIsMissingBesideAGapIsDamage() throws Exception {
-        new Crafted(4, 3, 9_000, 20, 19, SEGMENT_BYTES).group(19, 20);
-        new Crafted(7, 6, 9_000, 30, 29, SEGMENT_BYTES).group(29, 30);
-        removed(new SegmentGaps.Gap(2, 9_000, 7, 3, 3, 19, 55), new SegmentGaps.Gap(5, 9_000, 25, 6, 6, 29, 55));
+    void missingSegmentNextToGapIsDamage() throws Exception {
+        new CraftedSegment(4, 3, 9_000, 20, 19, SEGMENT_BYTES).batch(19, 20);
+        new CraftedSegment(7, 6, 9_000, 30, 29, SEGMENT_BYTES).batch(29, 30);
+        saveGaps(new SegmentGaps.Gap(2, 9_000, 7, 3, 3, 19, 55), new SegmentGaps.Gap(5, 9_000, 25, 6, 6, 29, 55));
 
         assertThat(recover().damages())
                 .extracting(damage -> damage.segment() + " " + damage.description())
@@ -468,11 +469,11 @@ class LogRecoveryTest {
 
     @Test
     void aSegmentOfAGapThatIsStillThereIsDeletedWithItsIndexFile() throws Exception {
-        Crafted one = first().group(0, 1, 2);
-        new Crafted(2, 1, one.end(), 3, 2, SEGMENT_BYTES).group(2, 3);
-        new Crafted(3, 2, 9_000, 4, 3, SEGMENT_BYTES).group(3, 4).group(4, 5);
+        CraftedSegment one = first().batch(0, 1, 2);
+        new CraftedSegment(2, 1, one.end(), 3, 2, SEGMENT_BYTES).batch(2, 3);
+        new CraftedSegment(3, 2, 9_000, 4, 3, SEGMENT_BYTES).batch(3, 4).batch(4, 5);
         disk.overwrite(SegmentFile.path(2, SegmentIndex.SUFFIX), new byte[1]);
-        removed(new SegmentGaps.Gap(1, one.end(), 3, 2, 2, 3, 55));
+        saveGaps(new SegmentGaps.Gap(1, one.end(), 3, 2, 2, 3, 55));
 
         RecoveredLog log = recover();
 
@@ -483,19 +484,19 @@ class LogRecoveryTest {
 
     @Test
     void withoutTheFileOfGapsRemovedSegmentsCountAsMissing() throws Exception {
-        Crafted one = first().group(0, 1, 2);
-        new Crafted(3, 2, 9_000, 4, 3, SEGMENT_BYTES).group(3, 4);
-        removed(new SegmentGaps.Gap(1, one.end(), 3, 2, 2, 3, 55));
-        disk.flip(SegmentGaps.NAME, 5, 0);
+        CraftedSegment one = first().batch(0, 1, 2);
+        new CraftedSegment(3, 2, 9_000, 4, 3, SEGMENT_BYTES).batch(3, 4);
+        saveGaps(new SegmentGaps.Gap(1, one.end(), 3, 2, 2, 3, 55));
+        disk.flipBit(SegmentGaps.NAME, 5, 0);
 
         assertThat(recover().damages()).extracting(Damage::segment).containsExactly(2);
     }
 
     @Test
-    void aGapWhoseBoundsNobodyKnewLeavesTheSegmentBeforeItUnbounded() throws Exception {
-        first().group(0, 1, 2);
-        new Crafted(3, 2, 9_000, 4, 3, SEGMENT_BYTES).group(3, 4);
-        removed(new SegmentGaps.Gap(1, 4_100, 0, 2, 2, 3, 55));
+    void gapWithUnknownBoundsLeavesPreviousSegmentUnbounded() throws Exception {
+        first().batch(0, 1, 2);
+        new CraftedSegment(3, 2, 9_000, 4, 3, SEGMENT_BYTES).batch(3, 4);
+        saveGaps(new SegmentGaps.Gap(1, 4_100, 0, 2, 2, 3, 55));
 
         RecoveredLog log = recover();
 
@@ -505,11 +506,11 @@ class LogRecoveryTest {
     }
 
     @Test
-    void aLastSegmentWithoutHeaderAfterAGapLosesNeitherNumbersNorStamps() throws Exception {
-        Crafted one = first().group(0, 1);
-        new Crafted(3, 2, 9_000, 9, 8, SEGMENT_BYTES);
-        disk.flip(SegmentFile.name(3), 9, 1);
-        removed(new SegmentGaps.Gap(1, one.end(), 2, 2, 2, 8, 500));
+    void damagedLastHeaderAfterGapPreservesLsnAndHlcFloor() throws Exception {
+        CraftedSegment one = first().batch(0, 1);
+        new CraftedSegment(3, 2, 9_000, 9, 8, SEGMENT_BYTES);
+        disk.flipBit(SegmentFile.name(3), 9, 1);
+        saveGaps(new SegmentGaps.Gap(1, one.end(), 2, 2, 2, 8, 500));
 
         RecoveredLog log = recover();
 

@@ -28,7 +28,7 @@ class LogTest {
     private static final int PADDING = 200;
 
     private SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(5));
-    private final List<Integer> groups = new ArrayList<>();
+    private final List<Integer> batchSizes = new ArrayList<>();
     private SimulatedEnvironment environment;
     private Log log;
     private Counters counters;
@@ -141,7 +141,7 @@ class LogTest {
                         formats,
                         7,
                         1,
-                        (entries, nanos) -> groups.add(entries),
+                        (entries, nanos) -> batchSizes.add(entries),
                         failed -> {
                             throw new AssertionError(failed);
                         },
@@ -210,21 +210,21 @@ class LogTest {
 
     /** The initial batch of three entries shows the log that there are concurrent callers. */
     @Test
-    void whileProcessorsAreBusyEntriesThatFollowCloselyAreOneGroup() throws Exception {
+    void batchesCloselySpacedEntriesUnderHighCpuLoad() throws Exception {
         open();
-        assertThat(groupsOfThreeAtOnceAndTwoThatFollow()).containsExactly(3, 1, 1);
-        environment.processorLoad(1);
-        assertThat(groupsOfThreeAtOnceAndTwoThatFollow()).containsExactly(3, 2);
-        environment.processorLoad(0);
-        assertThat(groupsOfThreeAtOnceAndTwoThatFollow()).containsExactly(3, 1, 1);
+        assertThat(batchSizesForBurstOfThreeThenTwoMore()).containsExactly(3, 1, 1);
+        environment.setCpuLoad(1);
+        assertThat(batchSizesForBurstOfThreeThenTwoMore()).containsExactly(3, 2);
+        environment.setCpuLoad(0);
+        assertThat(batchSizesForBurstOfThreeThenTwoMore()).containsExactly(3, 1, 1);
     }
 
-    private List<Integer> groupsOfThreeAtOnceAndTwoThatFollow() {
+    private List<Integer> batchSizesForBurstOfThreeThenTwoMore() {
         for (int write = 0; write < 12; write++) { // The log samples CPU load only while it has work.
             set(CounterType.SET, 1, write);
             environment.runFor(40_000_000);
         }
-        groups.clear();
+        batchSizes.clear();
         for (int counter = 1; counter <= 3; counter++) {
             append(CounterType.SET, counter, 1);
         }
@@ -233,19 +233,19 @@ class LogTest {
         environment.runFor(10_000);
         boolean[] last = append(CounterType.SET, 5, 1);
         environment.runUntil(() -> last[0]);
-        return List.copyOf(groups);
+        return List.copyOf(batchSizes);
     }
 
     @Test
-    void aSegmentHasTheLeastVersionThatItsEntriesNeed() throws Exception {
+    void segmentUsesLowestFormatVersionItsEntriesNeed() throws Exception {
         open();
         set(CounterType.SET, 1, 10);
-        disk.processEnded();
+        disk.onProcessExit();
         open();
         assertThat(counters.value(1)).isEqualTo(10);
 
         set(CounterType.SET_LATER, 1, 11);
-        disk.processEnded();
+        disk.onProcessExit();
         assertThatThrownBy(this::open)
                 .isInstanceOf(StoreException.class)
                 .hasMessageContaining(
@@ -254,7 +254,7 @@ class LogTest {
     }
 
     @Test
-    void aLogWithEntriesThatNobodyCallsLiveIsNotServed() throws Exception {
+    void rejectsEntryTypesWithoutRegisteredUser() throws Exception {
         open();
         assertThatThrownBy(() -> log.registerUsers(List.of()))
                 .hasMessageContaining("compaction would lose its entries");

@@ -18,7 +18,7 @@ class SegmentTest {
     }
 
     @Test
-    void aSegmentGoesOnlyWhenNoReaderHoldsIt() {
+    void removesSegmentOnlyAfterLastReaderReleasesIt() {
         SegmentFile.ReferenceCount readers = new SegmentFile.ReferenceCount();
         boolean[] gone = {false};
         assertThat(readers.tryAcquire()).isTrue();
@@ -40,7 +40,7 @@ class SegmentTest {
     }
 
     @Test
-    void summariesNeverDenyWhatASegmentHoldsAndAreRarelyWrong() {
+    void summaryHasNoFalseNegativesAndFewFalsePositives() {
         SegmentSummary summary = new SegmentSummary(2_000);
         for (int i = 0; i < 2_000; i++) {
             summary.visit(entry(i % 3, 100 + i, "key-" + i));

@@ -6,24 +6,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A {@link KubernetesLookup} whose results are set by the test. */
-public final class FakeSite implements KubernetesLookup {
+public final class FakeKubernetesLookup implements KubernetesLookup {
     private final Map<String, String> zones = new HashMap<>();
-    private final Map<String, String> refusals = new HashMap<>();
+    private final Map<String, String> podCreationErrors = new HashMap<>();
     private boolean givesUserIds;
 
     /** Sets the zone of a Kubernetes node. */
-    public FakeSite zone(String node, String zone) {
+    public FakeKubernetesLookup zone(String node, String zone) {
         zones.put(node, zone);
         return this;
     }
 
     /** Sets the error with which pod creation fails for a StatefulSet. */
-    public FakeSite refuses(String set, String why) {
-        refusals.put(set, why);
+    public FakeKubernetesLookup failPodCreation(String set, String why) {
+        podCreationErrors.put(set, why);
         return this;
     }
 
-    public FakeSite givesUserIds() {
+    public FakeKubernetesLookup givesUserIds() {
         givesUserIds = true;
         return this;
     }
@@ -40,6 +40,6 @@ public final class FakeSite implements KubernetesLookup {
 
     @Override
     public Optional<String> podCreationError(StatefulSet set) {
-        return Optional.ofNullable(refusals.get(set.getMetadata().getName()));
+        return Optional.ofNullable(podCreationErrors.get(set.getMetadata().getName()));
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** A key is promoted while one replica still lacks a leaderless write. That write must take effect exactly once. */
-class TakenOverWriteTest {
+class WriteDuringPromotionTest {
     private static final long MILLIS = 1_000_000;
 
     /**
@@ -29,8 +29,8 @@ class TakenOverWriteTest {
         SimMachine knowsLittle = others.get(2);
 
         script.cut(knowsLittle, script.othersThan(knowsLittle));
-        AtomicReference<Outcome> first = script.begin(writes, key, "first", ConsistencyLevel.ALL);
-        script.othersThan(knowsLittle).forEach(each -> script.awaitHeld(each, key, true));
+        AtomicReference<Outcome> first = script.putAsync(writes, key, "first", ConsistencyLevel.ALL);
+        script.othersThan(knowsLittle).forEach(each -> script.awaitStored(each, key, true));
         applied(script.put(replaces, key, "second", ConsistencyLevel.QUORUM));
         for (SimMachine each : List.of(leads, others.get(3))) {
             script.cluster.network.heal(knowsLittle.name, each.name);
@@ -62,7 +62,7 @@ class TakenOverWriteTest {
         // The version query completes after 50 ms. The write is lost in flight, and is sent again after the key
         // promotion.
         others.forEach(other -> script.cluster.network.slow(coordinator.name, other.name, 50 * MILLIS));
-        AtomicReference<Outcome> outcome = script.begin(coordinator, key, "new", ConsistencyLevel.QUORUM);
+        AtomicReference<Outcome> outcome = script.putAsync(coordinator, key, "new", ConsistencyLevel.QUORUM);
         script.cluster.world.runForMillis(75);
         script.cut(coordinator, others);
         others.forEach(other -> script.cluster.network.breakLinks(coordinator.name, other.name));

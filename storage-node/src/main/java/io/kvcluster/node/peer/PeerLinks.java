@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * Manages this node's links: validates Hellos and heartbeats, and handles closed links. {@link PendingLinks} opens
  * them. Runs on the peer loop.
  */
-final class LinkManager {
-    private static final Logger log = LoggerFactory.getLogger(LinkManager.class);
+final class PeerLinks {
+    private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
     /** Maximum number of linked stores that are not in the ring. */
     static final int MAX_NON_MEMBERS = 64;
 
@@ -33,7 +33,7 @@ final class LinkManager {
     private final RingGossip ringGossip;
     private boolean stopped;
 
-    LinkManager(
+    PeerLinks(
             PeerConfig config,
             PeerContext wiring,
             PeerTable peers,

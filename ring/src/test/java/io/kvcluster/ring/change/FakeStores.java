@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * Simulates the store reports for {@link RingMachine}. By default, every store is live, has adopted the published ring
  * and has completed every copy.
  */
-final class Stores {
+final class FakeStores {
     static final long LOG_BYTES = 1_000_000;
 
     Ring ring;
@@ -24,21 +24,21 @@ final class Stores {
     private final Set<String> down = new HashSet<>();
     private final Set<String> suspect = new HashSet<>();
     private final Set<String> suspectElsewhere = new HashSet<>();
-    private final Set<String> silentCopies = new HashSet<>();
+    private final Set<String> withholdingCopyProofs = new HashSet<>();
     private final Set<String> behind = new HashSet<>();
     private final Map<String, Long> free = new TreeMap<>();
     boolean adoptAll = true;
 
-    Stores(Ring ring) {
+    FakeStores(Ring ring) {
         this.ring = ring;
     }
 
     /** Creates a first ring with members demo-0, demo-1, ... assigned round-robin to zones z0, z1, ... */
-    static Stores of(int members, int zones, int factor, int read, int write) {
+    static FakeStores of(int members, int zones, int factor, int read, int write) {
         return of(members, zones, DesiredRingState.of(factor, read, write));
     }
 
-    static Stores of(int members, int zones, DesiredRingState wanted) {
+    static FakeStores of(int members, int zones, DesiredRingState wanted) {
         RingChange.Result made = RingChange.first(new RingChange.InitialRing(
                 "demo",
                 Rings.CLUSTER_ID,
@@ -49,7 +49,7 @@ final class Stores {
                 16,
                 Rings.defaults(),
                 wanted.singleLeader()));
-        return new Stores(((RingChange.Created) made).ring());
+        return new FakeStores(((RingChange.Created) made).ring());
     }
 
     static List<RingChange.NewMember> pods(int from, int to, int zones) {
@@ -69,28 +69,28 @@ final class Stores {
         return String.format("%016x", 77 + store);
     }
 
-    Stores down(int store) {
+    FakeStores down(int store) {
         down.add(id(store));
         return this;
     }
 
-    Stores up(int store) {
+    FakeStores up(int store) {
         down.remove(id(store));
         return this;
     }
 
-    Stores suspect(int store) {
+    FakeStores suspect(int store) {
         suspect.add(id(store));
         return this;
     }
 
     /** Makes the store report unapplied entries in its Raft groups. */
-    Stores behind(int store) {
+    FakeStores behind(int store) {
         behind.add(id(store));
         return this;
     }
 
-    Stores caughtUp(int store) {
+    FakeStores caughtUp(int store) {
         behind.remove(id(store));
         return this;
     }
@@ -99,27 +99,27 @@ final class Stores {
      * Makes the store suspect only in a partition that is not being copied, so it remains a valid source for every
      * copy.
      */
-    Stores suspectElsewhere(int store) {
+    FakeStores suspectElsewhere(int store) {
         suspectElsewhere.add(id(store));
         return this;
     }
 
-    Stores silent(int store) {
-        silentCopies.add(id(store));
+    FakeStores withholdCopyProofs(int store) {
+        withholdingCopyProofs.add(id(store));
         return this;
     }
 
-    Stores tells(int store) {
-        silentCopies.remove(id(store));
+    FakeStores reportCopyProofs(int store) {
+        withholdingCopyProofs.remove(id(store));
         return this;
     }
 
-    Stores free(int store, long bytes) {
+    FakeStores free(int store, long bytes) {
         free.put(id(store), bytes);
         return this;
     }
 
-    Stores adopted(int store, long epoch) {
+    FakeStores adopted(int store, long epoch) {
         epochs.put(id(store), epoch);
         return this;
     }
@@ -153,7 +153,7 @@ final class Stores {
                 suspect.contains(storeId) || suspectElsewhere.contains(storeId) ? 1 : 0,
                 free.getOrDefault(storeId, 1L << 40),
                 LOG_BYTES,
-                live && !silentCopies.contains(storeId) ? copies(storeId) : List.of(),
+                live && !withholdingCopyProofs.contains(storeId) ? copies(storeId) : List.of(),
                 Optional.of(ring.moving().stream()
                         .map(p -> new GroupReport(p, ring.changedEpoch(p), behind.contains(storeId)))
                         .toList()));

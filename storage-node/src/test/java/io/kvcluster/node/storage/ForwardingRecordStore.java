@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A {@link RecordStore} that forwards every call to another one. Subclasses override the calls that they change. */
-public class RecordsAround implements RecordStore {
+public class ForwardingRecordStore implements RecordStore {
     private final RecordStore records;
 
-    public RecordsAround(RecordStore records) {
+    public ForwardingRecordStore(RecordStore records) {
         this.records = records;
     }
 

@@ -13,22 +13,22 @@ import org.junit.jupiter.api.Test;
  * A Raft group promotes a key that has no value, and releases it again. If a store that was absent later delivers the
  * promotion's record, that record must not replace a newer write.
  */
-class StaleTakeoverRecordTest {
+class StalePromotionRecordTest {
     private static final int PARTITION = 0;
 
     private final MoveScript script =
-            new MoveScript(3, 3, 2, 2, new SimPlan.Upkeep(200, 1_000, 3 * 3_600_000, 100), MoveFault.NONE);
+            new MoveScript(3, 3, 2, 2, new SimPlan.RepairPlan(200, 1_000, 3 * 3_600_000, 100), MoveFault.NONE);
     private final SimMachine machine = script.cluster.machines.getFirst();
     private final ReplicaProbe replica = new ReplicaProbe(script, machine, PARTITION);
     private final Key key = script.keyOf(PARTITION);
 
     @Test
-    void theTakeoverOfAnAbsentKeyDoesNotReplaceALaterWrite() {
+    void thePromotionOfAnAbsentKeyDoesNotReplaceALaterWrite() {
         script.electLeaders();
         assertThat(script.putIfVersion(machine, key, "never written", 42)).isInstanceOf(Outcome.NotApplied.class);
         script.await("the takeover is applied", () -> replica.record(key).ownership() == KeyOwnership.OWNED);
         KeyRecord takeover = replica.record(key);
-        script.cluster.machines.forEach(each -> script.awaitHeld(each, key, false));
+        script.cluster.machines.forEach(each -> script.awaitStored(each, key, false));
 
         assertLaterWriteSurvives(script.othersThan(script.leader(PARTITION)).getFirst(), takeover);
         assertThat(takeover.greatestHlc())
@@ -38,7 +38,7 @@ class StaleTakeoverRecordTest {
 
     /** Stores of earlier releases may still hold such a record. */
     @Test
-    void aTakeoverWithoutATimestampDoesNotReplaceALaterWrite() {
+    void aPromotionWithoutATimestampDoesNotReplaceALaterWrite() {
         assertLaterWriteSurvives(machine, KeyRecord.EMPTY.withOwnership(KeyOwnership.OWNED));
     }
 

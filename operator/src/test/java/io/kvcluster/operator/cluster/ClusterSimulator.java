@@ -19,10 +19,10 @@ import io.kvcluster.operator.moves.ReplacedStores;
 import io.kvcluster.operator.nodeadmin.Liveness;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
+import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.ReportBuilder;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.PodSettings;
@@ -51,17 +51,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates how Kubernetes and the nodes of a {@link World} react to the operator's writes.
+ * Simulates how Kubernetes and the nodes of a {@link FakeKubernetes} react to the operator's writes.
  *
  * <p>Every write is checked against safety rules: an epoch has only one content, reads go to stores that have the data,
  * and no pod is removed while its store is needed. The operator can crash between any two writes and keeps no state
  * across a restart.
  */
-final class Stage {
-    private static final int MOST_PASSES = 400;
+final class ClusterSimulator {
+    private static final int MAX_RECONCILIATIONS = 400;
 
     /** Thrown to simulate an operator crash. */
-    static final class Died extends RuntimeException {
+    static final class OperatorCrash extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
@@ -77,20 +77,20 @@ final class Stage {
         }
     }
 
-    final World world;
-    final List<String> done = new ArrayList<>();
-    final List<String> started = new ArrayList<>();
+    final FakeKubernetes world;
+    final List<String> executedSteps = new ArrayList<>();
+    final List<String> startedPods = new ArrayList<>();
     private final Map<String, Store> stores = new TreeMap<>();
     private final Map<String, String> storeByClaim = new TreeMap<>();
     private final List<Ring> written = new ArrayList<>();
     private Ring newest;
     private final Map<Long, String> hashes = new HashMap<>();
-    private Planner planner = new Planner(PodSettings.of(World.IMAGE));
-    private final Set<String> silent = new HashSet<>();
-    private final Set<String> cutOff = new TreeSet<>();
+    private Planner planner = new Planner(PodSettings.of(FakeKubernetes.IMAGE));
+    private final Set<String> unreachable = new HashSet<>();
+    private final Set<String> cutOffFromOperator = new TreeSet<>();
     private final Set<String> stuck = new TreeSet<>();
     private final Set<String> lost = new HashSet<>();
-    private BiConsumer<String, ReportBuilder> lie = (_, _) -> {};
+    private BiConsumer<String, ReportBuilder> reportModifier = (_, _) -> {};
     private List<Wait> waits = List.of();
     private @Nullable LaggingCaches caches;
     /**
@@ -103,7 +103,7 @@ final class Stage {
     private int sets;
     private int writesLeft = Integer.MAX_VALUE;
 
-    private Stage(World world) {
+    private ClusterSimulator(FakeKubernetes world) {
         this.world = world;
         newest = world.ring();
         written.add(newest);
@@ -115,99 +115,99 @@ final class Stage {
             stores.put(store.id, store);
             storeByClaim.put(Names.claim(member.getName()), store.id);
         }
-        kubernetesAndNodes();
+        simulateKubernetesAndNodes();
     }
 
-    static Stage settled(String spec) {
-        return new Stage(World.settled(spec));
+    static ClusterSimulator settled(String spec) {
+        return new ClusterSimulator(FakeKubernetes.settled(spec));
     }
 
-    Stage want(String spec) {
+    ClusterSimulator applySpec(String spec) {
         world.withSpec(spec);
         return this;
     }
 
     /** Makes the pods unreachable for the operator and for other nodes. Kubernetes still reports them as ready. */
-    Stage silent(String... pods) {
-        silent.addAll(List.of(pods));
-        kubernetesAndNodes();
+    ClusterSimulator makeUnreachable(String... pods) {
+        unreachable.addAll(List.of(pods));
+        simulateKubernetesAndNodes();
         return this;
     }
 
     /** Makes the pods unreachable for the operator only. */
-    Stage cutOff(String... pods) {
-        cutOff.addAll(List.of(pods));
-        return silent(pods);
+    ClusterSimulator cutOffFromOperator(String... pods) {
+        cutOffFromOperator.addAll(List.of(pods));
+        return makeUnreachable(pods);
     }
 
-    Stage heard(String... pods) {
-        List.of(pods).forEach(silent::remove);
-        List.of(pods).forEach(cutOff::remove);
-        kubernetesAndNodes();
+    ClusterSimulator makeReachable(String... pods) {
+        List.of(pods).forEach(unreachable::remove);
+        List.of(pods).forEach(cutOffFromOperator::remove);
+        simulateKubernetesAndNodes();
         return this;
     }
 
     /** Deletes the pod's PVC and volume. The pod restarts on a new PVC. */
-    Stage losesClaim(String pod) {
+    ClusterSimulator losePvc(String pod) {
         lost.add(storeOf(pod));
         storeByClaim.remove(Names.claim(pod));
         world.podGone(pod).forgetAcknowledgement(pod).claimGone(pod);
-        kubernetesAndNodes();
+        simulateKubernetesAndNodes();
         return this;
     }
 
     /** Wipes the pod's volume but keeps its PVC. */
-    Stage losesData(String pod) {
+    ClusterSimulator wipeVolume(String pod) {
         lost.add(storeOf(pod));
         storeByClaim.put(Names.claim(pod), newDisk());
         world.forgetAcknowledgement(pod);
-        kubernetesAndNodes();
+        simulateKubernetesAndNodes();
         return this;
     }
 
     /** Modifies the nodes' reports before the operator receives them. */
-    Stage lying(BiConsumer<String, ReportBuilder> change) {
-        lie = change;
-        kubernetesAndNodes();
+    ClusterSimulator modifyReports(BiConsumer<String, ReportBuilder> change) {
+        reportModifier = change;
+        simulateKubernetesAndNodes();
         return this;
     }
 
     /** Crashes the operator after the given number of further writes. */
-    Stage diesAfter(int writes) {
+    ClusterSimulator crashOperatorAfter(int writes) {
         writesLeft = writes;
         return this;
     }
 
     /** Restarts the operator, which discards node liveness and ring acknowledgements, and reconciles once. */
-    Stage operatorRestarts() {
+    ClusterSimulator restartOperator() {
         writesLeft = Integer.MAX_VALUE;
         world.all(Pod.class).forEach(pod -> world.forgetAcknowledgement(name(pod)));
         world.all(Pod.class).forEach(pod -> world.liveness(name(pod), Liveness.UNKNOWN));
-        pass();
+        reconcile();
         return this;
     }
 
     /** Restarts the operator as another version with a different default image. */
-    Stage operatorBecomes(String defaultImage) {
+    ClusterSimulator upgradeOperator(String defaultImage) {
         planner = new Planner(PodSettings.of(defaultImage));
-        return operatorRestarts();
+        return restartOperator();
     }
 
     /** Reconciles until three consecutive reconciliations plan no steps. */
-    Stage run() {
+    ClusterSimulator run() {
         int idle = 0;
-        for (int i = 0; i < MOST_PASSES && idle < 3; i++) {
-            idle = pass() ? 0 : idle + 1;
+        for (int i = 0; i < MAX_RECONCILIATIONS && idle < 3; i++) {
+            idle = reconcile() ? 0 : idle + 1;
         }
         assertThat(idle)
-                .as("still busy after %d reconciliations: %s", MOST_PASSES, done)
+                .as("still busy after %d reconciliations: %s", MAX_RECONCILIATIONS, executedSteps)
                 .isEqualTo(3);
         return this;
     }
 
-    Stage passes(int count) {
+    ClusterSimulator reconcileTimes(int count) {
         for (int i = 0; i < count; i++) {
-            pass();
+            reconcile();
         }
         return this;
     }
@@ -216,18 +216,18 @@ final class Stage {
      * Makes reconciliations read caches that lag behind the API server. Each kind lags independently and never goes
      * backwards.
      */
-    Stage lagging(Random chance) {
+    ClusterSimulator useLaggingCaches(Random chance) {
         caches = new LaggingCaches(world, chance);
         return this;
     }
 
-    Stage fresh() {
+    ClusterSimulator useCurrentCaches() {
         caches = null;
         return this;
     }
 
     /** Reconciles once and returns whether any step was planned. */
-    boolean pass() {
+    boolean reconcile() {
         Observation look = caches == null ? world.observe() : world.observe(caches.next());
         Plan plan = planner.plan(look);
         for (Step step : plan.steps()) {
@@ -243,7 +243,7 @@ final class Stage {
         waits = plan.waits();
         world.withStatus(
                 StatusCalculator.of(look, waits, plan.steps().stream().anyMatch(Step::isProgress), plan.progress()));
-        kubernetesAndNodes();
+        simulateKubernetesAndNodes();
         return !plan.steps().isEmpty();
     }
 
@@ -255,7 +255,7 @@ final class Stage {
         return waits.stream().map(wait -> wait.name() + " " + wait.object()).toList();
     }
 
-    String why() {
+    String waitMessages() {
         return String.join("; ", waits.stream().map(Wait::message).toList());
     }
 
@@ -268,7 +268,7 @@ final class Stage {
      * Applies an external change to the ring ConfigMap. Rings that no store has adopted are forgotten, so their epochs
      * may be rewritten with different content.
      */
-    Stage ringLost(Consumer<Stage> how) {
+    ClusterSimulator loseRing(Consumer<ClusterSimulator> how) {
         Ring known = stores.values().stream()
                 .flatMap(store -> Optional.ofNullable(store.ring).stream())
                 .max(Comparator.comparingLong(Ring::epoch))
@@ -291,10 +291,13 @@ final class Stage {
     }
 
     List<String> pods() {
-        return world.all(Pod.class).stream().map(Stage::name).sorted().toList();
+        return world.all(Pod.class).stream()
+                .map(ClusterSimulator::name)
+                .sorted()
+                .toList();
     }
 
-    Map<String, String> marks() {
+    Map<String, String> drainedLabels() {
         Map<String, String> marks = new TreeMap<>();
         world.all(PersistentVolumeClaim.class).forEach(claim -> {
             String store = claim.getMetadata().getLabels().get(Labels.DRAINED);
@@ -313,9 +316,9 @@ final class Stage {
 
     private void write(Step step) {
         if (writesLeft-- == 0) {
-            throw new Died();
+            throw new OperatorCrash();
         }
-        done.add(step.describe());
+        executedSteps.add(step.describe());
         switch (step) {
             case Step.RecordSpec(String json) -> world.rememberSpec(json);
             case Step.Create create -> put(create.desired());
@@ -328,7 +331,7 @@ final class Stage {
                 publish(recovery.next());
             }
             case Step.RefuseRecovery(String _, String annotation) -> world.annotate(Labels.FORCE_RECOVERY, annotation);
-            case Step.PushRing push -> push.targets().forEach(target -> take(push, target));
+            case Step.PushRing push -> push.targets().forEach(target -> deliverRing(push, target));
             case Step.LabelClaim label -> world.claimLabel(podOf(label.claim()), Labels.CLUSTER_ID, label.clusterId());
             case Step.ProtectClaim protect ->
                 world.claim(
@@ -339,7 +342,7 @@ final class Stage {
                                 .endMetadata()
                                 .build());
             case Step.MarkDrained mark -> world.claimLabel(podOf(mark.claim()), Labels.DRAINED, mark.storeId());
-            case Step.UnmarkDrained mark -> world.claim(podOf(mark.claim()), Stage::withoutMark);
+            case Step.UnmarkDrained mark -> world.claim(podOf(mark.claim()), ClusterSimulator::withoutDrainedLabel);
             case Step.DeleteClaim delete -> deleteClaim(delete.claim());
             case Step.QuarantineClaim set -> quarantine(set);
             case Step.GrowVolume grow -> grow(grow);
@@ -400,7 +403,7 @@ final class Stage {
                 .build();
     }
 
-    private static PersistentVolumeClaim withoutMark(PersistentVolumeClaim claim) {
+    private static PersistentVolumeClaim withoutDrainedLabel(PersistentVolumeClaim claim) {
         return new PersistentVolumeClaimBuilder(claim)
                 .editMetadata()
                 .removeFromLabels(Labels.DRAINED)
@@ -474,7 +477,7 @@ final class Stage {
         }
     }
 
-    private void take(Step.PushRing push, NodeTarget target) {
+    private void deliverRing(Step.PushRing push, NodeTarget target) {
         Store store = stores.get(storeOf(target.pod()));
         if (store.ring != null && push.publication().ring().epoch() < store.ring.epoch()) {
             return; // a node refuses an older ring
@@ -493,7 +496,7 @@ final class Stage {
 
     // --- simulated Kubernetes and nodes
 
-    private void kubernetesAndNodes() {
+    private void simulateKubernetesAndNodes() {
         Set<String> wanted = new TreeSet<>();
         world.all(StatefulSet.class).forEach(set -> {
             for (int i = 0; i < set.getSpec().getReplicas(); i++) {
@@ -503,7 +506,7 @@ final class Stage {
         for (String pod : pods()) {
             boolean orphan = set(setOf(pod)).isEmpty();
             if (!wanted.remove(pod) && !orphan) {
-                takeAway(pod);
+                removePod(pod);
             }
         }
         wanted.forEach(this::startPod);
@@ -511,8 +514,8 @@ final class Stage {
         stuck.forEach(world::pending);
         List<String> running =
                 pods().stream().filter(pod -> !stuck.contains(pod)).toList();
-        hearNewerRing(running);
-        running.forEach(pod -> work(stores.get(storeOf(pod))));
+        spreadRingToNonMembers(running);
+        running.forEach(pod -> moveData(stores.get(storeOf(pod))));
         running.forEach(this::report);
     }
 
@@ -527,7 +530,7 @@ final class Stage {
         PodTemplateSpec made = set.getTemplate();
         world.startPod(pod, made.getMetadata().getAnnotations().get(Labels.POD_HASH));
         world.podLabels(pod, made.getMetadata().getLabels());
-        started.add(pod);
+        startedPods.add(pod);
         if (cannotStart(made)) {
             stuck.add(pod);
         }
@@ -561,9 +564,9 @@ final class Stage {
     }
 
     /** A node that is no longer a member receives newer rings only from its peers. */
-    private void hearNewerRing(List<String> running) {
+    private void spreadRingToNonMembers(List<String> running) {
         List<Store> heard = running.stream()
-                .filter(pod -> !silent.contains(pod))
+                .filter(pod -> !unreachable.contains(pod))
                 .map(pod -> stores.get(storeOf(pod)))
                 .toList();
         Optional<Ring> newest = heard.stream()
@@ -582,7 +585,7 @@ final class Stage {
         return store.id;
     }
 
-    private void takeAway(String pod) {
+    private void removePod(String pod) {
         if (world.cluster().getSpec().stopped()) {
             world.podGone(pod).forgetAcknowledgement(pod);
             return;
@@ -598,7 +601,7 @@ final class Stage {
         world.podGone(pod).forgetAcknowledgement(pod);
     }
 
-    private void work(Store store) {
+    private void moveData(Store store) {
         Ring ring = store.ring;
         if (ring == null) {
             return;
@@ -619,13 +622,13 @@ final class Stage {
         Store store = stores.get(storeOf(pod));
         Set<String> heard = new TreeSet<>();
         pods().stream()
-                .filter(other -> !silent.contains(other) || cutOff.contains(other))
+                .filter(other -> !unreachable.contains(other) || cutOffFromOperator.contains(other))
                 .forEach(other -> heard.add(storeOf(other)));
         Ring ring = store.ring;
         if (ring != null) {
-            world.nodes().ring(World.uid(pod), new RingCheck.Valid(ring));
+            world.nodes().ring(FakeKubernetes.uid(pod), new RingCheck.Valid(ring));
         }
-        world.says(pod, store.id, told -> {
+        world.replaceReport(pod, store.id, told -> {
             if (ring != null) {
                 told.clusterId = ring.clusterId();
                 told.epoch = ring.epoch();
@@ -636,11 +639,11 @@ final class Stage {
                 told.copies = copies(ring, store);
                 told.holds(ring.partitionsOf(store.id).size(), store.holds.size());
             }
-            told.follows = true;
+            told.supportsMoves = true;
             stores.keySet().forEach(peer -> told.peers.put(peer, heard.contains(peer)));
-            lie.accept(pod, told);
+            reportModifier.accept(pod, told);
         });
-        if (silent.contains(pod)) {
+        if (unreachable.contains(pod)) {
             world.liveness(pod, Liveness.DOWN);
         }
     }
@@ -650,7 +653,7 @@ final class Stage {
         for (int p = 0; p < ring.partitions(); p++) {
             if (ring.moves(p) && ring.isTarget(p, store.id) && ring.move(p).getPhase() == MovePhase.COPY) {
                 List<String> others = ring.replicas(p).stream()
-                        .filter(member -> !silent.contains(member.getName()) && !stuck.contains(member.getName()))
+                        .filter(member -> !unreachable.contains(member.getName()) && !stuck.contains(member.getName()))
                         .map(Member::getStoreId)
                         .filter(id -> !id.equals(store.id) && !lost.contains(id))
                         .toList();

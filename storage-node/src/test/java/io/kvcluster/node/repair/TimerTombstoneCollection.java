@@ -3,8 +3,8 @@ package io.kvcluster.node.repair;
 import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.replica.RepairableReplica;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.storage.ForwardingRecordStore;
 import io.kvcluster.node.storage.RecordStore;
-import io.kvcluster.node.storage.RecordsAround;
 import io.kvcluster.node.storage.Store;
 import java.util.List;
 import java.util.Optional;
@@ -13,35 +13,35 @@ import java.util.Optional;
  * An injected fault: treats every partition as fully repaired, so that a timer collects tombstones without waiting for
  * repair.
  */
-public final class ForgetsByTimer extends RecordsAround {
+public final class TimerTombstoneCollection extends ForwardingRecordStore {
     private static final long TIMER_NANOS = 200_000_000;
     private static final int ROWS = 1_000;
 
-    public static final NodeComponents RULES = new NodeComponents() {
+    public static final NodeComponents COMPONENTS = new NodeComponents() {
         @Override
         public RecordStore records(Store store) {
-            return new ForgetsByTimer(store);
+            return new TimerTombstoneCollection(store);
         }
 
         @Override
-        public RepairManager repair(RepairContext setup, RepairEvents events) {
-            collectForEver(setup.replicas());
-            return new RepairManager(setup, events);
+        public NodeRepair repair(RepairContext setup, RepairEvents events) {
+            collectPeriodically(setup.replicas());
+            return new NodeRepair(setup, events);
         }
     };
 
-    private ForgetsByTimer(RecordStore store) {
+    private TimerTombstoneCollection(RecordStore store) {
         super(store);
     }
 
     /** Runs tombstone collection periodically on each replica. */
-    public static void collectForEver(List<RepairableReplica> sides) {
-        sides.forEach(side -> side.loop().post(() -> collectAgain(side)));
+    public static void collectPeriodically(List<RepairableReplica> sides) {
+        sides.forEach(side -> side.loop().post(() -> collectAndReschedule(side)));
     }
 
-    private static void collectAgain(RepairableReplica side) {
+    private static void collectAndReschedule(RepairableReplica side) {
         side.collect(Optional.empty(), ROWS);
-        side.loop().schedule(TIMER_NANOS, () -> collectAgain(side));
+        side.loop().schedule(TIMER_NANOS, () -> collectAndReschedule(side));
     }
 
     @Override

@@ -2,12 +2,12 @@ package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.repair.NodeRepair;
 import io.kvcluster.node.repair.RepairContext;
 import io.kvcluster.node.repair.RepairEvents;
-import io.kvcluster.node.repair.RepairManager;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.storage.ForwardingRecordStore;
 import io.kvcluster.node.storage.RecordStore;
-import io.kvcluster.node.storage.RecordsAround;
 import io.kvcluster.node.storage.Store;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
@@ -20,22 +20,22 @@ import java.util.function.Consumer;
  * Wraps node components to trace each append and its result, and to record discarded replicas. It does not change their
  * behaviour.
  */
-final class WatchedRules implements NodeComponents {
+final class TracingComponents implements NodeComponents {
     private static final int NAME = 8;
 
-    private final NodeComponents rules;
+    private final NodeComponents delegate;
     private final SimCluster cluster;
     private final SimMachine machine;
 
-    WatchedRules(NodeComponents rules, SimMachine machine) {
-        this.rules = rules;
+    TracingComponents(NodeComponents delegate, SimMachine machine) {
+        this.delegate = delegate;
         this.cluster = machine.cluster;
         this.machine = machine;
     }
 
     private static String text(byte[] encoded) {
         KeyRecord record = RecordCodec.decode(encoded);
-        return record.siblings().stream().map(WatchedRules::text).toList()
+        return record.siblings().stream().map(TracingComponents::text).toList()
                 + switch (record.ownership()) {
                     case FENCED -> " fenced";
                     case OWNED -> " owned";
@@ -55,21 +55,21 @@ final class WatchedRules implements NodeComponents {
 
     @Override
     public RecordStore records(Store store) {
-        RecordStore records = rules.records(store);
-        return new RecordsAround(records) {
+        RecordStore records = delegate.records(store);
+        return new ForwardingRecordStore(records) {
             @Override
             public void append(
                     int partition, Key key, byte[] meta, byte[] record, long hlc, Consumer<AppendResult> done) {
-                cluster.trace.say(machine.name, () -> "appends " + key + " = " + text(record));
+                cluster.trace.log(machine.name, () -> "appends " + key + " = " + text(record));
                 records.append(partition, key, meta, record, hlc, result -> {
-                    cluster.trace.say(machine.name, () -> "append of " + key + " ends " + result);
+                    cluster.trace.log(machine.name, () -> "append of " + key + " ends " + result);
                     done.accept(result);
                 });
             }
 
             @Override
             public void markSuspect(int partition, Loop caller, Runnable durable) {
-                cluster.trace.say(machine.name, () -> "empties partition " + partition);
+                cluster.trace.log(machine.name, () -> "empties partition " + partition);
                 Ring ring = machine.ring();
                 // a joining store has already drained its earlier data
                 machine.emptied |=
@@ -80,7 +80,7 @@ final class WatchedRules implements NodeComponents {
     }
 
     @Override
-    public RepairManager repair(RepairContext setup, RepairEvents events) {
-        return rules.repair(setup, events);
+    public NodeRepair repair(RepairContext setup, RepairEvents events) {
+        return delegate.repair(setup, events);
     }
 }

@@ -22,12 +22,12 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** A malformed response from a replica counts as a refusal and crashes no node. */
-class UnreadableAnswersSimTest {
+class MalformedResponsesSimTest {
     private static final long MILLIS = 1_000_000;
 
     private final SimulatedCluster cluster = new SimulatedCluster(7, 3, ConflictPolicy.LAST_WRITER_WINS);
 
-    UnreadableAnswersSimTest() {
+    MalformedResponsesSimTest() {
         cluster.lossRate = 0;
     }
 
@@ -55,11 +55,11 @@ class UnreadableAnswersSimTest {
         return run(SimulatedCluster.get("key", deadline()));
     }
 
-    private void spoil(Predicate<SimulatedCluster.SimulatedNode> who) {
-        cluster.answers = (from, question, answer) -> who.test(from) ? spoilt(answer) : answer;
+    private void corruptResponsesFrom(Predicate<SimulatedCluster.SimulatedNode> who) {
+        cluster.responseInterceptor = (from, question, answer) -> who.test(from) ? corrupted(answer) : answer;
     }
 
-    private static PeerMessage spoilt(PeerMessage answer) {
+    private static PeerMessage corrupted(PeerMessage answer) {
         PeerMessage.Builder spoilt = answer.toBuilder();
         switch (answer.getBodyCase()) {
             case READ_ANSWER -> spoilt.getReadAnswerBuilder().setRecord(ByteString.copyFromUtf8("no record"));
@@ -72,14 +72,14 @@ class UnreadableAnswersSimTest {
     }
 
     @Test
-    void aRecordThatIsNoneCountsAsRefusedAndAnotherReplicaAnswers() {
+    void aMalformedRecordCountsAsARefusalAndAnotherReplicaServes() {
         put("value");
-        spoil(node -> node.number == 1);
+        corruptResponsesFrom(node -> node.number == 1);
         assertThat(get())
                 .isInstanceOfSatisfying(
                         Outcome.Read.class,
                         read -> assertThat(read.siblings().getFirst().value()).isEqualTo("value".getBytes()));
-        assertThat(cluster.unreadable)
+        assertThat(cluster.malformedReports)
                 .singleElement()
                 .asString()
                 .startsWith(cluster.nodes.get(1).storeIdText()
@@ -87,17 +87,17 @@ class UnreadableAnswersSimTest {
     }
 
     @Test
-    void aDotThatIsNoneCountsAsRefusedAndAnotherReplicaTellsItsOwn() {
+    void aMalformedDotCountsAsARefusalAndAnotherReplicaServes() {
         put("before");
-        spoil(node -> node.number == 1);
+        corruptResponsesFrom(node -> node.number == 1);
         assertThat(put("after")).isInstanceOf(Outcome.Applied.class);
-        assertThat(cluster.unreadable).singleElement().asString().contains("invalid dot: HLC of a dot is 0");
+        assertThat(cluster.malformedReports).singleElement().asString().contains("invalid dot: HLC of a dot is 0");
     }
 
     @Test
-    void whenNobodyElseMakesSenseTheClientHearsSoAtOnce() {
+    void failsImmediatelyIfAllResponsesAreMalformed() {
         put("before");
-        spoil(node -> true);
+        corruptResponsesFrom(node -> true);
         long began = cluster.time.now();
         assertThat(put("after"))
                 .isInstanceOfSatisfying(
@@ -113,7 +113,7 @@ class UnreadableAnswersSimTest {
     }
 
     @Test
-    void aQuestionForAKeyThatIsNoneIsRefused() {
+    void aRequestWithAnInvalidKeyIsRefused() {
         List<PeerMessage> answers = new ArrayList<>();
         ByteString tooLong = ByteString.copyFrom(new byte[4_097]);
         List<PeerMessage> questions = List.of(
@@ -137,6 +137,6 @@ class UnreadableAnswersSimTest {
         assertThat(answers.get(0).getVersionAnswer().getStatus()).isEqualTo(PeerStatus.PEER_FAILED);
         assertThat(answers.get(1).getReadAnswer().getStatus()).isEqualTo(PeerStatus.PEER_FAILED);
         assertThat(answers.get(2).getWriteAnswer().getStatus()).isEqualTo(PeerStatus.PEER_FAILED);
-        assertThat(cluster.unreadable).hasSize(3);
+        assertThat(cluster.malformedReports).hasSize(3);
     }
 }

@@ -14,15 +14,15 @@ import java.util.regex.Pattern;
  * The partition transfers recorded in a node's log.
  *
  * @param completed for each partition, the line that reports its transfer as complete and durable
- * @param answered for each partition, the line that reports the first read or version query served from it
+ * @param firstServed for each partition, the line that reports the first read or version query served from it
  */
-record CopyLog(Map<Integer, Integer> completed, Map<Integer, Integer> answered) {
+record TransferLog(Map<Integer, Integer> completed, Map<Integer, Integer> firstServed) {
     private static final Pattern COMPLETE =
             Pattern.compile("Partition (\\d+): the copy of epoch (\\d+) is complete and durable, exchanged with");
     private static final Pattern ANSWER =
             Pattern.compile("Partition (\\d+): first answer from the copy of epoch (\\d+)");
 
-    static CopyLog of(Cluster cluster, String pod) {
+    static TransferLog of(Cluster cluster, String pod) {
         String log = cluster.target()
                 .client()
                 .pods()
@@ -37,7 +37,7 @@ record CopyLog(Map<Integer, Integer> completed, Map<Integer, Integer> answered) 
             note(COMPLETE, lines.get(i), i, completed);
             note(ANSWER, lines.get(i), i, answered);
         }
-        return new CopyLog(completed, answered);
+        return new TransferLog(completed, answered);
     }
 
     private static void note(Pattern pattern, String line, int number, Map<Integer, Integer> notes) {
@@ -51,11 +51,11 @@ record CopyLog(Map<Integer, Integer> completed, Map<Integer, Integer> answered) 
      * Asserts that all transfers completed, that some partitions served reads, and that none served before its transfer
      * completed.
      */
-    void assertProvedBeforeAnswering(int partitions) {
+    void assertCompleteBeforeServing(int partitions) {
         assertThat(completed).hasSize(partitions);
-        assertThat(answered).isNotEmpty();
+        assertThat(firstServed).isNotEmpty();
         List<Integer> early = new ArrayList<>();
-        answered.forEach((partition, line) -> {
+        firstServed.forEach((partition, line) -> {
             if (completed.getOrDefault(partition, Integer.MAX_VALUE) > line) {
                 early.add(partition);
             }

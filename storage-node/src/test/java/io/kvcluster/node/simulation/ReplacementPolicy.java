@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * enabled, stores that have been unreachable for too long. The limit per window is a tenth of the members, and at least
  * one. The real operator keeps this state in the status.
  */
-final class GivingUp {
+final class ReplacementPolicy {
     /** Stands in for the real operator's one-hour window. */
     private static final long WINDOW_NANOS = 4_000_000_000L;
 
@@ -24,36 +24,36 @@ final class GivingUp {
 
     private final SimCluster cluster;
     private final long replaceAfterNanos;
-    private final Map<String, Long> silentSince = new TreeMap<>();
-    private final List<Long> times = new ArrayList<>();
+    private final Map<String, Long> unreachableSince = new TreeMap<>();
+    private final List<Long> replacementTimes = new ArrayList<>();
     private boolean holdsOnlyCopy;
 
-    GivingUp(SimCluster cluster) {
+    ReplacementPolicy(SimCluster cluster) {
         this.cluster = cluster;
         this.replaceAfterNanos = (900 + 300 * (cluster.plan.seed() % 7)) * MILLIS;
     }
 
     /** @param heard IDs of the stores that responded in this reconciliation */
-    void listened(Ring ring, Set<String> heard) {
-        silentSince
+    void recordReachability(Ring ring, Set<String> heard) {
+        unreachableSince
                 .keySet()
                 .removeIf(storeId ->
                         heard.contains(storeId) || ring.member(storeId).isEmpty());
         for (Member member : ring.members()) {
             if (!heard.contains(member.getStoreId())) {
-                silentSince.putIfAbsent(member.getStoreId(), cluster.world.nanos());
+                unreachableSince.putIfAbsent(member.getStoreId(), cluster.world.nanos());
             }
         }
     }
 
     /** Returns the IDs of the stores to replace, each mapped to whether its disk is known to be lost. */
-    Map<String, Boolean> wanted(Ring ring, Set<String> heard) {
+    Map<String, Boolean> storesToReplace(Ring ring, Set<String> heard) {
         Map<String, Boolean> replace = new TreeMap<>();
         long budget = budget(ring);
         holdsOnlyCopy = false;
         for (boolean gone : new boolean[] {true, false}) {
             for (Member member : ring.members()) {
-                boolean wanted = gone ? diskIsGone(member, heard) : isSilentForLong(member);
+                boolean wanted = gone ? diskIsGone(member, heard) : isUnreachableTooLong(member);
                 if (!wanted || replace.containsKey(member.getStoreId())) {
                     continue;
                 }
@@ -72,7 +72,7 @@ final class GivingUp {
         return replace;
     }
 
-    /** Whether {@link #wanted} last left out a lost store because it may have held the only copy of acknowledged writes. */
+    /** Whether {@link #storesToReplace} last left out a lost store because it may have held the only copy of acknowledged writes. */
     boolean holdsOnlyCopy() {
         return holdsOnlyCopy;
     }
@@ -85,11 +85,11 @@ final class GivingUp {
     }
 
     private long budget(Ring ring) {
-        if (!cluster.heals) {
+        if (!cluster.replacesMembers) {
             return Long.MAX_VALUE;
         }
-        times.removeIf(time -> cluster.world.nanos() - time >= WINDOW_NANOS);
-        return Math.max(1, ring.members().size() / 10) - times.size();
+        replacementTimes.removeIf(time -> cluster.world.nanos() - time >= WINDOW_NANOS);
+        return Math.max(1, ring.members().size() / 10) - replacementTimes.size();
     }
 
     /** Whether the member's disk is marked as lost, or its machine reports a different store ID. */
@@ -102,26 +102,26 @@ final class GivingUp {
         return heard.contains(storeId) && !storeId.equals(member.getStoreId());
     }
 
-    private boolean isSilentForLong(Member member) {
-        Long since = silentSince.get(member.getStoreId());
-        return cluster.heals && since != null && cluster.world.nanos() - since >= replaceAfterNanos;
+    private boolean isUnreachableTooLong(Member member) {
+        Long since = unreachableSince.get(member.getStoreId());
+        return cluster.replacesMembers && since != null && cluster.world.nanos() - since >= replaceAfterNanos;
     }
 
     /** Records the replacements that the new ring starts. */
-    void made(Ring before, Ring after) {
+    void recordReplacements(Ring before, Ring after) {
         for (Member member : after.members()) {
             MemberState was =
                     before.member(member.getStoreId()).map(Member::getState).orElse(member.getState());
             if (member.getState() != MemberState.REPLACED || was == MemberState.REPLACED) {
                 continue;
             }
-            times.add(cluster.world.nanos());
+            replacementTimes.add(cluster.world.nanos());
             SimMachine machine = cluster.machine(member.getName());
             if (member.getDiskGone()) {
                 cluster.reachedIf(
                         IntStream.range(0, before.partitions()).anyMatch(before::moves), Mark.DISK_LOST_WHILE_MOVING);
             } else {
-                machine.givenUp = true;
+                machine.replacedWhileUnreachable = true;
                 cluster.reached(Mark.SILENT_GIVEN_UP);
                 cluster.reachedIf(machine.isUp(), Mark.SILENT_ALIVE_GIVEN_UP);
             }
@@ -129,23 +129,23 @@ final class GivingUp {
     }
 
     /** Marks lost disks whose replicas have been fully restored, which allows another disk to be lost. */
-    void noteHealed(Ring ring, Set<String> heard, Set<String> doubting) {
+    void markRestoredDisks(Ring ring, Set<String> heard, Set<String> doubting) {
         boolean allSound = ring.members().stream()
                 .allMatch(member -> heard.contains(member.getStoreId()) && !doubting.contains(member.getStoreId()));
         for (SimMachine machine : cluster.machines) {
-            if (allSound && machine.unhealed && !machine.damaged && !machine.failed && isReplaced(ring, machine)) {
-                machine.unhealed = false;
+            if (allSound && machine.awaitsRestore && !machine.damaged && !machine.failed && isReplaced(ring, machine)) {
+                machine.awaitsRestore = false;
                 machine.diskLost = false;
-                machine.healed++;
+                machine.restoredDisks++;
                 cluster.reached(Mark.LOST_DISK_HEALED);
-                cluster.trace.say("operator", () -> "the lost disk of " + machine.name + " is made up for");
+                cluster.trace.log("operator", () -> "the lost disk of " + machine.name + " is made up for");
             }
         }
     }
 
     private static boolean isReplaced(Ring ring, SimMachine machine) {
         NodeCore core = machine.core();
-        if (core == null && !machine.gone) {
+        if (core == null && !machine.removed) {
             return false;
         }
         String storeId = core == null ? "" : core.store().identity().storeIdText();

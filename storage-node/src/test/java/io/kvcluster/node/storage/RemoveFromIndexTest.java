@@ -11,55 +11,55 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** {@code removeFromIndex} removes a key only if the index still points to the collected record. */
-class ForgetTest {
+class RemoveFromIndexTest {
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(5));
 
-    private static boolean forget(SimulatedStore node, String key, Location at) {
+    private static boolean removeFromIndex(SimulatedStore node, String key, Location at) {
         return node.await(0, done -> done.accept(node.store.removeFromIndex(0, Key.of(key), at)));
     }
 
-    private static Location at(SimulatedStore node, String key) {
+    private static Location locationOf(SimulatedStore node, String key) {
         return ((Lookup.Found) node.lookup(0, Key.of(key))).at();
     }
 
     @Test
-    void itTakesTheKeyOutAndCountsIt() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void removesKeyAndUpdatesKeyCount() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.append(0, "a", "1");
         node.append(0, "b", "2");
 
-        assertThat(forget(node, "a", at(node, "a"))).isTrue();
+        assertThat(removeFromIndex(node, "a", locationOf(node, "a"))).isTrue();
 
         assertThat(node.value(0, "a")).isEqualTo("absent");
         assertThat(node.keys(0, 10)).containsExactly("b");
         assertThat((long) node.<Long>await(0, done -> done.accept(node.store.keyCount(0))))
                 .isEqualTo(1);
         node.close();
-        disk.processEnded();
-        SimulatedStore again = SimulatedStore.ready(disk);
+        disk.onProcessExit();
+        SimulatedStore again = SimulatedStore.openReady(disk);
         assertThat(again.value(0, "b")).isEqualTo("2");
     }
 
     @Test
-    void aRecordThatWasReplacedStays() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void keepsKeyWhoseRecordWasReplaced() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.append(0, "a", "1");
-        Location old = at(node, "a");
+        Location old = locationOf(node, "a");
         node.append(0, "a", "2");
 
-        assertThat(forget(node, "a", old)).isFalse();
-        assertThat(forget(node, "never written", old)).isFalse();
+        assertThat(removeFromIndex(node, "a", old)).isFalse();
+        assertThat(removeFromIndex(node, "never written", old)).isFalse();
         assertThat(node.value(0, "a")).isEqualTo("2");
     }
 
     @Test
-    void aRebuildBringsBackAtMostTheForgottenRecordItself() throws StoreException {
-        SimulatedStore node = SimulatedStore.ready(disk);
+    void rebuildRestoresAtMostTheRemovedTombstone() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
         node.append(0, "a", "old");
         node.append(0, "a", "tombstone");
-        forget(node, "a", at(node, "a"));
-        disk.processEnded();
+        removeFromIndex(node, "a", locationOf(node, "a"));
+        disk.onProcessExit();
 
-        assertThat(SimulatedStore.ready(disk).value(0, "a")).isIn("tombstone", "absent");
+        assertThat(SimulatedStore.openReady(disk).value(0, "a")).isIn("tombstone", "absent");
     }
 }

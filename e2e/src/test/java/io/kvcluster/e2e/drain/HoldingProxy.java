@@ -24,40 +24,40 @@ import java.util.concurrent.locks.ReentrantLock;
  * A TCP proxy that can hold back all bytes to the server, and either all bytes to the client or those from the first
  * GOAWAY on. It drops nothing, and forwards a close only after the preceding bytes.
  */
-final class HeldLink implements AutoCloseable {
+final class HoldingProxy implements AutoCloseable {
     private static final int FRAME_HEADER_BYTES = 9;
     private static final int FRAME_TYPE_AT = 3;
     private static final int GOAWAY = 7;
     private static final byte[] END = {};
 
     private final InetSocketAddress server;
-    private final ServerSocket door;
+    private final ServerSocket listener;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition released = lock.newCondition();
-    private final AtomicLong heldUp = new AtomicLong();
-    private volatile boolean holdUp;
-    private volatile boolean holdDown;
+    private final AtomicLong heldUpstreamBytes = new AtomicLong();
+    private volatile boolean holdUpstream;
+    private volatile boolean holdDownstream;
     private volatile boolean holdGoAway;
     private volatile boolean goAwayHeld;
     private volatile boolean serverClosed;
 
-    HeldLink(int serverPort) throws IOException {
+    HoldingProxy(int serverPort) throws IOException {
         this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), serverPort);
-        this.door = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
+        this.listener = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
         Thread.startVirtualThread(this::accept);
     }
 
     int port() {
-        return door.getLocalPort();
+        return listener.getLocalPort();
     }
 
-    void holdUp() {
-        holdUp = true;
+    void holdUpstream() {
+        holdUpstream = true;
     }
 
-    void holdDown() {
-        holdDown = true;
+    void holdDownstream() {
+        holdDownstream = true;
     }
 
     /** Holds the first GOAWAY frame to the client, and everything after it. */
@@ -69,8 +69,8 @@ final class HeldLink implements AutoCloseable {
     void release() {
         lock.lock();
         try {
-            holdUp = false;
-            holdDown = false;
+            holdUpstream = false;
+            holdDownstream = false;
             holdGoAway = false;
             released.signalAll();
         } finally {
@@ -79,8 +79,8 @@ final class HeldLink implements AutoCloseable {
     }
 
     /** Returns the number of client bytes that have not been forwarded yet. */
-    long heldUp() {
-        return heldUp.get();
+    long heldUpstreamBytes() {
+        return heldUpstreamBytes.get();
     }
 
     /** Returns true if the server has sent a GOAWAY that this proxy held back. */
@@ -96,7 +96,7 @@ final class HeldLink implements AutoCloseable {
     private void accept() {
         try {
             while (true) {
-                Socket client = door.accept();
+                Socket client = listener.accept();
                 sockets.add(client);
                 Thread.startVirtualThread(() -> connect(client));
             }
@@ -115,9 +115,9 @@ final class HeldLink implements AutoCloseable {
             client.setTcpNoDelay(true);
             sockets.add(to);
             BlockingQueue<byte[]> up = new LinkedBlockingQueue<>();
-            Thread.startVirtualThread(() -> hear(client, up));
-            Thread passing = Thread.startVirtualThread(() -> pass(up, to));
-            down(to, client);
+            Thread.startVirtualThread(() -> readFromClient(client, up));
+            Thread passing = Thread.startVirtualThread(() -> forwardToServer(up, to));
+            forwardToClient(to, client);
             passing.interrupt();
             passing.join();
         } catch (IOException noServer) {
@@ -127,12 +127,12 @@ final class HeldLink implements AutoCloseable {
         }
     }
 
-    private void hear(Socket client, BlockingQueue<byte[]> up) {
+    private void readFromClient(Socket client, BlockingQueue<byte[]> up) {
         byte[] chunk = new byte[64 * 1024];
         try {
             InputStream in = client.getInputStream();
             for (int length = in.read(chunk); length >= 0; length = in.read(chunk)) {
-                heldUp.addAndGet(length);
+                heldUpstreamBytes.addAndGet(length);
                 up.add(Arrays.copyOf(chunk, length));
             }
         } catch (IOException ended) {
@@ -141,11 +141,11 @@ final class HeldLink implements AutoCloseable {
         up.add(END);
     }
 
-    private void pass(BlockingQueue<byte[]> up, Socket to) {
+    private void forwardToServer(BlockingQueue<byte[]> up, Socket to) {
         try {
             for (byte[] chunk = up.take(); chunk != END; chunk = up.take()) {
                 awaitUp();
-                heldUp.addAndGet(-chunk.length);
+                heldUpstreamBytes.addAndGet(-chunk.length);
                 to.getOutputStream().write(chunk);
             }
             to.shutdownOutput();
@@ -155,7 +155,7 @@ final class HeldLink implements AutoCloseable {
     }
 
     /** Forwards server output frame by frame. An HTTP/2 server sends only frames. */
-    private void down(Socket from, Socket client) {
+    private void forwardToClient(Socket from, Socket client) {
         try (client) {
             DataInputStream in = new DataInputStream(from.getInputStream());
             OutputStream out = client.getOutputStream();
@@ -180,7 +180,7 @@ final class HeldLink implements AutoCloseable {
     private void awaitUp() throws InterruptedException {
         lock.lock();
         try {
-            while (holdUp) {
+            while (holdUpstream) {
                 released.await();
             }
         } finally {
@@ -191,7 +191,7 @@ final class HeldLink implements AutoCloseable {
     private void awaitDown(boolean goAway) {
         lock.lock();
         try {
-            while (holdDown || (goAway && holdGoAway)) {
+            while (holdDownstream || (goAway && holdGoAway)) {
                 goAwayHeld |= goAway;
                 released.awaitUninterruptibly();
             }
@@ -203,7 +203,7 @@ final class HeldLink implements AutoCloseable {
     @Override
     public void close() throws IOException {
         release();
-        door.close();
+        listener.close();
         for (Socket socket : sockets) {
             socket.close();
         }

@@ -9,21 +9,21 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Copying a partition may take hours, so key promotion must work during the copy. */
-class TakeOverWhileMovingTest {
+class PromotionWhileMovingTest {
     /**
      * Both target replicas must be fenced. The joining one cannot complete its copy, because it is cut off from one of
      * the two source replicas.
      */
     @Test
-    void aKeyIsTakenOverBeforeTheCopiesAreComplete() {
+    void aKeyIsPromotedBeforeTheCopiesAreComplete() {
         MoveScript script = new MoveScript(4, 2, MoveFault.NONE);
         script.electLeaders();
-        script.operator.want(5, 2);
-        MoveScript.Held move = script.heldWithAllCopied();
+        script.operator.setDesired(5, 2);
+        MoveScript.PausedMove move = script.pauseAfterCopy();
         SimMachine leads = script.leader(move.partition());
-        SimMachine joins = move.joins();
-        script.cut(joins, List.of(MoveScript.in(move.old(), List.of(leads))));
-        script.empty(joins, move.partition());
+        SimMachine joins = move.joining();
+        script.cut(joins, List.of(MoveScript.firstNotIn(move.sources(), List.of(leads))));
+        script.discardReplica(joins, move.partition());
 
         assertThat(script.put(leads, move.key(), "new", ConsistencyLevel.STRONG))
                 .isInstanceOf(Outcome.Applied.class);

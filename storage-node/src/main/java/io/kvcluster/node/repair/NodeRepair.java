@@ -11,14 +11,14 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
 /** Entry point of the repair package. */
-public final class RepairManager {
+public final class NodeRepair {
     private final RepairContext setup;
     private final List<PartitionRepair> partitions = new ArrayList<>();
     private final List<RepairScheduler> schedulers = new ArrayList<>();
     private final HintWriter hints;
     private final RepairRequestHandler requests;
 
-    public RepairManager(RepairContext setup, RepairEvents events) {
+    public NodeRepair(RepairContext setup, RepairEvents events) {
         this.setup = setup;
         long now = setup.node().clock().nanos();
         long spread = setup.config().startSpread().toNanos();

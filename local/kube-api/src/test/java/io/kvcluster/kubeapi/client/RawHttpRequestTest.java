@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends raw HTTP requests with the headers of kubectl, and of web pages that the server must reject. */
-class CallerTest {
+class RawHttpRequestTest {
     private static final String TABLE =
             "application/json;as=Table;v=v1;g=meta.k8s.io,application/json;as=Table;v=v1beta1;g=meta.k8s.io,application/json";
 
@@ -38,7 +38,7 @@ class CallerTest {
     }
 
     @Test
-    void aPageOfAnotherSiteIsRefused() throws Exception {
+    void rejectsForeignOriginAndHost() throws Exception {
         try (TestApi api = TestApi.start(folder)) {
             assertThat(send(api, "GET /api/v1/pods", host(api), "Origin: http://evil.example"))
                     .startsWith("HTTP/1.1 403")
@@ -50,7 +50,7 @@ class CallerTest {
     }
 
     @Test
-    void aWatchByWebSocketIsAnsweredSoThatClientsFallBack() throws Exception {
+    void declinesWebSocketWatchSoThatClientsFallBack() throws Exception {
         try (TestApi api = TestApi.start(folder)) {
             String answer = send(
                     api,
@@ -76,7 +76,7 @@ class CallerTest {
     }
 
     @Test
-    void kubectlFindsThatTheServerValidates() throws Exception {
+    void openApiAdvertisesFieldValidation() throws Exception {
         try (TestApi api = TestApi.start(folder)) {
             assertThat(send(api, "GET /openapi/v3", host(api))).contains("/openapi/v3/apis/apps/v1");
             assertThat(send(api, "GET /openapi/v3/apis/apps/v1", host(api)))
@@ -87,7 +87,7 @@ class CallerTest {
     }
 
     @Test
-    void protobufIsRefusedWithAWayOut() throws Exception {
+    void rejectsProtobufAndSuggestsAlternative() throws Exception {
         try (TestApi api = TestApi.start(folder)) {
             assertThat(send(
                             api,

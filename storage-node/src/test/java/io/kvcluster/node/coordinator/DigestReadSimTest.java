@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
  * Reads avoid needless value transfers. Replicas return only a digest if the value is large or the coordinator already
  * has it.
  */
-class LargeCopiesSimTest {
+class DigestReadSimTest {
     private static final long MILLIS = 1_000_000;
 
     private final List<Outcome> outcomes = new ArrayList<>();
 
-    private static SimulatedCluster differing(int copies) {
+    private static SimulatedCluster clusterWithDivergentReplicas(int copies) {
         SimulatedCluster cluster = new SimulatedCluster(5, copies, copies, ConflictPolicy.SIBLINGS);
         cluster.lossRate = 0;
         for (SimulatedNode node : cluster.nodes) {
@@ -57,7 +57,7 @@ class LargeCopiesSimTest {
         return (cluster.time.now() - began) / MILLIS;
     }
 
-    private static boolean wantsValues(PeerMessage question) {
+    private static boolean isValueFetch(PeerMessage question) {
         return question.hasReadRequest() && !question.getReadRequest().getDigestOnly();
     }
 
@@ -72,12 +72,12 @@ class LargeCopiesSimTest {
     }
 
     @Test
-    void whoRefusesItsValuesOnceIsAskedAgainWhenNobodyElseCanTell() {
-        SimulatedCluster cluster = differing(3);
+    void retriesARefusedFetchIfNoOtherReplicaIsAvailable() {
+        SimulatedCluster cluster = clusterWithDivergentReplicas(3);
         cluster.nodes.get(2).cutOff = true;
         TreeSet<Long> asked = new TreeSet<>(); // a set, because a message may be duplicated
-        cluster.answers = (from, question, answer) -> {
-            if (wantsValues(question)) {
+        cluster.responseInterceptor = (from, question, answer) -> {
+            if (isValueFetch(question)) {
                 asked.add(question.getId());
                 return question.getId() == asked.first() ? overloaded(answer) : answer;
             }
@@ -93,9 +93,10 @@ class LargeCopiesSimTest {
     }
 
     @Test
-    void whoNeverGivesItsValuesIsDoneWithout() {
-        SimulatedCluster cluster = differing(3);
-        cluster.answers = (from, question, answer) -> wantsValues(question) && from.number == 1 ? null : answer;
+    void skipsAReplicaThatNeverReturnsItsValues() {
+        SimulatedCluster cluster = clusterWithDivergentReplicas(3);
+        cluster.responseInterceptor =
+                (from, question, answer) -> isValueFetch(question) && from.number == 1 ? null : answer;
         long millis = read(cluster, 5_000);
         assertThat(outcomes)
                 .first()
@@ -105,12 +106,12 @@ class LargeCopiesSimTest {
     }
 
     @Test
-    void valuesThatTwoReplicasShareTravelOnce() {
-        SimulatedCluster cluster = differing(5);
+    void fetchesIdenticalValuesOnlyOnce() {
+        SimulatedCluster cluster = clusterWithDivergentReplicas(5);
         read(cluster, 5_000); // afterwards at least three replicas are equal
         int[] asked = {0};
-        cluster.answers = (from, question, answer) -> {
-            asked[0] += wantsValues(question) ? 1 : 0;
+        cluster.responseInterceptor = (from, question, answer) -> {
+            asked[0] += isValueFetch(question) ? 1 : 0;
             return answer;
         };
         outcomes.clear();
@@ -122,18 +123,19 @@ class LargeCopiesSimTest {
     }
 
     @Test
-    void sevenCopiesThatTakeNothingAreTriedAgainInRoundsThatDoNotMultiply() {
-        SimulatedCluster cluster = differing(7);
-        cluster.answers = (from, question, answer) -> question.hasWriteRequest() ? overloaded(answer) : answer;
-        int before = cluster.questions;
+    void writeBackRetriesStayBoundedWhenSevenReplicasRefuse() {
+        SimulatedCluster cluster = clusterWithDivergentReplicas(7);
+        cluster.responseInterceptor =
+                (from, question, answer) -> question.hasWriteRequest() ? overloaded(answer) : answer;
+        int before = cluster.requestsSent;
         read(cluster, 600);
         assertThat(outcomes).first().isInstanceOf(Outcome.Unknown.class);
         // six read requests, a few value fetches, and six write-backs in each of four rounds
-        assertThat(cluster.questions - before).isLessThan(50);
+        assertThat(cluster.requestsSent - before).isLessThan(50);
     }
 
     @Test
-    void whatTheCoordinatorHasItselfDoesNotTravel() {
+    void doesNotTransferValuesThatTheCoordinatorHas() {
         SimulatedCluster cluster = new SimulatedCluster(5, 3, 3, ConflictPolicy.SIBLINGS);
         cluster.lossRate = 0;
         List<Outcome> written = new ArrayList<>();
@@ -148,7 +150,7 @@ class LargeCopiesSimTest {
                 written::add);
         cluster.time.runUntil(() -> !written.isEmpty());
         List<PeerMessage> answers = new ArrayList<>();
-        cluster.answers = (from, question, answer) -> {
+        cluster.responseInterceptor = (from, question, answer) -> {
             answers.add(answer);
             return answer;
         };

@@ -13,11 +13,11 @@ import io.kvcluster.raft.Term;
 import org.jspecify.annotations.Nullable;
 
 /** Receives a node's telemetry events and turns them into trace lines, marks and violations. */
-final class Hears implements StoreListener, OperationEvents, ReplicaEvents, RepairEvents, GroupEvents {
+final class SimNodeListener implements StoreListener, OperationEvents, ReplicaEvents, RepairEvents, GroupEvents {
     private final SimCluster cluster;
     private final SimMachine machine;
 
-    Hears(SimCluster cluster, SimMachine machine) {
+    SimNodeListener(SimCluster cluster, SimMachine machine) {
         this.cluster = cluster;
         this.machine = machine;
     }
@@ -32,14 +32,14 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
 
     @Override
     public void onFsync(int records, long nanos) {
-        cluster.trace.say(machine.name, () -> "has " + records + " record(s) durable");
+        cluster.trace.log(machine.name, () -> "has " + records + " record(s) durable");
     }
 
     // --- Raft groups
 
     @Override
     public void leaderChanged(int partition, @Nullable String leader, Term term) {
-        cluster.trace.say(machine.name, () -> "partition " + partition + " is led by " + leader + " in term " + term);
+        cluster.trace.log(machine.name, () -> "partition " + partition + " is led by " + leader + " in term " + term);
         NodeCore core = machine.core();
         if (core != null && core.store().identity().storeIdText().equals(leader)) {
             cluster.possibleLeaders.elected(machine.name, partition);
@@ -54,7 +54,7 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
 
     @Override
     public void stateTransferStarted(int partition) {
-        cluster.trace.say(machine.name, () -> "partition " + partition + " needs records instead of entries");
+        cluster.trace.log(machine.name, () -> "partition " + partition + " needs records instead of entries");
         cluster.reached(Mark.RECORDS_INSTEAD_OF_ENTRIES);
     }
 
@@ -81,7 +81,7 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
 
     @Override
     public void failed(Failure why) {
-        cluster.trace.say(machine.name, () -> "has no result of the resolver: " + why);
+        cluster.trace.log(machine.name, () -> "has no result of the resolver: " + why);
         cluster.reached(Mark.RESOLVER_FAILED);
     }
 
@@ -107,13 +107,13 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
 
     @Override
     public void dotReused() {
-        cluster.bug(machine.name + " has seen one dot with two values");
+        cluster.reportViolation(machine.name + " has seen one dot with two values");
     }
 
     @Override
     public void checksumFailed() {
         if (!machine.lostData) {
-            cluster.bug(machine.name + " has read a damaged record although nothing was damaged");
+            cluster.reportViolation(machine.name + " has read a damaged record although nothing was damaged");
         }
     }
 
@@ -121,25 +121,25 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
 
     @Override
     public void hintStored() {
-        cluster.trace.say(machine.name, () -> "keeps a hint");
+        cluster.trace.log(machine.name, () -> "keeps a hint");
         cluster.reached(Mark.HINT_KEPT);
     }
 
     @Override
     public void hintReplayed() {
-        cluster.trace.say(machine.name, () -> "has given a hint to its target");
+        cluster.trace.log(machine.name, () -> "has given a hint to its target");
         cluster.reached(Mark.HINT_GIVEN);
     }
 
     @Override
     public void hintDropped() {
-        cluster.trace.say(machine.name, () -> "gives a hint up");
+        cluster.trace.log(machine.name, () -> "gives a hint up");
         cluster.reached(Mark.HINT_GIVEN_UP);
     }
 
     @Override
     public void sessionEnded(SessionOutcome end) {
-        cluster.trace.say(machine.name, () -> "ends an exchange: " + end);
+        cluster.trace.log(machine.name, () -> "ends an exchange: " + end);
         cluster.reached(
                 switch (end) {
                     case EQUAL -> Mark.EXCHANGE_FOUND_EQUAL;
@@ -150,7 +150,7 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
 
     @Override
     public void keyRepaired() {
-        cluster.trace.say(machine.name, () -> "repairs a key");
+        cluster.trace.log(machine.name, () -> "repairs a key");
     }
 
     @Override
@@ -161,7 +161,7 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
 
     @Override
     public void tombstonesCollected(int keys) {
-        cluster.trace.say(machine.name, () -> "collects the tombstones of " + keys + " key(s)");
+        cluster.trace.log(machine.name, () -> "collects the tombstones of " + keys + " key(s)");
         cluster.reached(cluster.isUnderLoad() ? Mark.TOMBSTONE_COLLECTED_UNDER_LOAD : Mark.TOMBSTONE_COLLECTED);
     }
 
@@ -172,22 +172,23 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
                 .count();
         // A joining store copies from a read quorum. That may be all replicas, in which case one lost disk justifies
         // the report.
-        if (lost < (machine.copies ? 1 : 2)) {
-            cluster.bug(machine.name + " reports possible loss although the disks of all others were sound");
+        if (lost < (machine.receivesMoves ? 1 : 2)) {
+            cluster.reportViolation(
+                    machine.name + " reports possible loss although the disks of all others were sound");
         }
     }
 
     @Override
     public void damagedRecordLost() {
-        cluster.trace.say(machine.name, () -> "gives up a damaged record that nobody else has");
+        cluster.trace.log(machine.name, () -> "gives up a damaged record that nobody else has");
         if (!machine.lostData) {
-            cluster.bug(machine.name + " gives up a record although its disk was sound");
+            cluster.reportViolation(machine.name + " gives up a record although its disk was sound");
         }
     }
 
     @Override
     public void corruptRecordRepaired() {
-        cluster.trace.say(machine.name, () -> "has repaired a damaged record");
+        cluster.trace.log(machine.name, () -> "has repaired a damaged record");
         cluster.reached(Mark.DAMAGED_RECORD_REPAIRED);
     }
 }

@@ -14,7 +14,7 @@ import java.util.Set;
  * Observes every frame that reaches a machine. It writes trace lines, records marks and checks that replicas refuse
  * stale epochs.
  */
-final class Wire {
+final class FrameObserver {
     private final SimCluster cluster;
 
     /** Requests whose epoch the receiving replica already knew to be stale. None of them may succeed. */
@@ -22,24 +22,24 @@ final class Wire {
 
     private record Stale(long link, String asker, long id) {}
 
-    Wire(SimCluster cluster) {
+    FrameObserver(SimCluster cluster) {
         this.cluster = cluster;
     }
 
-    void arrives(long link, String from, String to, PeerFrame frame) {
+    void onFrame(long link, String from, String to, PeerFrame frame) {
         for (PeerMessage message : frame.getMessagesList()) {
             if (message.getRefusalValue() != 0) {
-                answer(link, from, to, message, message.getRefusal());
+                response(link, from, to, message, message.getRefusal());
                 continue;
             }
             switch (message.getBodyCase()) {
                 case VERSION_QUESTION, READ_REQUEST, WRITE_REQUEST -> request(link, from, to, message);
                 case VERSION_ANSWER ->
-                    answer(link, from, to, message, message.getVersionAnswer().getStatus());
+                    response(link, from, to, message, message.getVersionAnswer().getStatus());
                 case WRITE_ANSWER ->
-                    answer(link, from, to, message, message.getWriteAnswer().getStatus());
+                    response(link, from, to, message, message.getWriteAnswer().getStatus());
                 case READ_ANSWER -> {
-                    answer(link, from, to, message, message.getReadAnswer().getStatus());
+                    response(link, from, to, message, message.getReadAnswer().getStatus());
                     cluster.reachedIf(
                             message.getReadAnswer().getExists()
                                     && message.getReadAnswer().getRecord().isEmpty(),
@@ -64,12 +64,12 @@ final class Wire {
                 cluster.possibleLeaders.askedForVotes(from, message.getPartition());
             }
         } catch (InvalidProtocolBufferException bad) {
-            cluster.bug(from + " sent an unreadable Raft message:", bad);
+            cluster.reportViolation(from + " sent an unreadable Raft message:", bad);
         }
     }
 
     private void ring(String from, String to, long epoch) {
-        cluster.trace.say(to, () -> "is shown the ring of epoch " + epoch + " by " + from);
+        cluster.trace.log(to, () -> "is shown the ring of epoch " + epoch + " by " + from);
         NodeCore core = cluster.machine(to).core();
         Ring ring = core == null ? null : core.keeper().current();
         cluster.reachedIf(core != null && (ring == null || ring.epoch() < epoch), Mark.RING_FROM_PEER);
@@ -77,7 +77,7 @@ final class Wire {
 
     private void request(long link, String from, String to, PeerMessage message) {
         int partition = message.getPartition();
-        cluster.trace.say(
+        cluster.trace.log(
                 to,
                 () -> "hears " + verb(message) + " #" + message.getId() + " of partition " + partition + " epoch "
                         + message.getEpoch() + " from " + from);
@@ -92,13 +92,13 @@ final class Wire {
         }
     }
 
-    private void answer(long link, String from, String to, PeerMessage message, PeerStatus status) {
-        cluster.trace.say(to, () -> "hears " + verb(message) + " #" + message.getId() + " " + status + " from " + from);
+    private void response(long link, String from, String to, PeerMessage message, PeerStatus status) {
+        cluster.trace.log(to, () -> "hears " + verb(message) + " #" + message.getId() + " " + status + " from " + from);
         cluster.reachedIf(status == PeerStatus.PEER_WRONG_EPOCH, Mark.STALE_EPOCH_REFUSED);
         cluster.reachedIf(status == PeerStatus.PEER_BELOW_WATERMARK, Mark.WRITE_BELOW_PROMISE);
         cluster.reachedIf(status == PeerStatus.PEER_CANNOT_SAY, Mark.REPLICA_CANNOT_SAY);
         if (stale.remove(new Stale(link, to, message.getId())) && status == PeerStatus.OK) {
-            cluster.bug(from + " answered request " + message.getId() + " of " + to
+            cluster.reportViolation(from + " answered request " + message.getId() + " of " + to
                     + " with OK although it knew that the request's epoch was too old for the partition");
         }
     }

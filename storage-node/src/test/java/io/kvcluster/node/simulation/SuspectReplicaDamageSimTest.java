@@ -7,14 +7,14 @@ import io.kvcluster.node.command.Key;
 import org.junit.jupiter.api.Test;
 
 /** One disk is damaged twice: a replica is suspect, and it has an unreadable record that exists on no other replica. */
-class DoubtfulDamageSimTest {
+class SuspectReplicaDamageSimTest {
     /**
      * The unreadable record must not block the replica's repair. Afterwards it is discarded like any other irreparable
      * record.
      */
     @Test
-    void itsDoubtEndsAndThenTheRecordIsGivenUp() {
-        SimPlan.Upkeep eager = new SimPlan.Upkeep(200, 1_000, 3 * 3_600_000, 100);
+    void repairsTheReplicaAndThenDiscardsTheUnreadableRecord() {
+        SimPlan.RepairPlan eager = new SimPlan.RepairPlan(200, 1_000, 3 * 3_600_000, 100);
         MoveScript script = new MoveScript(3, 3, 2, 2, eager, MoveFault.NONE);
         SimMachine damaged = script.cluster.machines.getFirst();
         SimMachine other = script.cluster.machines.getLast();
@@ -25,12 +25,12 @@ class DoubtfulDamageSimTest {
         damaged.boot();
         script.await("the node has restarted", () -> script.ring().equals(damaged.ring()));
         script.damage(damaged, "damaged");
-        script.doubt(damaged, partition);
+        script.markSuspect(damaged, partition);
 
         script.heal();
 
         script.awaitSettled();
-        script.awaitHeld(damaged, key, false);
+        script.awaitStored(damaged, key, false);
         assertThat(script.get(other, key, ConsistencyLevel.ALL)).isEmpty();
     }
 }

@@ -15,21 +15,21 @@ import org.junit.jupiter.api.Test;
  * A response to a fence request arrives after leadership has moved away and back. The simulations rarely produce this
  * sequence.
  */
-class TakeoverAcrossTermsTest {
+class PromotionAcrossTermsTest {
     @Test
-    void aTakeoverOfAnEarlierTermIsAbandoned() {
-        assertThat(valueAfterALateAnswer(GroupSettings.DEFAULT)).containsExactly("new");
+    void aPromotionOfAnEarlierTermIsAbandoned() {
+        assertThat(valueAfterALateResponse(GroupSettings.DEFAULT)).containsExactly("new");
     }
 
     @Test
-    void withoutTheRuleItRestoresAnOldValue() {
-        assertThat(PlantedFault.PROMOTE_ACROSS_TERMS.apply(() -> valueAfterALateAnswer(GroupSettings.DEFAULT)))
+    void promotingAcrossTermsRestoresAnOldValue() {
+        assertThat(PlantedFault.PROMOTE_ACROSS_TERMS.apply(() -> valueAfterALateResponse(GroupSettings.DEFAULT)))
                 .containsExactly("old");
     }
 
-    private static List<String> valueAfterALateAnswer(GroupSettings settings) {
+    private static List<String> valueAfterALateResponse(GroupSettings settings) {
         // With these quorums a key promotion waits for all three replicas.
-        StrongScript strong = StrongScript.leaderless(3, 1, 3, NodeSetup.USUAL.with(settings));
+        StrongScript strong = StrongScript.leaderless(3, 1, 3, NodeSetup.DEFAULT.with(settings));
         MoveScript script = strong.script;
         SimMachine first = strong.leader();
         SimMachine second = strong.followers().getFirst();
@@ -39,17 +39,17 @@ class TakeoverAcrossTermsTest {
 
         script.cluster.network.slow(slow.name, first.name, 350_000_000);
         first.submit(MoveScript.conditionalPut(first, strong.key, "never written", 42), _ -> {});
-        strong.pass(10);
-        script.await("the transfer ends", handOver(strong, first, second)::get);
+        strong.runForMillis(10);
+        script.await("the transfer ends", transferLeadership(strong, first, second)::get);
         applied(script.put(second, strong.key, "new", ConsistencyLevel.STRONG));
 
-        handOver(strong, second, first);
-        strong.pass(1_000);
+        transferLeadership(strong, second, first);
+        strong.runForMillis(1_000);
 
         return strong.get(strong.key);
     }
 
-    private static AtomicBoolean handOver(StrongScript strong, SimMachine from, SimMachine to) {
+    private static AtomicBoolean transferLeadership(StrongScript strong, SimMachine from, SimMachine to) {
         AtomicBoolean done = new AtomicBoolean();
         core(from).groups().transferLeadership(() -> done.set(true));
         strong.script.await(to.name + " leads", () -> to.leads(StrongScript.PARTITION));

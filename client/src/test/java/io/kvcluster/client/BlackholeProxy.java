@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A TCP proxy that can start discarding the traffic of its open connections without closing them. */
-final class ForgetfulProxy implements AutoCloseable {
-    private final ServerSocket door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+final class BlackholeProxy implements AutoCloseable {
+    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Flow> flows = new CopyOnWriteArrayList<>();
     private final Address server;
 
-    ForgetfulProxy(Address server) throws IOException {
+    BlackholeProxy(Address server) throws IOException {
         this.server = server;
         Thread.ofVirtual().start(this::accept);
     }
 
     Address address() {
-        return new Address(door.getInetAddress().getHostAddress(), door.getLocalPort());
+        return new Address(listener.getInetAddress().getHostAddress(), listener.getLocalPort());
     }
 
     /** Returns the number of connections accepted so far. */
@@ -29,17 +29,17 @@ final class ForgetfulProxy implements AutoCloseable {
         return flows.size();
     }
 
-    void forget() {
-        flows.forEach(flow -> flow.forgotten = true);
+    void blackholeOpenConnections() {
+        flows.forEach(flow -> flow.blackholed = true);
     }
 
     private void accept() {
         try {
             while (true) {
-                Flow flow = new Flow(door.accept(), new Socket(server.host(), server.port()));
+                Flow flow = new Flow(listener.accept(), new Socket(server.host(), server.port()));
                 flows.add(flow);
-                Thread.ofVirtual().start(() -> flow.carry(flow.client, flow.node));
-                Thread.ofVirtual().start(() -> flow.carry(flow.node, flow.client));
+                Thread.ofVirtual().start(() -> flow.forward(flow.client, flow.node));
+                Thread.ofVirtual().start(() -> flow.forward(flow.node, flow.client));
             }
         } catch (IOException closed) {
             // The test has closed the proxy.
@@ -49,19 +49,19 @@ final class ForgetfulProxy implements AutoCloseable {
     private static final class Flow {
         private final Socket client;
         private final Socket node;
-        private volatile boolean forgotten;
+        private volatile boolean blackholed;
 
         Flow(Socket client, Socket node) {
             this.client = client;
             this.node = node;
         }
 
-        void carry(Socket from, Socket to) {
+        void forward(Socket from, Socket to) {
             byte[] bytes = new byte[8192];
             try (InputStream in = from.getInputStream();
                     OutputStream out = to.getOutputStream()) {
                 for (int read = in.read(bytes); read >= 0; read = in.read(bytes)) {
-                    if (!forgotten) {
+                    if (!blackholed) {
                         out.write(bytes, 0, read);
                     }
                 }
@@ -73,7 +73,7 @@ final class ForgetfulProxy implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        door.close();
+        listener.close();
         for (Flow flow : flows) {
             flow.client.close();
             flow.node.close();

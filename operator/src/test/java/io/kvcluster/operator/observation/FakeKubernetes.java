@@ -54,14 +54,14 @@ import org.jspecify.annotations.Nullable;
  * An in-memory cluster for tests. A test starts from one of the factory methods and changes parts of the state.
  * Observations are made by the production {@link Observer}.
  */
-public final class World implements ResourceReader {
+public final class FakeKubernetes implements ResourceReader {
     public static final String IMAGE = "node:1";
     public static final String CLUSTER_ID = "11111111-2222-4333-8444-555555555555";
     public static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
 
     private final KvCluster cluster = new KvCluster();
     private final FakeNodeAdmin nodes = new FakeNodeAdmin();
-    private final FakeSite site = new FakeSite();
+    private final FakeKubernetesLookup lookup = new FakeKubernetesLookup();
     private final Map<String, Pod> pods = new LinkedHashMap<>();
     private final Map<String, ReportBuilder> reports = new HashMap<>();
     private final Map<String, PersistentVolumeClaim> claims = new LinkedHashMap<>();
@@ -70,7 +70,7 @@ public final class World implements ResourceReader {
     private @Nullable ConfigMap ringMap;
     private Instant now = NOW;
 
-    private World(String spec) {
+    private FakeKubernetes(String spec) {
         cluster.getMetadata().setName("demo");
         cluster.getMetadata().setNamespace("ns");
         cluster.getMetadata().setUid("cluster-uid");
@@ -79,13 +79,13 @@ public final class World implements ResourceReader {
     }
 
     /** Returns a cluster in which only the KvCluster exists. */
-    public static World justApplied(String spec) {
-        return new World(spec);
+    public static FakeKubernetes justApplied(String spec) {
+        return new FakeKubernetes(spec);
     }
 
     /** Returns a cluster in which all objects exist and every pod waits for its first ring. */
-    public static World started(String spec) {
-        World world = new World(spec);
+    public static FakeKubernetes started(String spec) {
+        FakeKubernetes world = new FakeKubernetes(spec);
         world.objectsAsDesired();
         for (String pod : world.expectedPods()) {
             world.startPod(pod, NodeStatefulSet.podHash(world.cluster.getSpec()));
@@ -95,8 +95,8 @@ public final class World implements ResourceReader {
     }
 
     /** Returns a cluster that serves with its first ring, which all nodes have acknowledged. */
-    public static World settled(String spec) {
-        World world = started(spec);
+    public static FakeKubernetes settled(String spec) {
+        FakeKubernetes world = started(spec);
         world.writeRing(world.firstRing());
         world.serveAll();
         world.acknowledgeAll();
@@ -113,12 +113,12 @@ public final class World implements ResourceReader {
     }
 
     public Observation observe() {
-        return new Observer(nodes, site, () -> now).observe(cluster, SpecRules.effectiveSpec(cluster), this);
+        return new Observer(nodes, lookup, () -> now).observe(cluster, SpecRules.effectiveSpec(cluster), this);
     }
 
     /** Observes the cluster through the given caches. */
     public Observation observe(ResourceReader caches) {
-        return new Observer(nodes, site, () -> now).observe(cluster, SpecRules.effectiveSpec(cluster), caches);
+        return new Observer(nodes, lookup, () -> now).observe(cluster, SpecRules.effectiveSpec(cluster), caches);
     }
 
     @Override
@@ -152,12 +152,12 @@ public final class World implements ResourceReader {
     // --- state changes
 
     /** Returns the fake for Kubernetes objects that the KvCluster does not own. */
-    public FakeSite site() {
-        return site;
+    public FakeKubernetesLookup lookup() {
+        return lookup;
     }
 
     /** Sets the Kubernetes node on which the pod runs. */
-    public World machine(String pod, String node) {
+    public FakeKubernetes scheduleOn(String pod, String node) {
         pods.computeIfPresent(
                 pod,
                 (_, old) -> new PodBuilder(old)
@@ -169,27 +169,27 @@ public final class World implements ResourceReader {
     }
 
     /** Edits the Pod object. */
-    public World pod(String pod, UnaryOperator<Pod> edit) {
+    public FakeKubernetes pod(String pod, UnaryOperator<Pod> edit) {
         pods.computeIfPresent(pod, (_, old) -> edit.apply(old));
         return this;
     }
 
-    public World withSpec(String yaml) {
+    public FakeKubernetes withSpec(String yaml) {
         cluster.setSpec(spec(yaml));
         cluster.getMetadata().setGeneration(cluster.getMetadata().getGeneration() + 1);
         return this;
     }
 
-    public World rememberSpec() {
+    public FakeKubernetes rememberSpec() {
         return rememberSpec(Serialization.asJson(cluster.getSpec()));
     }
 
-    public World rememberSpec(String json) {
+    public FakeKubernetes rememberSpec(String json) {
         return annotate(Labels.LAST_VALID_SPEC, json);
     }
 
     /** Annotates the KvCluster. */
-    public World annotate(String annotation, String value) {
+    public FakeKubernetes annotate(String annotation, String value) {
         Map<String, String> annotations = new HashMap<>();
         if (cluster.getMetadata().getAnnotations() != null) {
             annotations.putAll(cluster.getMetadata().getAnnotations());
@@ -199,18 +199,18 @@ public final class World implements ResourceReader {
         return this;
     }
 
-    public World withStatus(KvClusterStatus status) {
+    public FakeKubernetes withStatus(KvClusterStatus status) {
         cluster.setStatus(status);
         return this;
     }
 
-    public World later(Instant instant) {
+    public FakeKubernetes setTime(Instant instant) {
         now = instant;
         return this;
     }
 
     /** Recreates the StatefulSets and supporting objects from the current spec. Pods are unchanged. */
-    public World objectsAsDesired() {
+    public FakeKubernetes objectsAsDesired() {
         objects.clear();
         objects.add(ObjectDiff.withHash(NodeServiceAccount.desired(cluster)));
         objects.add(ObjectDiff.withHash(NodesService.desired(cluster)));
@@ -233,47 +233,47 @@ public final class World implements ResourceReader {
         return this;
     }
 
-    public World without(Class<? extends HasMetadata> kind) {
+    public FakeKubernetes without(Class<? extends HasMetadata> kind) {
         objects.removeIf(kind::isInstance);
         return this;
     }
 
-    public <T extends HasMetadata> World edit(Class<T> kind, UnaryOperator<T> edit) {
+    public <T extends HasMetadata> FakeKubernetes edit(Class<T> kind, UnaryOperator<T> edit) {
         objects.replaceAll(object -> kind.isInstance(object) ? edit.apply(kind.cast(object)) : object);
         return this;
     }
 
-    public World ringMap(ConfigMap map) {
+    public FakeKubernetes ringMap(ConfigMap map) {
         ringMap = map;
         return this;
     }
 
-    public World withoutRingMap() {
+    public FakeKubernetes withoutRingMap() {
         ringMap = null;
         return this;
     }
 
-    public World emptyRingMap() {
+    public FakeKubernetes emptyRingMap() {
         ringMap = RingConfigMap.skeleton(cluster);
         return this;
     }
 
-    public World writeRing(Ring ring) {
+    public FakeKubernetes writeRing(Ring ring) {
         return ringText(RingJson.write(ring.table()));
     }
 
-    public World ringText(String json) {
+    public FakeKubernetes ringText(String json) {
         ringMap = RingConfigMap.withRing(RingConfigMap.skeleton(cluster), json);
         return this;
     }
 
-    public World podGone(String pod) {
+    public FakeKubernetes podGone(String pod) {
         pods.remove(pod);
         reports.remove(pod);
         return this;
     }
 
-    public World podLeaving(String pod) {
+    public FakeKubernetes podTerminating(String pod) {
         pods.computeIfPresent(
                 pod,
                 (_, old) -> new PodBuilder(old)
@@ -284,7 +284,7 @@ public final class World implements ResourceReader {
         return this;
     }
 
-    public World podHash(String pod, String hash) {
+    public FakeKubernetes podHash(String pod, String hash) {
         pods.computeIfPresent(
                 pod,
                 (_, old) -> new PodBuilder(old)
@@ -296,7 +296,7 @@ public final class World implements ResourceReader {
     }
 
     /** Sets the pod's controller revision and the update revision of the StatefulSets. */
-    public World revisions(String pod, String ofPod, String ofNow) {
+    public FakeKubernetes revisions(String pod, String ofPod, String ofNow) {
         pods.computeIfPresent(
                 pod,
                 (_, old) -> new PodBuilder(old)
@@ -313,7 +313,7 @@ public final class World implements ResourceReader {
                         .build());
     }
 
-    public World notReady(String pod) {
+    public FakeKubernetes notReady(String pod) {
         pods.computeIfPresent(
                 pod,
                 (_, old) -> new PodBuilder(old)
@@ -325,13 +325,13 @@ public final class World implements ResourceReader {
     }
 
     /** Makes the pod unready and unreachable for the operator. */
-    public World dead(String pod) {
+    public FakeKubernetes dead(String pod) {
         notReady(pod);
         return liveness(pod, Liveness.DOWN);
     }
 
     /** Simulates a pod that cannot be scheduled or cannot pull its image, so no process runs. */
-    public World pending(String pod) {
+    public FakeKubernetes pending(String pod) {
         pods.computeIfPresent(
                 pod,
                 (_, old) -> new PodBuilder(old)
@@ -343,73 +343,73 @@ public final class World implements ResourceReader {
         return dead(pod);
     }
 
-    public World liveness(String pod, Liveness liveness) {
+    public FakeKubernetes liveness(String pod, Liveness liveness) {
         nodes.liveness(uid(pod), liveness);
         return this;
     }
 
-    public World phase(String pod, Phase phase) {
+    public FakeKubernetes phase(String pod, Phase phase) {
         return edit(pod, told -> told.phase = phase);
     }
 
-    public World load(String pod, Load load) {
+    public FakeKubernetes load(String pod, Load load) {
         return edit(pod, told -> told.load = load);
     }
 
-    public World clockOutOfStep(String pod) {
-        return edit(pod, told -> told.clockOutOfStep = true);
+    public FakeKubernetes clockSkewed(String pod) {
+        return edit(pod, told -> told.clockSkewed = true);
     }
 
-    public World store(String pod, String storeId) {
+    public FakeKubernetes store(String pod, String storeId) {
         waitsForRing(pod);
         return edit(pod, told -> told.storeId = storeId);
     }
 
     /** Makes all peers report the pod as unreachable. */
-    public World unheard(String pod) {
+    public FakeKubernetes unreachableFromPeers(String pod) {
         String storeId = storeId(pod);
         List.copyOf(reports.keySet()).forEach(other -> edit(other, told -> told.peers.replace(storeId, false)));
         return this;
     }
 
-    public World usesRing(String pod, Ring ring) {
-        return usesUnreadableRing(pod, ring).gives(pod, ring);
+    public FakeKubernetes usesRing(String pod, Ring ring) {
+        return usesUnreadableRing(pod, ring).returnsRingOnFetch(pod, ring);
     }
 
     /** Sets the ring that the node returns when it is fetched, regardless of its report. */
-    public World gives(String pod, Ring ring) {
+    public FakeKubernetes returnsRingOnFetch(String pod, Ring ring) {
         nodes.ring(uid(pod), new RingCheck.Valid(ring));
         return this;
     }
 
     /** Reports the ring without making it available to fetch. */
-    public World usesUnreadableRing(String pod, Ring ring) {
+    public FakeKubernetes usesUnreadableRing(String pod, Ring ring) {
         return report(pod, Phase.SERVING, ring.clusterId(), ring.epoch(), ring.hash());
     }
 
-    public World usesFork(String pod) {
+    public FakeKubernetes usesFork(String pod) {
         Ring ring = ring();
         return report(pod, Phase.SERVING, ring.clusterId(), ring.epoch(), "f".repeat(64));
     }
 
-    public World waitsForRing(String pod) {
+    public FakeKubernetes waitsForRing(String pod) {
         return report(pod, Phase.WAITING_FOR_RING, "", 0, "");
     }
 
     /** Changes a pod's report. */
-    public World edit(String pod, Consumer<ReportBuilder> edit) {
+    public FakeKubernetes edit(String pod, Consumer<ReportBuilder> edit) {
         ReportBuilder told = Objects.requireNonNull(reports.get(pod), pod);
         edit.accept(told);
         nodes.report(uid(pod), told.report());
         return this;
     }
 
-    public World forgetAcknowledgement(String pod) {
-        nodes.acknowledgedNothing(uid(pod));
+    public FakeKubernetes forgetAcknowledgement(String pod) {
+        nodes.clearAcknowledgement(uid(pod));
         return this;
     }
 
-    public World address(String pod, String ip) {
+    public FakeKubernetes address(String pod, String ip) {
         pods.computeIfPresent(
                 pod,
                 (_, old) -> new PodBuilder(old)
@@ -420,12 +420,12 @@ public final class World implements ResourceReader {
         return this;
     }
 
-    public World claim(String pod, UnaryOperator<PersistentVolumeClaim> edit) {
+    public FakeKubernetes claim(String pod, UnaryOperator<PersistentVolumeClaim> edit) {
         claims.computeIfPresent(Names.claim(pod), (_, claim) -> edit.apply(claim));
         return this;
     }
 
-    public World claimLabel(String pod, String key, String value) {
+    public FakeKubernetes claimLabel(String pod, String key, String value) {
         return claim(
                 pod,
                 claim -> new PersistentVolumeClaimBuilder(claim)
@@ -436,12 +436,12 @@ public final class World implements ResourceReader {
     }
 
     /** Adds a PVC that an earlier cluster of the same name left behind, without a pod. */
-    public World retainedClaim(String pod, String zone) {
+    public FakeKubernetes retainedClaim(String pod, String zone) {
         putClaim(pod, zone);
         return claimLabel(pod, Labels.CLUSTER_ID, CLUSTER_ID);
     }
 
-    public World startPod(String pod, String hash) {
+    public FakeKubernetes startPod(String pod, String hash) {
         String zone = zone(pod);
         pods.put(
                 pod,
@@ -469,7 +469,7 @@ public final class World implements ResourceReader {
         return this;
     }
 
-    public World podLabels(String pod, Map<String, String> labels) {
+    public FakeKubernetes podLabels(String pod, Map<String, String> labels) {
         pods.computeIfPresent(
                 pod,
                 (_, old) -> new PodBuilder(old)
@@ -481,14 +481,14 @@ public final class World implements ResourceReader {
     }
 
     /** Creates the object, or replaces the one with the same kind and name. */
-    public World put(HasMetadata object) {
+    public FakeKubernetes put(HasMetadata object) {
         objects.removeIf(old -> old.getKind().equals(object.getKind())
                 && old.getMetadata().getName().equals(object.getMetadata().getName()));
         objects.add(object);
         return this;
     }
 
-    public World remove(Class<? extends HasMetadata> kind, String name) {
+    public FakeKubernetes remove(Class<? extends HasMetadata> kind, String name) {
         objects.removeIf(object ->
                 kind.isInstance(object) && object.getMetadata().getName().equals(name));
         return this;
@@ -499,30 +499,30 @@ public final class World implements ResourceReader {
         return Map.copyOf(claims);
     }
 
-    public World claimGone(String pod) {
+    public FakeKubernetes claimGone(String pod) {
         claims.remove(Names.claim(pod));
         return this;
     }
 
     /** Replaces the pod's report with a new one. */
-    public World says(String pod, String storeId, Consumer<ReportBuilder> content) {
+    public FakeKubernetes replaceReport(String pod, String storeId, Consumer<ReportBuilder> content) {
         ReportBuilder told = new ReportBuilder(pod, storeId);
         reports.put(pod, told);
         return edit(pod, content);
     }
 
-    public World serve(String pod) {
+    public FakeKubernetes serve(String pod) {
         Ring ring = ring();
         return report(pod, Phase.SERVING, ring.clusterId(), ring.epoch(), ring.hash());
     }
 
-    public World serveAll() {
+    public FakeKubernetes serveAll() {
         expectedPods().forEach(this::serve);
         return this;
     }
 
-    public World acknowledgeAll() {
-        nodes.acknowledgeWhatIsPushed(observe());
+    public FakeKubernetes acknowledgeAll() {
+        nodes.acknowledgeCurrentRing(observe());
         return this;
     }
 
@@ -569,7 +569,7 @@ public final class World implements ResourceReader {
                 .orElseThrow();
     }
 
-    private World report(String pod, Phase phase, String clusterId, long epoch, String hash) {
+    private FakeKubernetes report(String pod, Phase phase, String clusterId, long epoch, String hash) {
         ReportBuilder told = new ReportBuilder(pod, storeId(pod));
         told.phase = phase;
         told.clusterId = clusterId;

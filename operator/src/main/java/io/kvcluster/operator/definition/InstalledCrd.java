@@ -27,14 +27,14 @@ import org.slf4j.LoggerFactory;
  * Keeps the installed CRD in step with the bundled one. A newer installed CRD is left unchanged: it came from a newer
  * operator, and fields are only ever added.
  */
-public final class CrdManager {
+public final class InstalledCrd {
     public static final String NAME = "kvclusters." + KvCluster.GROUP;
     /** The remedy when the operator is not permitted to update the CRD. */
     public static final String REMEDY =
             "let the operator update it (crd.upgrade=true in the Helm chart), or apply the chart's"
                     + " crds/kvclusters.yaml with kubectl apply --server-side --force-conflicts";
 
-    private static final Logger LOG = LoggerFactory.getLogger(CrdManager.class);
+    private static final Logger LOG = LoggerFactory.getLogger(InstalledCrd.class);
     private static final String REVISION = "kvcluster.io/revision";
     /** Helm 4 prints this name when its CRD conflicts with the installed one, so the name includes the remedy. */
     private static final String MANAGER = "kvcluster-operator_run-helm-with--skip-crds";
@@ -58,7 +58,7 @@ public final class CrdManager {
      */
     private record ServedSchema(Instant at, JsonNode status, List<String> lacking) {}
 
-    public CrdManager(KubernetesClient client, InstantSource clock) {
+    public InstalledCrd(KubernetesClient client, InstantSource clock) {
         this.client = client;
         this.clock = clock;
         this.served = compareWithBundled(schema(bundled));

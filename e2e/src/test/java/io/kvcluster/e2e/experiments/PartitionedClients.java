@@ -17,10 +17,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * Clients on both sides of a network partition that write and read the same few keys, each through the nodes on its
  * side.
  */
-final class BothSides implements AutoCloseable {
+final class PartitionedClients implements AutoCloseable {
     private static final int KEYS = 12;
     private static final long EVERY_MILLIS = 60;
-    private static final String SOON = "&timeout=250ms";
+    private static final String TIMEOUT_PARAMETER = "&timeout=250ms";
 
     private final String prefix;
     private final String level;
@@ -30,10 +30,10 @@ final class BothSides implements AutoCloseable {
     private final Map<String, Long> latest = new ConcurrentHashMap<>();
 
     private final AtomicLong values = new AtomicLong();
-    private final List<RequestSample> asked = Collections.synchronizedList(new ArrayList<>());
+    private final List<RequestSample> samples = Collections.synchronizedList(new ArrayList<>());
     private volatile long cutNanos;
 
-    BothSides(String prefix, String level, NodeClient alone, List<NodeClient> others) {
+    PartitionedClients(String prefix, String level, NodeClient alone, List<NodeClient> others) {
         this.prefix = prefix;
         this.level = level;
         this.nodes = Map.of(RequestSample.Side.ALONE, List.of(alone), RequestSample.Side.OTHERS, others);
@@ -45,7 +45,7 @@ final class BothSides implements AutoCloseable {
     }
 
     /** Records the start of the partition. */
-    void cut() {
+    void markPartitionStart() {
         cutNanos = System.nanoTime();
     }
 
@@ -54,9 +54,9 @@ final class BothSides implements AutoCloseable {
     }
 
     /** Returns the samples in response order, with times in seconds since the partition began. */
-    List<RequestSample> asked() {
+    List<RequestSample> samples() {
         double moved = cutNanos / 1e9;
-        return asked.stream()
+        return samples.stream()
                 .map(one -> new RequestSample(one.side(), one.write(), one.seconds() - moved, one.answer(), one.key()))
                 .toList();
     }
@@ -68,31 +68,31 @@ final class BothSides implements AutoCloseable {
     private void write(RequestSample.Side side) {
         String key = anyKey();
         double began = System.nanoTime() / 1e9;
-        RequestSample.Answer best = RequestSample.Answer.REFUSED;
+        RequestSample.RequestResult best = RequestSample.RequestResult.REFUSED;
         for (NodeClient node : nodes.get(side)) {
-            RequestSample.Answer answer = write(node, key, side + " " + values.incrementAndGet());
+            RequestSample.RequestResult answer = write(node, key, side + " " + values.incrementAndGet());
             best = answer.compareTo(best) < 0 ? answer : best;
-            if (best == RequestSample.Answer.GIVEN) {
+            if (best == RequestSample.RequestResult.GIVEN) {
                 break;
             }
         }
-        asked.add(new RequestSample(side, true, began, best, key));
+        samples.add(new RequestSample(side, true, began, best, key));
     }
 
-    private RequestSample.Answer write(NodeClient node, String key, String value) {
+    private RequestSample.RequestResult write(NodeClient node, String key, String value) {
         try {
-            NodeClient.Answer answer = node.put(key, value, "consistency=" + level + SOON);
+            NodeClient.Response answer = node.put(key, value, "consistency=" + level + TIMEOUT_PARAMETER);
             if (answer.status() == 200) {
                 latest.merge(key, version(answer), (one, other) -> Long.compareUnsigned(one, other) > 0 ? one : other);
-                return RequestSample.Answer.GIVEN;
+                return RequestSample.RequestResult.GIVEN;
             }
-            return answer.status() == 403 ? RequestSample.Answer.FOLLOWER : RequestSample.Answer.REFUSED;
+            return answer.status() == 403 ? RequestSample.RequestResult.FOLLOWER : RequestSample.RequestResult.REFUSED;
         } catch (UncheckedIOException unreachable) {
-            return RequestSample.Answer.REFUSED;
+            return RequestSample.RequestResult.REFUSED;
         }
     }
 
-    private static long version(NodeClient.Answer answer) {
+    private static long version(NodeClient.Response answer) {
         return Long.parseUnsignedLong(answer.json().path("version").asText("0"));
     }
 
@@ -100,19 +100,19 @@ final class BothSides implements AutoCloseable {
         String key = anyKey();
         long before = latest.getOrDefault(key, 0L);
         double began = System.nanoTime() / 1e9;
-        RequestSample.Answer answer = RequestSample.Answer.REFUSED;
+        RequestSample.RequestResult answer = RequestSample.RequestResult.REFUSED;
         try {
-            NodeClient.Answer read = nodes.get(side).getFirst().get(key, "consistency=" + level + SOON);
+            NodeClient.Response read = nodes.get(side).getFirst().get(key, "consistency=" + level + TIMEOUT_PARAMETER);
             if (read.status() == 200 || read.status() == 404) {
                 long seen = read.status() == 200 ? version(read) : 0;
                 answer = Long.compareUnsigned(seen, before) < 0
-                        ? RequestSample.Answer.STALE
-                        : RequestSample.Answer.GIVEN;
+                        ? RequestSample.RequestResult.STALE
+                        : RequestSample.RequestResult.GIVEN;
             }
         } catch (UncheckedIOException unreachable) {
-            answer = RequestSample.Answer.REFUSED;
+            answer = RequestSample.RequestResult.REFUSED;
         }
-        asked.add(new RequestSample(side, false, began, answer, key));
+        samples.add(new RequestSample(side, false, began, answer, key));
     }
 
     @Override

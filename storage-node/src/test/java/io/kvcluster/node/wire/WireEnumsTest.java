@@ -11,9 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the protobuf enums match the enums of the command package. */
-class WireVocabularyTest {
+class WireEnumsTest {
     @Test
-    void reasonsHaveTheSameNamesOnTheWireAndInside() {
+    void protobufAndInternalReasonsHaveTheSameNames() {
         List<String> wire = Arrays.stream(io.kvcluster.proto.kv.Reason.values())
                 .map(Enum::name)
                 .filter(name -> !name.equals("UNRECOGNIZED") && !name.equals("REASON_UNSPECIFIED"))
@@ -22,7 +22,7 @@ class WireVocabularyTest {
     }
 
     @Test
-    void everyReasonComesBackAsItself() {
+    void everyReasonRoundTrips() {
         for (Reason reason : Reason.values()) {
             assertThat(Reasons.decode(Reasons.encode(reason))).isEqualTo(reason);
         }
@@ -34,7 +34,7 @@ class WireVocabularyTest {
     }
 
     @Test
-    void everyLevelComesBackAsItselfByNumberAndByName() {
+    void everyLevelRoundTripsByNumberAndByName() {
         for (ConsistencyLevel level : ConsistencyLevel.values()) {
             Consistency wire = Levels.encode(level);
             assertThat(Levels.decode(wire, wire.getNumber())).isEqualTo(level);
@@ -46,7 +46,7 @@ class WireVocabularyTest {
     }
 
     @Test
-    void aNumberOrNameThatIsNoLevelIsRefusedWithTheListOfLevels() {
+    void anUnknownLevelIsRefusedWithTheListOfLevels() {
         var byNumber =
                 catchThrowableOfType(InvalidRequestException.class, () -> Levels.decode(Consistency.UNRECOGNIZED, 99));
         assertThat(byNumber.error().reason()).isEqualTo(Reason.INVALID_CONSISTENCY);
@@ -56,7 +56,7 @@ class WireVocabularyTest {
     }
 
     @Test
-    void aRefusalShortensAndCleansWhatItRepeats() {
+    void echoedValuesAreTruncatedAndSanitized() {
         assertThat(InvalidRequest.shorten("a\r\nb\u0000\ud800")).isEqualTo("a??b??");
         assertThat(InvalidRequest.shorten("x".repeat(1_000_000)))
                 .hasSize(InvalidRequest.VALUE_CHARACTERS)

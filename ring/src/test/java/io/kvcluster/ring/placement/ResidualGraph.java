@@ -12,7 +12,7 @@ import java.util.TreeMap;
  *
  * <p>Assumes members of equal weight. It uses only the placement rules, not the placement algorithm.
  */
-final class Exchanges {
+final class ResidualGraph {
     private record Arc(int from, int to, int cost) {}
 
     private final List<Arc> arcs = new ArrayList<>();
@@ -21,7 +21,7 @@ final class Exchanges {
     private final int partitions;
     private final int nodes;
 
-    Exchanges(List<Candidate> members, List<List<Integer>> before, List<List<Integer>> after) {
+    ResidualGraph(List<Candidate> members, List<List<Integer>> before, List<List<Integer>> after) {
         this.before = before;
         this.after = after;
         this.partitions = after.size();
@@ -76,7 +76,7 @@ final class Exchanges {
     }
 
     /** Bellman-Ford: distances that still decrease after as many rounds as there are nodes prove a negative cycle. */
-    boolean improve() {
+    boolean hasNegativeCycle() {
         int[] distance = new int[nodes];
         for (int round = 0; round <= nodes; round++) {
             boolean sank = false;

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Records the trace events of an operation as lines of text. */
-record ToldTrace(List<String> told) implements OperationTrace {
+record RecordingOperationTrace(List<String> events) implements OperationTrace {
     static final String CONTEXT = "this trace";
 
     @Override
@@ -17,31 +17,31 @@ record ToldTrace(List<String> told) implements OperationTrace {
 
     @Override
     public void requested(String replica, Step step) {
-        told.add("asked " + replica + " " + step);
+        events.add("asked " + replica + " " + step);
     }
 
     @Override
     public void responded(String replica) {
-        told.add("answered " + replica);
+        events.add("answered " + replica);
     }
 
     @Override
     public void hedged() {
-        told.add("hedged");
+        events.add("hedged");
     }
 
     @Override
     public void repaired(String replica) {
-        told.add("repaired " + replica);
+        events.add("repaired " + replica);
     }
 
     @Override
     public void merged(int siblings) {
-        told.add("merged " + siblings);
+        events.add("merged " + siblings);
     }
 
     @Override
     public void finished(@Nullable ConsistencyLevel level, Outcome outcome) {
-        told.add("finished " + level + " " + outcome.getClass().getSimpleName());
+        events.add("finished " + level + " " + outcome.getClass().getSimpleName());
     }
 }
