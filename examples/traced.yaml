@@ -22,4 +22,4 @@ spec:
             - {name: OTEL_TRACES_SAMPLER, value: parentbased_traceidratio}
             - {name: OTEL_TRACES_SAMPLER_ARG, value: "0.1"}
           resources:
-            limits: {memory: 1Gi} # the tracing agent needs about 130 MB
+            limits: {memory: 1Gi} # leaves room for the tracing agent

@@ -132,8 +132,7 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * Deletes a key. With the conflict policies Siblings and Custom, only the values covered by the context in the
-     * options are removed, so read the key first and pass its context to {@link RequestOptions#after}.
+     * Deletes a key. With the conflict policy Siblings, only the values covered by the context in the options are removed; Custom also removes those that the coordinator stores. Under both, read the key first and pass its context to {@link RequestOptions#after}.
      */
     public WriteOutcome delete(ByteString key, RequestOptions options) {
         return await(deleteAsync(key, options), KvClient::interruptedWrite);

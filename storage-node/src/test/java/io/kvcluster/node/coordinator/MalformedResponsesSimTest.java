@@ -106,8 +106,8 @@ class MalformedResponsesSimTest {
         assertThat(get()).isInstanceOfSatisfying(Outcome.NotApplied.class, refused -> {
             assertThat(refused.reason()).isEqualTo(Reason.NOT_ENOUGH_REPLICAS);
             assertThat(refused.message())
-                    .isEqualTo("2 of 3 replicas must answer a read at level quorum, "
-                            + "and not enough of the 3 that seem to be up did so");
+                    .isEqualTo("2 of 3 replicas must respond to a read at level quorum, "
+                            + "but too few of the 3 that appear to be up did so");
         });
         assertThat(cluster.time.now() - began).isLessThan(1_000 * MILLIS);
     }

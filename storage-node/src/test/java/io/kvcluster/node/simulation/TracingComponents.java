@@ -9,6 +9,7 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.ForwardingRecordStore;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.Store;
+import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.Sibling;
@@ -59,9 +60,15 @@ final class TracingComponents implements NodeComponents {
         return new ForwardingRecordStore(records) {
             @Override
             public void append(
-                    int partition, Key key, byte[] meta, byte[] record, long hlc, Consumer<AppendResult> done) {
+                    int partition,
+                    Key key,
+                    byte[] meta,
+                    byte[] record,
+                    long hlc,
+                    SpacePriority priority,
+                    Consumer<AppendResult> done) {
                 cluster.trace.log(machine.name, () -> "appends " + key + " = " + text(record));
-                records.append(partition, key, meta, record, hlc, result -> {
+                records.append(partition, key, meta, record, hlc, priority, result -> {
                     cluster.trace.log(machine.name, () -> "append of " + key + " ends " + result);
                     done.accept(result);
                 });

@@ -68,7 +68,7 @@ class StoreKillTest {
                         Integer.toString(issuedBelow))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        int killAt = random.nextInt(5) == 0 ? 1 : random.nextInt(MAX_LINES_BEFORE_KILL);
+        int killAt = random.nextInt(5) == 0 ? 1 : 1 + random.nextInt(MAX_LINES_BEFORE_KILL);
         int lines = 0;
         try (BufferedReader out =
                 new BufferedReader(new InputStreamReader(writer.getInputStream(), StandardCharsets.US_ASCII))) {

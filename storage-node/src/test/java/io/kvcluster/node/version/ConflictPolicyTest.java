@@ -30,7 +30,7 @@ class ConflictPolicyTest {
         assertThat(ConflictPolicy.named("Custom")).isSameAs(ConflictPolicy.SIBLINGS);
         assertThatThrownBy(() -> ConflictPolicy.named("siblings"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("conflict policy siblings: LastWriterWins, Siblings or Custom is allowed");
+                .hasMessage("conflict policy is siblings, but must be LastWriterWins, Siblings or Custom");
     }
 
     @ParameterizedTest

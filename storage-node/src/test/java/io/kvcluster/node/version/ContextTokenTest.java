@@ -75,7 +75,7 @@ class ContextTokenTest {
     @Test
     void tooShortAndTooLongTokensAreRefused() {
         assertThat(decode(new byte[21]))
-                .isEqualTo(new ContextToken.Invalid("context has 21 bytes, which is too short to be one"));
+                .isEqualTo(new ContextToken.Invalid("context has 21 bytes, which is too short for a context token"));
         assertThat(decode(new byte[22])).isEqualTo(new ContextToken.Invalid("context is corrupt: checksum mismatch"));
         assertThat(decode(new byte[Limits.CONTEXT_TOKEN_BYTES + 1]))
                 .isEqualTo(new ContextToken.Invalid("context has 16385 bytes, at most 16384 are allowed"));
@@ -98,13 +98,12 @@ class ContextTokenTest {
                 .isInstanceOfSatisfying(
                         ContextToken.Invalid.class,
                         invalid ->
-                                assertThat(invalid.why()).startsWith("context cannot be read: 1 bytes follow the end"));
+                                assertThat(invalid.why()).startsWith("context is malformed: 1 bytes follow the end"));
         assertThat(decode(withValidChecksum(Arrays.copyOf(token, token.length - 1))))
                 .isInstanceOfSatisfying(
                         ContextToken.Invalid.class,
                         invalid -> assertThat(invalid.why())
-                                .startsWith(
-                                        "context cannot be read: number of context entries is 1, but only 16 bytes"));
+                                .startsWith("context is malformed: number of context entries is 1, but only 16 bytes"));
     }
 
     @Test

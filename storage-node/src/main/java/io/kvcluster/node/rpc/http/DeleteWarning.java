@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.node.rpc.ClusterView;
 import java.util.Set;
 
-/** Warns in the response when a delete leaves the existing values of its key in place. */
+/** Warns in the response when a delete may leave the existing values of its key in place. */
 record DeleteWarning(ClusterView cluster) {
     private static final Set<String> KEEP_CONCURRENT_VALUES = Set.of("Siblings", "Custom");
 
@@ -18,7 +18,7 @@ record DeleteWarning(ClusterView cluster) {
         return keepsValues
                 ? result.put(
                         "warning",
-                        "this cluster keeps concurrent values, so a delete without a context leaves existing values in place. Read the key, and send its context with the delete")
+                        "this cluster keeps concurrent values, so a delete without a context may leave existing values in place. Read the key, and send its context with the delete")
                 : result;
     }
 }
