@@ -36,8 +36,8 @@ final class StoredLease {
                 lease.getSpec() != null && holder.equals(lease.getSpec().getHolderIdentity()));
         now.ifPresent(lease -> {
             lease.getSpec().setHolderIdentity("");
-            client.resource(lease)
-                    .update(); // conditional on the resourceVersion, so a concurrent new holder keeps the lease
+            // Conditional on the resourceVersion, so a concurrent new holder keeps the lease.
+            client.resource(lease).update();
         });
         return now.isPresent();
     }

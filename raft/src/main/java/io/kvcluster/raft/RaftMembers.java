@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 public record RaftMembers(long epoch, List<VoterSet> sets, Set<String> learners, long recoveryEpoch) {
     public RaftMembers {
         sets = List.copyOf(sets);
-        learners = Collections.unmodifiableSet(
-                new LinkedHashSet<>(learners)); // a stable order keeps simulations deterministic
+        // A stable order keeps simulations deterministic.
+        learners = Collections.unmodifiableSet(new LinkedHashSet<>(learners));
         if (sets.isEmpty()) {
             throw new IllegalArgumentException("a group needs voters");
         }

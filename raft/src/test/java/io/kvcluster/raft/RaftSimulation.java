@@ -374,9 +374,8 @@ final class RaftSimulation {
     void send(SimReplica from, String to, Message message, List<Long> idsOfEntries) {
         if (cut.contains(from.name + ">" + to)) {
             if (random.nextBoolean()) {
-                after(
-                        random.nextInt(5_000),
-                        () -> deliver(from.name, to, message, idsOfEntries)); // resent on a new link
+                // Resent on a new link.
+                after(random.nextInt(5_000), () -> deliver(from.name, to, message, idsOfEntries));
             }
             return;
         }

@@ -119,8 +119,8 @@ public final class KvMain implements Runnable, BinaryOutput {
         if (requested == null || requested == CommandLine.HelpCommand.class) {
             COMMANDS.forEach(kv::addSubcommand);
         } else {
-            kv.addSubcommand(
-                    args[0], requested); // Registering all subcommands would take longer than most commands run.
+            // Registering all subcommands would take longer than most commands run.
+            kv.addSubcommand(args[0], requested);
         }
         kv.setExpandAtFiles(false); // An argument such as @name is a literal value, not a file.
         kv.setOut(out);

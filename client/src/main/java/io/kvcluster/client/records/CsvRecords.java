@@ -63,9 +63,8 @@ final class CsvRecords implements RecordSource {
                 separator = candidate;
                 header = names;
                 if (text.contains(candidate + " ") && !text.matches(".*" + Pattern.quote("" + candidate) + "[^ ].*")) {
-                    rows
-                            .skipSpacesAfterSeparators(); // The header has a space after each separator, as in "key,
-                                                          // value".
+                    // The header has a space after each separator, as in "key, value".
+                    rows.skipSpacesAfterSeparators();
                 }
             }
         }

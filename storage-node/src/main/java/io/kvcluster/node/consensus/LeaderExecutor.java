@@ -443,11 +443,8 @@ final class LeaderExecutor {
             return;
         }
         if (!promotion.canFinishWith(context.peers()::isLinked)) {
-            context.loop()
-                    .schedule(
-                            RETRY_NANOS,
-                            () -> replica.run(
-                                    waiter.retry())); // a replica is reconnecting, or will soon be marked down
+            // A replica is reconnecting, or will soon be marked down.
+            context.loop().schedule(RETRY_NANOS, () -> replica.run(waiter.retry()));
             return;
         }
         promotions.put(key, new ArrayList<>(List.of(waiter)));

@@ -567,8 +567,8 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         boolean damaged = stateMachine.damaged();
         boolean nothingToLose = !isComplete() && core.last().index() == 0;
         if (damaged ? openedDamaged && nothingToLose : stateMachine.suspect()) {
-            generation =
-                    stateMachine.generation(); // the loss is already accounted for, or it concerns only unsynced writes
+            // The loss is already accounted for, or it concerns only unsynced writes.
+            generation = stateMachine.generation();
         }
         return evicted.isUnreadable() || stateMachine.generation() != generation || (damaged && !openedDamaged);
     }

@@ -132,9 +132,8 @@ final class RecordTransfers {
                 waiting.add(new Work.Pull(java.util.Objects.requireNonNull(theirKey), entry.getBytes(), false));
             } else if (remote.get(remoteIndex).getGreatest() == 0
                     && local.get(localIndex).greatest() > 0) {
-                onLocalOnly(
-                        local.get(localIndex++),
-                        deletedUpTo); // The peer has only a fence for this key, and no version.
+                // The peer has only a fence for this key, and no version.
+                onLocalOnly(local.get(localIndex++), deletedUpTo);
                 remoteIndex++;
             } else {
                 onBothSides(local.get(localIndex++), remote.get(remoteIndex++));

@@ -115,9 +115,8 @@ class GroupRecoveryTest {
         StrongScript strong = written(3, 1);
         SimMachine damaged = strong.followers().getLast();
         strong.script.cut(damaged, strong.script.othersThan(damaged));
-        core(strong.leader())
-                .groups()
-                .transferLeadership(() -> {}); // the successor gets the leader's vote, but not the third
+        // The successor gets the leader's vote, but not the third.
+        core(strong.leader()).groups().transferLeadership(() -> {});
 
         loseUnknownData(strong, List.of(damaged));
 

@@ -39,8 +39,8 @@ class RebuildSimTest {
         script.operator.setDesired(4, 3, 2, 2);
         MoveScript.PausedMove move = script.pauseAfterCopy();
         write(script, move.key(), "before");
-        script.cluster.world.runForMillis(
-                2_000); // the joining replica does not vote, so it receives the entry after the commit
+        // The joining replica does not vote, so it receives the entry after the commit.
+        script.cluster.world.runForMillis(2_000);
 
         recover(script, move.sources());
 

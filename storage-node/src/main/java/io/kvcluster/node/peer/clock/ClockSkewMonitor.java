@@ -147,8 +147,8 @@ public final class ClockSkewMonitor {
         long wallMillis = clock.wallMillis();
         List<Long> offsets = new ArrayList<>(List.of(0L));
         List<Long> timestamps = new ArrayList<>(List.of(hlc.current()));
-        List<Long> startupOffsets =
-                new ArrayList<>(offsets); // Peers with only an HLC sample count as 0: they are not behind.
+        // Peers with only an HLC sample count as 0: they are not behind.
+        List<Long> startupOffsets = new ArrayList<>(offsets);
         int members = 1;
         for (ClockPeer peer : peers) {
             if (peer.isNonMember()) {

@@ -345,8 +345,8 @@ final class LogWriter {
         } else if (onClosed != null && allocator.allocationFailed()) {
             fail(new DiskFullException("cannot write the remaining log entries at shutdown: the disk is full"));
         } else {
-            allocator.setPurpose(
-                    SegmentAllocator.Purpose.DELETES); // the batch was already accepted and blocks all later entries
+            // The batch was already accepted and blocks all later entries.
+            allocator.setPurpose(SegmentAllocator.Purpose.DELETES);
         }
     }
 
