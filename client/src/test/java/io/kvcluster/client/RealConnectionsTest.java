@@ -7,9 +7,11 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the outcomes that the client reports for broken and refused TCP connections. */
+@Tag("slow")
 class RealConnectionsTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final RequestOptions QUORUM = RequestOptions.DEFAULT.at(Level.QUORUM);
@@ -42,6 +44,7 @@ class RealConnectionsTest {
 
     /** Models a NAT that drops a flow without notifying either side. */
     @Test
+    @Tag("lengthy")
     void replacesBlackholedConnectionWithinSeconds() throws IOException {
         try (FakeCluster cluster = FakeCluster.onLoopback(1);
                 BlackholeProxy proxy = new BlackholeProxy(cluster.seed(0))) {

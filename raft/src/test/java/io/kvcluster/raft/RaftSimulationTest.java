@@ -6,9 +6,11 @@ import io.kvcluster.testing.SourcePatch;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs a fixed range of seeds. {@link #main} runs more. */
+@Tag("slow")
 class RaftSimulationTest {
     private static final long SEEDS = 300;
 

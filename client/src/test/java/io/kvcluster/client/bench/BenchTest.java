@@ -19,8 +19,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class BenchTest {
     private final FakeCluster cluster = FakeCluster.onLoopback(3);
     private final KvClient client = KvClient.connect(KvClientConfig.of(cluster.seed(0)));

@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exports from clusters whose replicas are down, replaced, behind or damaged. */
+@Tag("slow")
 class DegradedExportTest {
     private static final int KEYS = 400;
     private static final String LOCAL = "--consistency=local";

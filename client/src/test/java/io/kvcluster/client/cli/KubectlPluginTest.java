@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code bin/kubectl-kv} against a stub kubectl with one cluster, whose pods are fake nodes. */
+@Tag("slow")
 class KubectlPluginTest {
     private static final Path PLUGIN = Path.of("../bin/kubectl-kv");
 

@@ -13,10 +13,12 @@ import java.util.HexFormat;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the CLI as a separate process with its output redirected to a file and an ASCII-only locale, as under cron. */
+@Tag("slow")
 class KvProcessTest {
     @TempDir
     private Path directory;

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.statistics.Statistics;
 
+@Tag("slow")
 class LinearizabilityPropertyTest {
     private final Linearizability linearizability = new Linearizability();
 

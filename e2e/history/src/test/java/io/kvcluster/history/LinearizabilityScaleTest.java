@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks histories as large as those of a chaos run. */
+@Tag("slow")
 class LinearizabilityScaleTest {
     private static final int KEYS = 50;
 

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that reverting the spec restores the cluster after any edit, including edits during moves and rollouts. Some
  * edits are invalid, because an API server with an older CRD may accept them.
  */
+@Tag("slow")
 class CorrectableSpecTest {
     private static final int SEEDS = 100;
     private static final List<String> ZONES = List.of("a", "b", "c");

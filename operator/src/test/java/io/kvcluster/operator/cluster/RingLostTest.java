@@ -3,6 +3,7 @@ package io.kvcluster.operator.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.ring.Ring;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * still have the newest ring. {@link ClusterSimulator} checks that this ring is restored, and that no epoch adopted by a store is
  * rewritten with different content.
  */
+@Tag("slow")
 class RingLostTest {
     private static final String THREE = "{replicas: 3, partitions: 16}";
     private static final String SIX = "{replicas: 6, partitions: 16}";
@@ -83,6 +85,7 @@ class RingLostTest {
      */
     @ParameterizedTest
     @EnumSource(Loss.class)
+    @Tag("lengthy")
     void restartedOperatorRestoresRingFromMembers(Loss loss) {
         for (int passes = 0; passes < MAX_RECONCILIATIONS; passes += 2) {
             ClusterSimulator up = ClusterSimulator.settled(THREE).applySpec(SIX).reconcileTimes(passes);

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * End-to-end planning of changes to the member count and the replication factor. {@link ClusterSimulator} checks each write
  * against its safety rules.
  */
+@Tag("slow")
 class ScaleTest {
     private static final String THREE = "{replicas: 3, partitions: 32}";
     private static final String SIX = "{replicas: 6, partitions: 32}";

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs random operations with operator restarts while the cache of each kind lags independently. No write may violate a
  * safety rule of {@link ClusterSimulator}, and the cluster must converge once the caches are current.
  */
+@Tag("slow")
 class StaleReadsTest {
     private static final int SEEDS = 60;
     private static final List<String> SPECS = List.of(

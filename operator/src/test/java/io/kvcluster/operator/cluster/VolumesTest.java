@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Covers volume expansion and the volumes of removed members. {@link ClusterSimulator} checks each write against its safety rules.
  */
+@Tag("slow")
 class VolumesTest {
     private static final String THREE = "{replicas: 3, partitions: 32}";
     private static final String SIX = "{replicas: 6, partitions: 32}";
@@ -61,6 +63,7 @@ class VolumesTest {
     }
 
     @Test
+    @Tag("lengthy")
     void expansionWithScalingSurvivesOperatorCrashAtAnyWrite() {
         crashAfterEachWrite(THREE, SIX_LARGER, 17, stage -> assertGrown(stage, 6));
         crashAfterEachWrite(SIX, LARGER, 17, stage -> assertThat(stage.pods()).hasSize(3));

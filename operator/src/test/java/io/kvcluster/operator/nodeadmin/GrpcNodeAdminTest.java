@@ -47,6 +47,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,6 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Runs against a real gRPC server on loopback that the test starts, stops and silences. The test controls the clock.
  */
+@Tag("slow")
 class GrpcNodeAdminTest {
     private static final ClusterKey CLUSTER = new ClusterKey("ns", "demo");
     private static final NodeTarget TARGET = new NodeTarget("demo-0", "uid-0", "127.0.0.1");

@@ -12,12 +12,14 @@ import io.kvcluster.node.version.ConflictPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A value that a quorum read found expired stays expired, despite crashes, pauses, message loss, clock skew and clock
  * jumps. This guarantee depends on the write-back.
  */
+@Tag("slow")
 class ExpirySimTest {
     private static final long MILLIS = 1_000_000;
     private static final int SEEDS = 100;

@@ -15,9 +15,11 @@ import io.kvcluster.node.repair.RepairEvents.SessionOutcome;
 import io.kvcluster.node.storage.hints.HintBounds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs complete nodes in virtual time. Repair delivers the writes that a replica missed and transfers little else. */
+@Tag("slow")
 class RepairSimTest {
     private static final HintBounds NO_HINTS = new HintBounds(1, 1, 1, 1);
 

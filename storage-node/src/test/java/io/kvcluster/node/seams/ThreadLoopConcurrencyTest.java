@@ -2,9 +2,11 @@ package io.kvcluster.node.seams;
 
 import java.util.concurrent.CountDownLatch;
 import org.jetbrains.lincheck.Lincheck;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses Lincheck to explore interleavings of a parking loop and the threads that post tasks to it. */
+@Tag("slow")
 class ThreadLoopConcurrencyTest {
     private static final int INTERLEAVINGS = 100;
 

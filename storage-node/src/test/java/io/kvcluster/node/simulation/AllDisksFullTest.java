@@ -12,12 +12,14 @@ import io.kvcluster.node.command.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With every disk full, puts fail immediately, reads and deletes work at every level, and deletes free space. */
+@Tag("slow")
 class AllDisksFullTest {
     private static final String VALUE = "x".repeat(1_000);
     private static final int MORE_THAN_FIT = 600;

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Simulates whole clusters. Every guarantee must hold under every fault, and every planted fault must be detected. */
+@Tag("slow")
 class ClusterSimTest {
     /** Few seeds detect {@link SeededFault#SKIP_WRITE_BACK}. */
     private static final long WRITE_BACK_SEED = 562;

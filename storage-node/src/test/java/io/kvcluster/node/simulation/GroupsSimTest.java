@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.seams.SimEnvironment;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Raft groups and leaderless quorums operate on the same keys, under all faults. */
+@Tag("slow")
 class GroupsSimTest {
     private static final int SEEDS = 200;
     private static final int MOVING_SEEDS = 60;
@@ -45,6 +47,7 @@ class GroupsSimTest {
 
     /** With busy CPUs, group commit waits for more entries, which delays everything that follows a write. */
     @Test
+    @Tag("lengthy")
     void allGuaranteesHoldWithBusyCpus() {
         for (SimRuns.Kind kind : List.of(SimRuns.Kind.STILL, SimRuns.Kind.MOVING_GROUPS)) {
             SimRuns runs = SimRuns.of(
@@ -87,6 +90,7 @@ class GroupsSimTest {
 
     /** Detection needs a power loss after the failed fsync, and a page that no later batch rewrote. */
     @Test
+    @Tag("lengthy")
     void detectsARetriedFsync() {
         long known = 640;
         assertThat(SimRuns.detectsFault(
@@ -104,6 +108,7 @@ class GroupsSimTest {
     /** Too few seeds detect the write-back of a Raft-owned key, so PartitionReplicaTest checks that rule directly. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "QUORUMS_WRITE_BACK_OWNED_KEYS")
+    @Tag("lengthy")
     void detectsThePlantedFault(GroupFault fault) {
         assertThat(fault.isDetected(2 * SEEDS))
                 .as("a seed detects that " + fault + " violates a guarantee")

@@ -2,6 +2,7 @@ package io.kvcluster.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Members join, leave and lose their disks under load. Every guarantee must hold, every move must finish, and every
  * planted fault must be detected.
  */
+@Tag("slow")
 class MoveSimTest {
     private static final long SEEDS = 60;
     /** Each planted fault must be detected within this many seeds. */

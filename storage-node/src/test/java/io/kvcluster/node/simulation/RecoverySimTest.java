@@ -2,9 +2,11 @@ package io.kvcluster.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Service returns after power loss, log damage, lost majorities, full disks and quorum changes. */
+@Tag("slow")
 class RecoverySimTest {
     private static final int SEEDS = 84;
 

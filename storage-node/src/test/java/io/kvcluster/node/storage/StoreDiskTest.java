@@ -25,9 +25,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The store on a full, slow or failing disk. */
+@Tag("slow")
 class StoreDiskTest {
     private static final AppendResult FULL = new AppendResult.Refused(Refusal.DISK_FULL);
 

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills a writing process with SIGKILL at random moments, using real files and MapDB. Afterwards every acknowledged
  * version must be present with the value that was written. {@code -Dkills=100} (make torture) runs the long version.
  */
+@Tag("slow")
 class StoreKillTest {
     private static final int KILLS = Integer.getInteger("kills", 15);
     private static final int MAX_LINES_BEFORE_KILL = 2_000;

@@ -15,6 +15,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
@@ -22,6 +23,7 @@ import net.jqwik.api.lifecycle.BeforeContainer;
  * Fuzzes the HTTP server. Every response must have a documented status and no stack trace, no input may cause an
  * internal error, and the server must keep serving other clients.
  */
+@Tag("slow")
 class HttpFuzzTest {
     /**
      * 204 is the response to OPTIONS, and 501 reports an unimplemented feature. Client input must not cause any other

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jetbrains.lincheck.Lincheck;
 import org.jetbrains.lincheck.LincheckAssertionError;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses Lincheck to explore thread interleavings at the points where the log's threads share state. */
+@Tag("slow")
 class HandOverConcurrencyTest {
     private static final int INTERLEAVINGS = 1_000;
 
