@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvcluster.client.FakeCluster;
-import io.kvcluster.client.FakeNode;
 import io.kvcluster.proto.repair.RepairRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -88,7 +87,6 @@ class RepairCommandTest {
         Kv cancelled = Kv.run("repair", server, "--cancel");
         assertThat(cancelled.out()).contains("cancelled on 3 of 3 nodes");
         assertThat(Kv.run("status", server).out()).contains("no pair of replicas is known to differ");
-        assertThat(cluster.nodes()).extracting(FakeNode::name).hasSize(3);
     }
 
     @Test

@@ -162,7 +162,7 @@ record ReplicaSet(
     Outcome notEnoughReplicas(int needed, String action) {
         int up = liveReaders();
         String present = up < needed || ring.moves(partition)
-                ? "but only " + up + " are up"
+                ? "but only " + up + (up == 1 ? " is up" : " are up")
                 : "but too few of the " + up + " that appear to be up did so"; // one may have just failed
         return new Outcome.NotApplied(
                 Reason.NOT_ENOUGH_REPLICAS,

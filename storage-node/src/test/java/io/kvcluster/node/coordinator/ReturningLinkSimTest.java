@@ -10,6 +10,8 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContexts;
 import io.kvcluster.node.version.ConflictPolicy;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +65,22 @@ class ReturningLinkSimTest {
                         Outcome.Unknown.class,
                         unknown -> assertThat(unknown.reason()).isEqualTo(Reason.TIMEOUT));
         assertThat(get.endedMillis).isEqualTo(DEADLINE_MILLIS);
+    }
+
+    @Test
+    void theErrorCountsTheReplicasThatAreUp() {
+        SimulatedCluster cluster = new SimulatedCluster(3, 3, ConflictPolicy.LAST_WRITER_WINS);
+        cluster.nodes.get(1).crash();
+        cluster.nodes.get(2).crash();
+        List<Outcome> outcomes = new ArrayList<>();
+        cluster.submit(
+                cluster.nodes.getFirst(), GET.apply(cluster.time.now() + DEADLINE_MILLIS * MILLIS), outcomes::add);
+        cluster.time.runUntil(() -> !outcomes.isEmpty());
+        assertThat(outcomes)
+                .containsExactly(new Outcome.NotApplied(
+                        Reason.NOT_ENOUGH_REPLICAS,
+                        true,
+                        "2 of 3 replicas must respond to a read at level quorum, but only 1 is up"));
     }
 
     /** The operation's coordinator is the first node. */

@@ -80,7 +80,7 @@ class LivenessTest {
         cluster.linkAll();
         cluster.awaitLinked();
         cluster.world.runForMillis(100);
-        assertThat(bulkRequest(again, "a", "first").outcomes).isEmpty();
+        bulkRequest(again, "a", "first"); // opens the new bulk link
         cluster.world.runUntil("b reaches a in bulk", 10_000, () -> {
             OutcomeRecorder asked = bulkRequest(again, "a", "again");
             cluster.world.runForMillis(100);

@@ -32,11 +32,14 @@ class LargeReadsTest {
 
     @Test
     void synchronousCompletionsDoNotOverflowStack() {
+        reads.start(4 * MIB, () -> {}); // fills the budget, so that the other reads queue
         IntStream.range(0, 100_000)
                 .forEach(i -> reads.start(MIB, () -> {
                     started.add(i);
                     reads.ended(MIB);
                 }));
+        assertThat(started).isEmpty();
+        reads.ended(4 * MIB);
         assertThat(started).hasSize(100_000);
     }
 }
