@@ -42,7 +42,7 @@ linux:
 .PHONY: run
 run: linux package ## Start a local cluster: Kubernetes API, operator and three nodes
 #> RUN="--http-port 9090"  options for "kv local up"
-	@bin/kv local up --example examples/three-zones.yaml $(RUN) || [ $$? -eq 130 ] # Ctrl-C
+	@bin/kv local up --example examples/three-zones.yaml $(RUN) || [[ $$? =~ ^(130|143)$$ ]] # Ctrl-C (SIGINT) or "kv local down" (SIGTERM)
 
 .PHONY: dashboards
 dashboards: ## Start Prometheus and Grafana for the cluster of "make run"
