@@ -47,6 +47,7 @@ class KubectlPluginTest {
                 echo "$*" >> "%1$s/asked"
                 case " $* " in
                 *" get kvclusters "*) echo shop ;;
+                *" get pods "*=nope,* | *" get pods "*=idle,* | *" get kvcluster nope "*) ;;
                 *" get pods "*) echo %2$s ;;
                 *" get kvcluster "*) echo "shop Ready" ;;
                 *" patch "*) echo patched ;;
@@ -91,6 +92,14 @@ class KubectlPluginTest {
                 .containsPattern("podTemplate.*annotations.*restarted-at\":\"20");
         assertThat(run("swap").code()).isEqualTo(2);
         assertThat(run("ring", "a", "b").text()).contains("expected one cluster name, but got a and b");
+    }
+
+    @Test
+    void distinguishesMissingClusterFromClusterWithoutPods() throws Exception {
+        Run missing = run("status", "nope");
+        assertThat(missing.code()).isEqualTo(1);
+        assertThat(missing.text()).contains("KvCluster nope was not found");
+        assertThat(run("status", "idle").text()).contains("cluster idle has no running pod");
     }
 
     private record Run(int code, String text) {}
