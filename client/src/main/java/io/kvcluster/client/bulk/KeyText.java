@@ -7,7 +7,18 @@ import java.util.Base64;
 
 /** Converts keys and values to text: UTF-8 if valid, otherwise base64 with a marker. */
 public final class KeyText {
+    private static final int MAX_MESSAGE_CODE_POINTS = 100;
+
     private KeyText() {}
+
+    /** Formats a key for an error message. A long key is truncated and followed by its size. */
+    public static String abbreviated(ByteString key) {
+        String text = of(key);
+        return text.codePointCount(0, text.length()) <= MAX_MESSAGE_CODE_POINTS
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, MAX_MESSAGE_CODE_POINTS)) + "… (" + key.size()
+                        + " bytes)";
+    }
 
     /** Formats bytes for display. The result is ambiguous, because a text key may also start with "base64:". */
     public static String of(ByteString key) {

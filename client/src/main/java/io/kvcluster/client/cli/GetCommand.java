@@ -61,6 +61,7 @@ final class GetCommand implements Callable<Integer> {
             GetOutcome outcome = reading.outcome();
             if (outcome instanceof GetOutcome.Found found
                     && writeBytes(found.value().toByteArray())) {
+                endValueLine(found.value());
                 printMetadata(found);
             } else {
                 output.result(Outcomes.json(name, reading), out -> print(out, outcome));
@@ -88,9 +89,28 @@ final class GetCommand implements Callable<Integer> {
         return bytes.isPresent();
     }
 
+    /** Ends the line on standard error if the raw value was written to the same pipe, file or terminal. */
+    private void endValueLine(ByteString value) {
+        if ((file != null && !file.equals("-")) || value.isEmpty() || value.byteAt(value.size() - 1) == '\n') {
+            return;
+        }
+        if (outputAndErrorAreMerged()) {
+            output.hint("");
+        }
+    }
+
+    private static boolean outputAndErrorAreMerged() {
+        try {
+            return Files.isSameFile(Path.of("/dev/stdout"), Path.of("/dev/stderr"));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     private void print(PrintWriter out, GetOutcome outcome) {
         if (outcome instanceof GetOutcome.Found found) {
             out.println(KeyText.of(found.value()));
+            out.flush(); // Standard error is not buffered, so the version would appear first.
             printMetadata(found);
         }
     }

@@ -144,8 +144,15 @@ public final class KvMain implements Runnable, BinaryOutput {
     private static int usage(ParameterException e) {
         CommandLine command = e.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println("kv: " + e.getMessage());
-        CommandLine.UnmatchedArgumentException.printSuggestions(e, err);
+        if (e instanceof CommandLine.UnmatchedArgumentException unmatched
+                && !unmatched.isUnknownOption()
+                && command.getParent() == null) {
+            // picocli would suggest unrelated commands, such as "delete" for "gte".
+            err.println("kv: unknown command '" + unmatched.getUnmatched().getFirst() + "'");
+        } else {
+            err.println("kv: " + e.getMessage());
+            CommandLine.UnmatchedArgumentException.printSuggestions(e, err);
+        }
         err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");
         return ExitCode.USAGE;
     }

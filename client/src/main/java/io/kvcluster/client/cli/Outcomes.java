@@ -76,7 +76,7 @@ final class Outcomes {
                         .put("retryable", false);
                 output.result(json, out -> {});
                 if (output.isHumanReadable()) {
-                    output.error(operation + " '" + KeyText.of(key) + "' was not applied: the key "
+                    output.error(operation + " '" + KeyText.abbreviated(key) + "' was not applied: the key "
                             + (version == 0 ? "has no value" : "has version " + Long.toUnsignedString(version))
                             + " [VERSION_MISMATCH]");
                 }
@@ -131,7 +131,7 @@ final class Outcomes {
 
     /** Prints the error and a remedy if the operation failed or found no value. */
     static void printError(Output output, String operation, ByteString key, Outcome outcome) {
-        String name = KeyText.of(key);
+        String name = KeyText.abbreviated(key);
         switch (outcome) {
             case GetOutcome.Found _, WriteOutcome.Applied _ -> {}
             case GetOutcome.NotFound _ -> output.error("key '" + name + "' has no value");
@@ -143,7 +143,7 @@ final class Outcomes {
             case WriteOutcome.Unknown(String reason, String message) ->
                 output.error(operation + " '" + name
                         + "' has an unknown outcome: it may have been applied, or may still be. " + message + " ["
-                        + reason + "]\nCheck with: kv get -c quorum " + name);
+                        + reason + "]\nCheck with: kv get -c quorum " + KeyText.of(key));
         }
     }
 
@@ -154,7 +154,8 @@ final class Outcomes {
         try {
             return Bytes.base64(text, "the argument").toByteArray();
         } catch (IllegalArgumentException _) {
-            throw new IllegalArgumentException("'" + text + "' is not base64");
+            throw new IllegalArgumentException(
+                    "'" + KeyText.abbreviated(ByteString.copyFromUtf8(text)) + "' is not base64");
         }
     }
 

@@ -111,24 +111,25 @@ final class PlanCommand implements Callable<Integer> {
                 plan.path("namespace").asText(),
                 plan.path("cluster").asText(),
                 plan.path("ringEpoch").asLong(),
-                plan.path("goal").asText());
+                // The operator stores and compares this text, so it is reworded only for display.
+                plan.path("goal").asText().replaceFirst("(\\d+) copies", "replication factor $1"));
         out.printf(
-                "%d of %d partitions move, %d replicas to copy, about %s%n",
+                "%d of %d partitions move, %s to copy, about %s%n",
                 plan.path("partitionsToMove").asInt(),
                 plan.path("partitions").asInt(),
-                plan.path("copies").asInt(),
+                Units.count(plan.path("copies").asInt(), "replica"),
                 Units.bytes(plan.path("bytes").asLong()));
         out.printf(
-                "every partition keeps at least %d replicas during the rebalance; %d distinct replica sets afterwards%n",
-                plan.path("lowestCopies").asInt(),
-                plan.path("distinctReplicaSets").asInt());
+                "every partition keeps at least %s during the rebalance; %s afterwards%n",
+                Units.count(plan.path("lowestCopies").asInt(), "replica"),
+                Units.count(plan.path("distinctReplicaSets").asInt(), "distinct replica set"));
         if (plan.path("partitionsMoving").asInt() > 0) {
             out.printf(
                     "%d partitions are already moving; the plan starts from their target replicas%n",
                     plan.path("partitionsMoving").asInt());
         }
         out.println();
-        Table table = new Table("member", "", "+gets", "+gives", "+about");
+        Table table = new Table("MEMBER", "CHANGE", "+REPLICAS ADDED", "+REPLICAS REMOVED", "+EST. DATA RECEIVED");
         for (JsonNode member : plan.path("members")) {
             table.row(
                     member.path("name").asText(),

@@ -201,11 +201,11 @@ final class RepairCommand implements Callable<Integer> {
                         "+BYTES",
                         "+DAMAGED",
                         "+REPAIRED",
-                        "+EXCHANGES",
+                        "+SESSIONS",
                         "+KEYS",
-                        "+MOVED",
-                        "EQUAL UP TO")
-                : new Table("NODE", "+EXCHANGES", "+KEYS", "+MOVED", "EQUAL UP TO");
+                        "+TRANSFERRED",
+                        "IN SYNC AS OF")
+                : new Table("NODE", "+SESSIONS", "+KEYS", "+TRANSFERRED", "IN SYNC AS OF");
         run.current().responses().forEach((name, reported) -> {
             RepairRun.NodeWork done = run.workOf(name);
             ScrubStatus scrub = reported.getRepair().getScrub();
@@ -229,8 +229,9 @@ final class RepairCommand implements Callable<Integer> {
         table.print(out);
         String verdict = differing.isEmpty()
                 ? "@|green all responding replicas are equal|@"
-                : "@|yellow the replicas of " + differing.size() + " partitions currently differ|@";
-        out.println(
-                output.ansi().string(run.partitions() + " partitions in " + Units.duration(elapsed) + ": " + verdict));
+                : "@|yellow the replicas of " + Units.count(differing.size(), "partition") + " currently differ|@";
+        out.println(output.ansi()
+                .string(Units.count(run.partitions(), "partition") + " in " + Units.duration(elapsed) + ": "
+                        + verdict));
     }
 }

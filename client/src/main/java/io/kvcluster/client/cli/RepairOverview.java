@@ -124,14 +124,18 @@ record RepairOverview(Map<String, GetRepairResponse> responses, Map<String, Stri
                 equal(),
                 failures.isEmpty() ? "" : "; no response from " + String.join(", ", failures.keySet()));
         out.printf(
-                "             since node start: %s sessions (%s failed), %s keys repaired, %s transferred; %s hints pending%s; %s tombstones%n",
-                Units.count(sum(RepairStatus::getExchangesEqual) + sum(RepairStatus::getExchangesRepaired)),
-                Units.count(sum(RepairStatus::getExchangesFailed)),
-                Units.count(sum(RepairStatus::getKeysRepaired)),
+                "             since node start: %s completed, %s repaired, %s transferred; %s pending%s; %s%n",
+                Units.count(sum(RepairStatus::getExchangesEqual) + sum(RepairStatus::getExchangesRepaired), "session"),
+                Units.count(sum(RepairStatus::getKeysRepaired), "key"),
                 Units.bytes(sum(RepairStatus::getBytesMoved)),
-                Units.count(sum(RepairStatus::getHints)),
+                Units.count(sum(RepairStatus::getHints), "hint"),
                 oldestHintMillis() == 0 ? "" : ", the oldest from " + ago(oldestHintMillis()),
-                Units.count(sum(RepairStatus::getTombstones)));
+                Units.count(sum(RepairStatus::getTombstones), "tombstone"));
+        long failed = sum(RepairStatus::getExchangesFailed);
+        if (failed > 0) {
+            out.println("             " + Units.count(failed, "session")
+                    + " failed since node start; failed sessions are retried and are normal during restarts");
+        }
         if (scrubbing() || scrub(ScrubStatus::getPartitionsDone) > 0) {
             out.println("scrub        " + scrubSummary());
         }
@@ -139,8 +143,8 @@ record RepairOverview(Map<String, GetRepairResponse> responses, Map<String, Stri
         long suspects = sum(RepairStatus::getSuspectPartitions);
         if (damaged + suspects > 0) {
             out.printf(
-                    "damage       %s records await repair, %s replicas are out of service until repaired%n",
-                    Units.count(damaged), Units.count(suspects));
+                    "damage       %s awaiting repair, %s out of service until repaired%n",
+                    Units.count(damaged, "record"), Units.count(suspects, "replica"));
         }
     }
 
@@ -148,7 +152,7 @@ record RepairOverview(Map<String, GetRepairResponse> responses, Map<String, Stri
         long dirty = sum(RepairStatus::getDirtyPairs);
         return dirty == 0
                 ? "no pair of replicas is known to differ"
-                : Units.count(dirty) + " pairs of replicas may differ";
+                : Units.count(dirty, "pair") + " of replicas may differ";
     }
 
     private String equal() {
@@ -158,7 +162,7 @@ record RepairOverview(Map<String, GetRepairResponse> responses, Map<String, Stri
 
     private String running() {
         long running = sum(RepairStatus::getRunningCount);
-        return running == 0 ? "" : ", " + running + " repair sessions running";
+        return running == 0 ? "" : ", " + Units.count(running, "repair session") + " running";
     }
 
     private String scrubSummary() {

@@ -59,6 +59,8 @@ final class RingCommand implements Callable<Integer> {
                 ring.epoch(),
                 ring.partitions(),
                 ring.replicas(0).size());
+        out.println(
+                "primary of each partition (letter = member below, ! = no majority; rows start at the partition shown):");
         for (int from = 0; from < ring.partitions(); from += CELLS_PER_LINE) {
             StringBuilder line = new StringBuilder(String.format("%5d  ", from));
             for (int p = from; p < Math.min(ring.partitions(), from + CELLS_PER_LINE); p++) {

@@ -9,7 +9,10 @@ import io.grpc.Status;
 import io.kvcluster.client.FakeCluster;
 import io.kvcluster.client.FakeNode;
 import io.kvcluster.proto.kv.Reason;
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +50,22 @@ class KvCommandsTest {
             assertThat(run.err().lines().filter(line -> line.contains("--forward")))
                     .containsExactly(warning);
         }
+    }
+
+    @Test
+    void terminalShowsValueBeforeVersion() {
+        Kv.run("put", server, "greeting", "hello");
+        StringWriter terminal = new StringWriter();
+        KvMain.run(new PrintWriter(new BufferedWriter(terminal)), new PrintWriter(terminal), "get", server, "greeting");
+        assertThat(terminal.toString()).startsWith("hello" + System.lineSeparator() + "version ");
+    }
+
+    @Test
+    void errorsAbbreviateLongKeys() {
+        Kv get = Kv.run("get", server, "k".repeat(5000));
+        assertThat(get.err())
+                .contains("'" + "k".repeat(100) + "… (5000 bytes)'")
+                .hasSizeLessThan(400);
     }
 
     @Test
@@ -335,7 +354,10 @@ class KvCommandsTest {
                 .isEqualTo(cluster.primaryOf("some key").name());
         assertThat(Kv.run("mapping", server, "some key").out()).contains("primary");
         Kv ring = Kv.run("ring", server);
-        assertThat(ring.out()).contains("ABCABCABCABCABCA").contains("holds 16, primary of 6");
+        assertThat(ring.out())
+                .contains("primary of each partition")
+                .contains("ABCABCABCABCABCA")
+                .contains("holds 16, primary of 6");
         assertThat(Kv.run("ring", server, "-o", "json").json().path("partitions"))
                 .hasSize(16);
     }

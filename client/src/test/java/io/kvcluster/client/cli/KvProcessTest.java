@@ -48,8 +48,20 @@ class KvProcessTest {
         assertThat(new String(kv("get", "-o", "json", "bin"), UTF_8)).contains("\"encoding\" : \"base64\"");
     }
 
-    /** Runs the CLI through a script, so that the argument bytes do not depend on the locale of this process. */
+    @Test
+    void versionStartsOnItsOwnLineWhenStreamsAreMerged() throws Exception {
+        kv("put", "greeting", "hello");
+        assertThat(new String(kv("get", "greeting"), UTF_8)).isEqualTo("hello");
+        assertThat(Files.readString(directory.resolve("err"))).startsWith("version ");
+        assertThat(new String(kv(true, "get", "greeting"), UTF_8)).startsWith("hello\nversion ");
+    }
+
     private byte[] kv(String... arguments) throws IOException, InterruptedException {
+        return kv(false, arguments);
+    }
+
+    /** Runs the CLI through a script, so that the argument bytes do not depend on the locale of this process. */
+    private byte[] kv(boolean mergeStreams, String... arguments) throws IOException, InterruptedException {
         Path out = directory.resolve("out");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String script = Stream.concat(
@@ -57,6 +69,7 @@ class KvProcessTest {
                                 java,
                                 "-XX:TieredStopAtLevel=1",
                                 "-XX:+UseSerialGC",
+                                "--enable-native-access=ALL-UNNAMED",
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 KvMain.class.getName()),
@@ -66,6 +79,7 @@ class KvProcessTest {
         ProcessBuilder kv = new ProcessBuilder(
                         "sh",
                         Files.writeString(directory.resolve("kv.sh"), script).toString())
+                .redirectErrorStream(mergeStreams)
                 .redirectOutput(out.toFile())
                 .redirectError(directory.resolve("err").toFile());
         kv.environment().put("LC_ALL", "C");

@@ -59,6 +59,13 @@ class KvUsageTest {
     }
 
     @Test
+    void unknownCommandIsNamedWithoutSuggestions() {
+        Kv kv = Kv.run("gte", "greeting");
+        assertThat(kv.code()).isEqualTo(2);
+        assertThat(kv.err().lines()).containsExactly("kv: unknown command 'gte'", "See: kv --help");
+    }
+
+    @Test
     void helpListsLocal() {
         assertThat(Kv.run("--help").out()).containsPattern("(?m)^  local +Run a cluster on this machine");
     }

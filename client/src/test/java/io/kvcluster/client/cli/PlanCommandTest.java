@@ -62,11 +62,12 @@ class PlanCommandTest {
         assertThat(requests).containsExactly("/plan?replicas=5");
         assertThat(plan.out().lines())
                 .contains(
-                        "ns/demo at epoch 7, to 5 members, 3 copies, quorums 2/2",
+                        "ns/demo at epoch 7, to 5 members, replication factor 3, quorums 2/2",
                         "62 of 64 partitions move, 76 replicas to copy, about 3.0 MiB",
                         "every partition keeps at least 3 replicas during the rebalance; 9 distinct replica sets afterwards",
-                        "demo-0   stays      0      26       0 B",
-                        "demo-4   joins     38       0   1.5 MiB",
+                        "MEMBER   CHANGE   REPLICAS ADDED   REPLICAS REMOVED   EST. DATA RECEIVED",
+                        "demo-0   stays                 0                 26                  0 B",
+                        "demo-4   joins                38                  0              1.5 MiB",
                         "the change would be blocked: demo-2 does not serve");
     }
 

@@ -22,8 +22,8 @@ class RepairCommandTest {
         Kv repair = Kv.run("repair", server);
         assertThat(repair.code()).as(repair.err()).isEqualTo(0);
         assertThat(repair.out())
-                .contains("NODE     EXCHANGES")
-                .contains("fake-2          32")
+                .contains("NODE     SESSIONS   KEYS   TRANSFERRED   IN SYNC AS OF")
+                .contains("fake-2         32")
                 .contains("3.1 KiB")
                 .contains("16 partitions in ")
                 .contains("all responding replicas are equal");

@@ -51,7 +51,20 @@ public final class LocalMain implements Runnable {
         local.getSubcommands()
                 .values()
                 .forEach(command -> command.getCommandSpec().version(version));
+        CommandLine.IParameterExceptionHandler standardHandler = local.getParameterExceptionHandler();
         return local.setOut(out)
+                .setParameterExceptionHandler((e, arguments) -> {
+                    if (e instanceof CommandLine.UnmatchedArgumentException unmatched
+                            && !unmatched.isUnknownOption()
+                            && e.getCommandLine().getParent() == null) {
+                        // picocli would suggest unrelated commands, including "kill" and "down".
+                        err.println("kv local: unknown command '"
+                                + unmatched.getUnmatched().getFirst() + "'");
+                        err.println("See: kv local --help");
+                        return CommandLine.ExitCode.USAGE;
+                    }
+                    return standardHandler.handleParseException(e, arguments);
+                })
                 .setErr(err)
                 .setUsageHelpAutoWidth(true)
                 .setExecutionExceptionHandler((e, commandLine, parsed) -> {

@@ -37,6 +37,13 @@ class LocalMainTest {
     }
 
     @Test
+    void unknownCommandIsNamedWithoutSuggestions() {
+        CommandResult result = kvLocal("skill");
+        assertThat(result.code()).isEqualTo(2);
+        assertThat(result.err().lines()).containsExactly("kv local: unknown command 'skill'", "See: kv local --help");
+    }
+
+    @Test
     void withoutACommandTheUsageIsShown() {
         CommandResult answer = kvLocal();
         assertThat(answer.code()).isEqualTo(2);
