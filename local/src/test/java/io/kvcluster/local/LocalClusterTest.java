@@ -16,10 +16,12 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests StatefulSets, volumes, probes and restarts with pods that run as local processes. Takes about 20 s. */
+@Tag("slow")
 class LocalClusterTest {
     @TempDir
     Path folder;

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the full operator against the embedded API server and counts its requests. */
+@Tag("slow")
 class SettledClusterTest {
     private static final int RECONCILIATIONS = 8;
     private static final String RECONCILE_COUNT_METRIC =

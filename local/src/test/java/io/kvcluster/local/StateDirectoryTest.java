@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A state directory that was moved or copied uses only its own volumes and processes. */
+@Tag("slow")
 class StateDirectoryTest {
     @TempDir
     Path parent;

@@ -13,15 +13,18 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests leader election between two operator replicas that run as separate processes. */
+@Tag("slow")
 class TwoOperatorsTest {
     @TempDir
     Path folder;
 
     @Test
+    @Tag("lengthy")
     void onlyLeaseHolderWritesAndFormerLeaderExits() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 3);
                 OperatorReplica first = new OperatorReplica(fleet, "op-first", folder.resolve("first.log"))) {

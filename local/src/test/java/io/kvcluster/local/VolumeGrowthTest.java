@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests volume expansion with the full operator. The embedded API server resizes a PVC immediately if its storage class
  * allows expansion, and rejects the request otherwise.
  */
+@Tag("slow")
 class VolumeGrowthTest {
     @TempDir
     Path folder;
@@ -50,6 +52,7 @@ class VolumeGrowthTest {
     }
 
     @Test
+    @Tag("lengthy")
     void nonExpandableStorageClassIsReportedAndDoesNotBlockRollout() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 2);
                 KubernetesClient client = fleet.client();

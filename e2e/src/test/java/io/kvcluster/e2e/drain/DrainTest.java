@@ -171,6 +171,7 @@ final class DrainTest {
 
     @ParameterizedTest
     @EnumSource(Transport.class)
+    @Tag("lengthy")
     void noWriteFailsDuringRepeatedGracefulRestarts(Transport travel) throws Exception {
         int writers = 16;
         int rounds = 6;

@@ -24,10 +24,12 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the controllers without a kubelet. The tests mark pods as ready themselves. */
+@Tag("slow")
 class ControllersTest {
     private static final WriteOptions AS_TEST = WriteOptions.forManager("test");
 
