@@ -186,8 +186,8 @@ final class UpCommand implements Callable<Integer> {
             out.println("  curl -X PUT '" + http + "/kv/key1?consistency=quorum' -d '{\"value\":\"value1\"}'");
             out.println("  curl '" + http + "/kv/key1?consistency=quorum'");
             String kv = ShellWord.quote(System.getProperty("kvcluster.command", "bin/kv"));
-            out.println(
-                    "  " + kv + server + " put key2 value2; " + kv + server + " get key2; " + kv + server + " status");
+            out.println("  " + kv + " put key2 value2" + server + "; " + kv + " get key2" + server + "; " + kv
+                    + " status" + server);
             out.println("  " + kv + " local kill NODE      # the node restarts and keeps its data");
         }
         out.println("Web console: " + consoleUrl);
