@@ -192,7 +192,7 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
         KvCluster cluster = observation.cluster();
         KvClusterStatus before = cluster.getStatus();
         for (Wait wait : waits) {
-            boolean known = before != null && before.blockedBy().stream().anyMatch(wait::matches);
+            boolean known = before != null && before.blockedBy().stream().anyMatch(wait::wasReportedAs);
             // A PodDisruptionBudget's status lags briefly after a pod returns, so a refused eviction is routine.
             if (!known && wait.check() != Check.EVICTION_REFUSED) {
                 decisions.waitStarted(cluster, wait);

@@ -89,10 +89,12 @@ final class DecisionRecorder {
                 "skipped after rereading from the API server: " + step.describe());
     }
 
-    /** Records a new wait. */
+    /** Logs a new wait and, unless it is routine, writes a Warning event. */
     void waitStarted(KvCluster cluster, Wait wait) {
         log(Level.INFO, cluster, wait.name(), wait.object() + ": " + wait.message());
-        event(cluster, "Warning", wait.name(), wait.message() + ". Remedy: " + wait.remedy());
+        if (!wait.isRoutine()) {
+            event(cluster, "Warning", wait.name(), wait.message() + ". Remedy: " + wait.remedy());
+        }
     }
 
     private static void log(Level level, KvCluster cluster, String decision, String message) {

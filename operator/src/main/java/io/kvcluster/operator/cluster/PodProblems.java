@@ -10,6 +10,7 @@ import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
+import io.kvcluster.operator.resources.ContainerResources;
 import io.kvcluster.operator.resources.Names;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +33,9 @@ final class PodProblems {
     private static final Set<String> CONTAINER_START_REASONS =
             Set.of("CreateContainerConfigError", "CreateContainerError", "RunContainerError");
     private static final int MAX_MESSAGE_LENGTH = 400;
+
+    /** Leaves space for the image name and the remedy in an event of 1,000 characters. */
+    private static final int MAX_PULL_ERROR_LENGTH = 650;
 
     private PodProblems() {}
 
@@ -72,12 +76,22 @@ final class PodProblems {
         pods.forEach((problem, names) -> waits.add(new Wait(
                 problem.check(),
                 "Pod/" + names.getFirst(),
-                names.getFirst() + (names.size() == 1 ? "" : " and " + (names.size() - 1) + " more") + ": "
-                        + problem.cause() + details.getOrDefault(problem, ""),
+                describe(problem, names) + details.getOrDefault(problem, ""),
                 problem.remedy())));
     }
 
+    private static String describe(PodProblem problem, List<String> names) {
+        String pods = names.getFirst() + (names.size() == 1 ? "" : " and " + (names.size() - 1) + " more");
+        return problem.check() == Check.IMAGE_NOT_PULLED
+                ? problem.cause() + " for " + pods
+                : pods + ": " + problem.cause();
+    }
+
     private static String creationRemedy(String why) {
+        if (why.contains("pvc ") && why.contains(" is being deleted")) {
+            return Wait.NO_ACTION
+                    + "the pod is created when its old PVC is gone; if the PVC stays Terminating, check kubectl describe pvc";
+        }
         return why.contains("quota")
                 ? "raise the ResourceQuota, or reduce spec.resources or spec.replicas; a quota on limits requires spec.resources.limits"
                 : "correct spec.resources, spec.podTemplate or the namespace policy, as the message indicates";
@@ -104,7 +118,7 @@ final class PodProblems {
             return Optional.of(new PodProblem(
                     Check.IMAGE_NOT_PULLED,
                     "failed to pull image " + container.getImage() + " (" + reason + ")",
-                    message.isEmpty() ? "" : ": " + truncate(message),
+                    message.isEmpty() ? "" : ": " + truncatePullError(message),
                     "correct " + field
                             + ", or make sure that the image exists and the pod has credentials to pull it"));
         }
@@ -132,7 +146,11 @@ final class PodProblems {
                     Check.POD_OUT_OF_MEMORY,
                     "container " + container.getName() + " was killed (OOMKilled) because it exceeded its memory limit"
                             + limit(pod, container.getName()),
-                    "increase spec.resources.limits.memory, or the limit in spec.podTemplate");
+                    "increase spec.resources.limits.memory, or the limit in spec.podTemplate"
+                            + (Names.CONTAINER.equals(container.getName())
+                                    ? "; start from at least " + ContainerResources.DEFAULT_MEMORY_REQUEST
+                                            + ", the default memory request"
+                                    : ""));
         }
         String last = Optional.ofNullable(end.getMessage()).orElse("").strip();
         return new PodProblem(
@@ -180,6 +198,14 @@ final class PodProblems {
 
     private static String lastLine(String text) {
         return text.lines().reduce((_, next) -> next).orElse("");
+    }
+
+    /** Shortens the middle, because the kubelet puts the root cause at the end of a chain of errors. */
+    private static String truncatePullError(String text) {
+        int head = MAX_PULL_ERROR_LENGTH / 4;
+        return text.length() <= MAX_PULL_ERROR_LENGTH
+                ? text
+                : text.substring(0, head) + "…" + text.substring(text.length() - (MAX_PULL_ERROR_LENGTH - head));
     }
 
     private static String truncate(String text) {

@@ -118,8 +118,10 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "update " + desired.getKind() + "/" + desired.getMetadata().getName() + ": " + difference
-                    + " differs";
+            String cause = difference.endsWith(Labels.DESIRED_HASH)
+                    ? "its desired spec or template changed"
+                    : difference + " differs";
+            return "update " + desired.getKind() + "/" + desired.getMetadata().getName() + ": " + cause;
         }
     }
 

@@ -237,8 +237,23 @@ public final class RingMoves {
                 Check.MEMBER_HELD,
                 "Pod/" + pod,
                 pod + " " + why + (reachable ? "" : "; " + pod + " is unreachable"),
-                "restore the missing members, or revert the spec to cancel the change; "
-                        + RecoveryRequest.hint(observation));
+                isOutdatedDrainProof(pod, why)
+                        ? Wait.NO_ACTION + "the member reports again after it has adopted the current ring"
+                        : "restore the missing members, or revert the spec to cancel the change; "
+                                + RecoveryRequest.hint(observation));
+    }
+
+    /** Returns whether the pod's wait is caused by a drain proof that predates the last partition move. */
+    private boolean isOutdatedDrainProof(String pod, String why) {
+        return ring.members().stream()
+                .filter(member -> member.getName().equals(pod))
+                .anyMatch(member -> observation
+                        .report(member)
+                        .flatMap(report -> report.moves().drain())
+                        .filter(proof -> proof.isOutdated(ring, member))
+                        .flatMap(proof -> proof.rejectionReason(ring, member))
+                        .filter(why::endsWith)
+                        .isPresent());
     }
 
     private boolean isStillDraining(String pod) {

@@ -14,9 +14,11 @@ import java.util.Optional;
  * Resource requests of the storage container. Pods without requests are evicted first, so there are defaults. A default
  * is omitted if the user sets a request or a limit for that resource; Kubernetes uses a lone limit as the request.
  */
-final class ContainerResources {
+public final class ContainerResources {
+    public static final String DEFAULT_MEMORY_REQUEST = "512Mi";
+
     private static final Map<String, Quantity> DEFAULT =
-            Map.of("cpu", new Quantity("100m"), "memory", new Quantity("512Mi"));
+            Map.of("cpu", new Quantity("100m"), "memory", new Quantity(DEFAULT_MEMORY_REQUEST));
 
     private ContainerResources() {}
 

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class OperationStatus {
     private static final double GIB = 1L << 30;
 
+    /** Fixed costs dominate the duration of a smaller transfer, so its rate would mislead. */
+    private static final long MIN_BYTES_FOR_RATE = 64L << 20;
+
     private OperationStatus() {}
 
     static Optional<Operation> of(Observation observation, MoveProgress progress, @Nullable KvClusterStatus before) {
@@ -71,13 +74,25 @@ public final class OperationStatus {
                     "member replacement finished and all partitions are fully replicated: " + summary(before, time)));
         } else if (before != null && now == null) {
             announcements.add(new Announcement(
-                    before.type() + "Done", "rebalance finished with " + before.goal() + ": " + summary(before, time)));
+                    before.type() + "Done",
+                    "rebalance finished with " + goalText(before) + ": " + summary(before, time)));
         }
         if (now != null && (before == null || !before.goal().equals(now.goal()))) {
-            announcements.add(new Announcement(
-                    now.type(), "rebalance started towards " + now.goal() + "; see status.operation for progress"));
+            announcements.add(new Announcement(now.type(), startText(now)));
         }
         return announcements;
+    }
+
+    private static String startText(Operation operation) {
+        return isReplacement(operation)
+                ? "member replacement started towards " + goalText(operation)
+                        + "; see the AdvanceRing event for the member and status.operation for progress"
+                : "rebalance started towards " + goalText(operation) + "; see status.operation for progress";
+    }
+
+    /** Rewords the goal for events. The stored goal identifies the operation, so its format cannot change. */
+    private static String goalText(Operation operation) {
+        return operation.goal().replaceFirst("(\\d+) copies", "replication factor $1");
     }
 
     private static boolean isReplacement(Operation operation) {
@@ -92,7 +107,7 @@ public final class OperationStatus {
         }
         long seconds = Math.max(
                 0, Duration.between(Instant.parse(operation.since()), end).toSeconds());
-        String rate = operation.bytesTotal() == 0
+        String rate = operation.bytesTotal() < MIN_BYTES_FOR_RATE
                 ? ""
                 : " (" + Math.round(seconds * GIB / operation.bytesTotal()) + " s per GiB)";
         return text + ", in " + seconds + " s" + rate;

@@ -55,7 +55,7 @@ class PodProblemsTest {
         assertThat(problems(world)).singleElement().satisfies(wait -> {
             assertThat(wait.object()).isEqualTo("Pod/demo-0");
             assertThat(wait.message())
-                    .isEqualTo("demo-0 and 2 more: failed to pull image node:9.9-typo (ImagePullBackOff):"
+                    .isEqualTo("failed to pull image node:9.9-typo (ImagePullBackOff) for demo-0 and 2 more:"
                             + " Back-off pulling image of demo-0");
             assertThat(wait.remedy()).contains("spec.image");
         });
@@ -70,8 +70,18 @@ class PodProblemsTest {
         assertThat(problems(world))
                 .singleElement()
                 .extracting(Wait::message)
-                .isEqualTo("demo-1: failed to pull image node:9.9-typo (ErrImagePull):"
+                .isEqualTo("failed to pull image node:9.9-typo (ErrImagePull) for demo-1:"
                         + " pull access denied for node:9.9-typo");
+    }
+
+    @Test
+    void longImagePullFailureKeepsTheCauseAtItsEnd() {
+        String message = "rpc error: " + "failed to resolve reference: ".repeat(40) + "no such host";
+        FakeKubernetes world = container(FakeKubernetes.started(SPEC), "demo-1", waiting("ErrImagePull", message));
+        assertThat(problems(world)).singleElement().satisfies(wait -> {
+            assertThat(wait.message()).contains("rpc error: ", "…").endsWith("no such host");
+            assertThat(wait.message() + wait.remedy()).as("fits in an event").hasSizeLessThan(900);
+        });
     }
 
     @Test
@@ -88,7 +98,7 @@ class PodProblemsTest {
                         .endLastState());
         assertThat(problems(world)).singleElement().satisfies(wait -> {
             assertThat(wait.name()).isEqualTo("PodOutOfMemory");
-            assertThat(wait.remedy()).contains("spec.resources.limits.memory");
+            assertThat(wait.remedy()).contains("spec.resources.limits.memory", "512Mi");
         });
     }
 

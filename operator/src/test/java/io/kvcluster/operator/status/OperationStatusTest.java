@@ -60,6 +60,26 @@ class OperationStatusTest {
         assertThat(done(0, "2026-03-01T12:00:13Z")).as("the clock was set back").endsWith("in 0 s");
     }
 
+    @Test
+    void omitsRateOfSmallTransfers() {
+        assertThat(done(2304, BEGIN)).endsWith("about 2304 bytes, in 12 s");
+        assertThat(done((64L << 20) - 1, BEGIN)).endsWith("in 12 s");
+        assertThat(done(64L << 20, BEGIN)).endsWith("in 12 s (192 s per GiB)");
+    }
+
+    @Test
+    void eventsNameTheReplicationFactorAndTheReplacement() {
+        String goal = "4 members, 3 copies, quorums 2/2";
+        assertThat(OperationStatus.announcements(null, operation("Replace", goal, 5, BEGIN), END))
+                .extracting(Announcement::text)
+                .containsExactly("member replacement started towards 4 members, replication factor 3, quorums 2/2;"
+                        + " see the AdvanceRing event for the member and status.operation for progress");
+        assertThat(OperationStatus.announcements(operation("ScaleUp", goal, 5, BEGIN), null, END)
+                        .getFirst()
+                        .text())
+                .startsWith("rebalance finished with 4 members, replication factor 3, quorums 2/2: ");
+    }
+
     private static String done(long bytes, @Nullable String since) {
         return OperationStatus.announcements(operation("ScaleUp", "6 members", bytes, since), null, END)
                 .getFirst()

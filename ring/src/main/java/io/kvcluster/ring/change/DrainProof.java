@@ -31,14 +31,21 @@ public record DrainProof(
         }
         long changed = lastChangedEpoch(ring);
         if (epoch < changed) {
-            return Optional.of(
-                    "the drain proof is from epoch " + epoch + ", but partitions changed in epoch " + changed);
+            return Optional.of("it reported in epoch " + epoch
+                    + " and must report again, because partitions changed in epoch " + changed);
         }
         if (ownedPartitions != 0 || heldRecords != 0 || hints != 0) {
             return Optional.of("it owns " + ownedPartitions + " partitions and holds " + heldRecords + " records and "
                     + hints + " hints");
         }
         return Optional.empty();
+    }
+
+    /** Returns whether this is the member's own proof, but partitions have changed since the store took the counts. */
+    public boolean isOutdated(Ring ring, Member member) {
+        return storeId.equals(member.getStoreId())
+                && Integer.compareUnsigned(incarnation, member.getIncarnation()) >= 0
+                && epoch < lastChangedEpoch(ring);
     }
 
     private static long lastChangedEpoch(Ring ring) {

@@ -70,7 +70,7 @@ final class MembershipEditor {
                 draft.removeMember(member, member.getName() + " is drained and leaves the ring");
                 return;
             }
-            draft.addWait(new MemberWait(member.getName(), "is not drained: " + obstacle.get()));
+            draft.addWait(new MemberWait(member.getName(), "is not confirmed as drained: " + obstacle.get()));
         }
     }
 
