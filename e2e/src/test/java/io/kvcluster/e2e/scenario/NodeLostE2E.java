@@ -68,10 +68,10 @@ final class NodeLostE2E {
                             })
                             .isPresent());
             Duration restored = Duration.ofNanos(System.nanoTime() - loss.toNanos());
-            await("the ReplaceDone event with the transfer rate")
+            await("the ReplaceDone event with the bytes copied")
                     .atMost(target.patience())
                     .pollInterval(Cluster.POLL)
-                    .until(() -> cluster.events("ReplaceDone").stream().anyMatch(note -> note.contains(" s per GiB")));
+                    .until(() -> cluster.events("ReplaceDone").stream().anyMatch(note -> note.contains(" bytes, in ")));
             traffic.awaitMore(200, target.patience());
             long back = System.nanoTime();
             target.startNode(victim);
