@@ -33,7 +33,9 @@ final class KubectlE2E {
                 .matches("NAME +READY +RF +R/W +MODE +LEADER +EPOCH +AVAILABLE +DEGRADED +AGE");
         assertThat(kubectl.run("get", "kvclusters", Cluster.SHARED, "--no-headers"))
                 .matches("(?s)" + Cluster.SHARED + " +3/3 +3 +2/2 +Leaderless +1 +True +False +\\S+\\s*");
-        assertThat(kubectl.run("get", "all")).contains("kvcluster.kvcluster.io/" + Cluster.SHARED);
+        // "kubectl delete all" must not delete a KvCluster, so it is in its own category.
+        assertThat(kubectl.run("get", "all")).contains("statefulset.apps/").doesNotContain("kvcluster.kvcluster.io/");
+        assertThat(kubectl.run("get", "kv", "-o", "name")).contains("kvcluster.kvcluster.io/" + Cluster.SHARED);
     }
 
     @Test
