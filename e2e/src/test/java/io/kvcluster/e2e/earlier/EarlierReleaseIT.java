@@ -69,6 +69,7 @@ final class EarlierReleaseIT {
 
     /** Each member is stopped gracefully, upgraded and later downgraded while clients read and write. */
     @Test
+    @Tag(Scenario.LENGTHY)
     void noOperationFailsDuringUpgradeAndDowngrade() throws Exception {
         try (Members all = startPartlyUpgradedCluster("LastWriterWins");
                 Traffic traffic = Traffic.start(all.connect(), TrafficPlan.steady(TRAFFIC))) {

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 
 /** Checks which objects remain after a KvCluster is deleted. */
 @Scenario
-@Tag(Scenario.LENGTHY)
 final class ReclaimE2E {
     private static final int KEYS = 50;
 
@@ -30,6 +29,7 @@ final class ReclaimE2E {
     }
 
     @Test
+    @Tag(Scenario.LENGTHY)
     void withRetainTheVolumesStayAndTheSameNameAppliedAgainFindsItsData() {
         Cluster cluster = new Cluster(target, "retained");
         Spec spec = Spec.single(target)
