@@ -99,7 +99,7 @@ docs: jdk ## Regenerate the reference pages in docs/reference
 
 .PHONY: test
 test: linux jdk ## Run the static checks, unit and integration tests, and short scenarios
-	$(MVN) verify -De2e.history.seconds=10 -De2e.strong.seconds=10
+	$(MVN) verify -De2e.strong.seconds=10
 
 # Maven must also build the modules that MODULE depends on. This file excludes their tests.
 OTHER_TESTS = $(CURDIR)/target/other-tests.txt

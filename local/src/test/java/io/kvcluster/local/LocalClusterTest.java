@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests StatefulSets, volumes, probes and restarts with pods that run as local processes. Takes about 20 s. */
-@Tag("slow")
+@Tag("lengthy")
 class LocalClusterTest {
     @TempDir
     Path folder;

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests clients that request large values and never read them. The node has the memory limits that the image sets for
  * the smallest pod.
  */
+@Tag("lengthy")
 class SlowReadersIT {
     private static final int CLIENTS = 150;
     private static final ByteString LARGE = ByteString.copyFromUtf8("large");

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that no two writes share a version while twelve HTTP clients write eight keys and nodes are killed. Runs for
  * {@code -Dversions.seconds} seconds (default 10).
  */
+@Tag("lengthy")
 class VersionsIT {
     private static final int SECONDS = Integer.getInteger("versions.seconds", 10);
     /** Minimum time between the recovery from one kill and the next kill. */

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exports from clusters whose replicas are down, replaced, behind or damaged. */
-@Tag("slow")
+@Tag("lengthy")
 class DegradedExportTest {
     private static final int KEYS = 400;
     private static final String LOCAL = "--consistency=local";

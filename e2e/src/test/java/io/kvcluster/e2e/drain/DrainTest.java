@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Graceful shutdown must neither fail an operation nor apply it twice, at whatever stage the operation is. */
-@Tag("slow")
+@Tag("lengthy")
 final class DrainTest {
     private static final RequestOptions QUORUM =
             RequestOptions.DEFAULT.at(Level.QUORUM).within(Duration.ofSeconds(60));
@@ -171,7 +171,6 @@ final class DrainTest {
 
     @ParameterizedTest
     @EnumSource(Transport.class)
-    @Tag("lengthy")
     void noWriteFailsDuringRepeatedGracefulRestarts(Transport travel) throws Exception {
         int writers = 16;
         int rounds = 6;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Ability.NEEDS_KILL_9)
 @Tag(Ability.NEEDS_PAUSE)
 @Tag(Timing.TAG)
+@Tag(Scenario.LENGTHY)
 final class RegisterHistoryE2E {
     private static final long DEFAULT_SECONDS = 40;
     private static final Duration QUIET = Duration.ofSeconds(3);

@@ -38,6 +38,7 @@ final class ScaleE2E {
     private record ScaleResult(Duration taken, int copies, long bytes, long epochs) {}
 
     @Test
+    @Tag(Scenario.LENGTHY)
     void threeMembersBecomeSixAndThreeAgainAndNoOperationFails() {
         HistoryChecker checker = HistoryChecker.linearizable();
         Cluster cluster = cluster("scaled");
@@ -113,7 +114,6 @@ final class ScaleE2E {
 
     /** Changes the replication factor to 2, then back to 3 with different quorums. */
     @Test
-    @Tag(Scenario.LENGTHY)
     void replicationFactorAndQuorumsChangeUnderLoad() {
         Cluster cluster = cluster("copies");
         PreloadedKeys.fill(cluster);

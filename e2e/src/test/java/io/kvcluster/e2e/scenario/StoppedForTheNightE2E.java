@@ -13,10 +13,12 @@ import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster that is stopped in the evening and started in the morning. */
 @Scenario
+@Tag(Scenario.LENGTHY)
 final class StoppedForTheNightE2E {
     private static final int KEYS = 30;
 

@@ -88,6 +88,7 @@ class CorrectableSpecTest {
     }
 
     @Test
+    @Tag("lengthy")
     void revertingAnySpecEditRestoresTheCluster() {
         for (int seed = 1; seed <= SEEDS; seed++) {
             check(seed);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  * Runs random operations with operator restarts while the cache of each kind lags independently. No write may violate a
  * safety rule of {@link ClusterSimulator}, and the cluster must converge once the caches are current.
  */
-@Tag("slow")
+@Tag("lengthy")
 class StaleReadsTest {
     private static final int SEEDS = 60;
     private static final List<String> SPECS = List.of(

@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Runs against a real gRPC server on loopback that the test starts, stops and silences. The test controls the clock.
  */
-@Tag("slow")
+@Tag("lengthy")
 class GrpcNodeAdminTest {
     private static final ClusterKey CLUSTER = new ClusterKey("ns", "demo");
     private static final NodeTarget TARGET = new NodeTarget("demo-0", "uid-0", "127.0.0.1");

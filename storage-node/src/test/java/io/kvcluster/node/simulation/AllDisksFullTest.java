@@ -26,6 +26,7 @@ class AllDisksFullTest {
 
     @ParameterizedTest(name = "single-leader write quorum {0}, written at {1}")
     @CsvSource({"0, QUORUM", "0, STRONG", "1, STRONG", "2, STRONG", "3, STRONG"})
+    @Tag("lengthy")
     void readsAndDeletesWorkAndFreeSpace(int write, ConsistencyLevel writtenAt) {
         StrongScript strong = StrongScript.of(3, write, NodeSetup.DEFAULT);
         MoveScript script = strong.script;

@@ -31,6 +31,7 @@ class GroupsSimTest {
     }
 
     @Test
+    @Tag("lengthy")
     void raftGroupsMoveWithTheirPartitions() {
         SimRuns runs = SimRuns.of(
                 SimRuns.Kind.MOVING_GROUPS,

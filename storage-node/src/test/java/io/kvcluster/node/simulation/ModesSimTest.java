@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Switches between leaderless and single-leader mode and changes the write quorum, under load and with all faults. */
-@Tag("slow")
+@Tag("lengthy")
 class ModesSimTest {
     private static final int SEEDS = 60;
     /** Each planted fault must be detected within this many seeds. */
@@ -25,7 +25,6 @@ class ModesSimTest {
 
     @ParameterizedTest
     @CsvSource({"END_WRITE_BOTH_EARLY, 23", "COUNT_A_JOINING_STORE, 2", "LEAVE_A_GROUP_BEHIND, 36"})
-    @Tag("lengthy")
     void detectsThePlantedFault(MoveFault fault, long known) {
         assertThat(SimRuns.detectsFault(SEEDS_PER_FAULT, seed -> fault.runUnder(Policy.MODES, seed), known))
                 .as("one of " + SEEDS_PER_FAULT + " seeds detects that " + fault + " violates a guarantee")

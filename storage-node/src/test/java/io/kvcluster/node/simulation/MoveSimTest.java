@@ -52,6 +52,7 @@ class MoveSimTest {
                 "FENCE_THE_OLD_SET_ONLY",
                 "COPY_NOTHING_THAT_IS_FENCED"
             })
+    @Tag("lengthy")
     void detectsThePlantedFault(MoveFault fault) {
         assertThat(fault.planted.apply(
                         () -> SimRuns.detectsFault(SEEDS_PER_FAULT, seed -> MovingSimulation.run(seed, fault, false))))

@@ -211,6 +211,7 @@ class StoreDiskTest {
     }
 
     @Test
+    @Tag("lengthy")
     void aPartitionCanBeDroppedFromAFullDisk() throws StoreException {
         SimulatedStore node = SimulatedStore.openReady(disk);
         StoreConfig config = SimulatedStore.config(new Durability.Fsync());

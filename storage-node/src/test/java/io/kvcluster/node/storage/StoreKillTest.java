@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills a writing process with SIGKILL at random moments, using real files and MapDB. Afterwards every acknowledged
  * version must be present with the value that was written. {@code -Dkills=100} (make torture) runs the long version.
  */
-@Tag("slow")
+@Tag("lengthy")
 class StoreKillTest {
     private static final int KILLS = Integer.getInteger("kills", 15);
     private static final int MAX_LINES_BEFORE_KILL = 2_000;
