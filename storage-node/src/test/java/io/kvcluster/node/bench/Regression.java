@@ -10,6 +10,8 @@ import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.DoubleSupplier;
+import java.util.function.ToDoubleFunction;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
@@ -19,7 +21,9 @@ import org.openjdk.jmh.runner.options.TimeValue;
 
 /**
  * Compares CPU time and allocation per operation with a committed baseline file ("make bench-regression"). Speed varies
- * between machines and over time, so CPU time is normalized by {@link CalibrationBench} from the same run.
+ * between machines and over time, so CPU time is normalized by {@link CalibrationBench} from the same run. The
+ * calibration does not account for differences in memory, kernel or disk. A benchmark that exceeds the limit is therefore
+ * measured again, in alternation with the {@link BaselineBuild}, and that result decides.
  *
  * <p>{@code Regression FILE} exits with status 1 on a regression. {@code Regression FILE write} saves the results as
  * the new baseline.
@@ -52,7 +56,7 @@ public final class Regression {
             return;
         }
         Map<String, Cost> before = JSON.readValue(file.toFile(), new TypeReference<TreeMap<String, Cost>>() {});
-        System.exit(compare(before, now) ? 0 : 1);
+        System.exit(compare(before, now, new BaselineBuild(file)::cpuRatio) ? 0 : 1);
     }
 
     private static Map<String, Cost> measure() throws RunnerException {
@@ -91,15 +95,17 @@ public final class Regression {
     /**
      * Prints the comparison. Returns false if a benchmark regressed or a baseline benchmark was not measured. New
      * benchmarks are only listed.
+     *
+     * @param directRatio measures a benchmark's CPU time relative to the baseline commit, on this machine
      */
-    static boolean compare(Map<String, Cost> before, Map<String, Cost> now) {
+    static boolean compare(Map<String, Cost> before, Map<String, Cost> now, ToDoubleFunction<String> directRatio) {
         double speed =
                 now.get(CALIBRATION).cpuMicros() / before.get(CALIBRATION).cpuMicros();
         boolean good = true;
         for (Map.Entry<String, Cost> each : now.entrySet()) {
             Cost was = before.get(each.getKey());
             Cost is = each.getValue();
-            String verdict = verdict(was, is, speed);
+            String verdict = verdict(was, is, speed, () -> directRatio.applyAsDouble(each.getKey()));
             good &= !verdict.startsWith("MORE");
             System.out.printf(
                     Locale.ROOT,
@@ -121,7 +127,7 @@ public final class Regression {
     }
 
     /** @param speed calibration CPU time on this machine divided by that of the baseline */
-    static String verdict(Cost was, Cost is, double speed) {
+    private static String verdict(Cost was, Cost is, double speed, DoubleSupplier directRatio) {
         if (was == null) {
             return "new";
         }
@@ -129,7 +135,9 @@ public final class Regression {
             return "MORE ALLOCATED";
         }
         if (is.cpuMicros() > was.cpuMicros() * speed * MAX_CPU_RATIO) {
-            return "MORE CPU";
+            double ratio = directRatio.getAsDouble();
+            return String.format(
+                    Locale.ROOT, "%s%.2f times the baseline commit", ratio > MAX_CPU_RATIO ? "MORE CPU: " : "", ratio);
         }
         return "";
     }

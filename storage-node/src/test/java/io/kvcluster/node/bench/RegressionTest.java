@@ -11,9 +11,21 @@ class RegressionTest {
     private static final String CALIBRATION = "CalibrationBench.calibration";
 
     private static boolean passes(Cost before, Cost now, double slower) {
+        return passes(before, now, slower, now.cpuMicros() / before.cpuMicros() / slower);
+    }
+
+    private static boolean passes(Cost before, Cost now, double slower, double directRatio) {
         return Regression.compare(
                 Map.of(CALIBRATION, new Cost(5, 100), "A.a", before),
-                Map.of(CALIBRATION, new Cost(5 * slower, 100), "A.a", now));
+                Map.of(CALIBRATION, new Cost(5 * slower, 100), "A.a", now),
+                _ -> directRatio);
+    }
+
+    @Test
+    void directComparisonDecidesWhenTheCalibratedTimeExceedsTheLimit() {
+        assertThat(passes(new Cost(2, 500), new Cost(4, 500), 1, 1.39)).isTrue();
+        assertThat(passes(new Cost(2, 500), new Cost(4, 500), 1, 1.41)).isFalse();
+        assertThat(passes(new Cost(2, 500), new Cost(4, 600), 1, 1)).isFalse();
     }
 
     @Test
@@ -37,9 +49,9 @@ class RegressionTest {
     @Test
     void newBenchmarkPassesAndMissingBenchmarkFails() {
         Cost cost = new Cost(1, 1);
-        assertThat(Regression.compare(Map.of(CALIBRATION, cost), Map.of(CALIBRATION, cost, "B.b", cost)))
+        assertThat(Regression.compare(Map.of(CALIBRATION, cost), Map.of(CALIBRATION, cost, "B.b", cost), _ -> 1))
                 .isTrue();
-        assertThat(Regression.compare(Map.of(CALIBRATION, cost, "B.b", cost), Map.of(CALIBRATION, cost)))
+        assertThat(Regression.compare(Map.of(CALIBRATION, cost, "B.b", cost), Map.of(CALIBRATION, cost), _ -> 1))
                 .isFalse();
     }
 }
