@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
+import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.coordinator.Coordination;
@@ -15,15 +16,17 @@ import org.jspecify.annotations.Nullable;
  * Refuses all client requests once a forced recovery has excluded this node's store, because its data no longer belongs
  * to the cluster. Thread-safe.
  */
-final class ExclusionGate implements CommandHandler, KeyLister, KeyFinder {
+final class ExclusionGate implements CommandHandler, KeyLister, KeyFinder, KeyWatcher {
     private final String name;
     private final RingKeeper keeper;
     private final Coordination coordination;
+    private final KeyWatcher watches;
 
-    ExclusionGate(String name, RingKeeper keeper, Coordination coordination) {
+    ExclusionGate(String name, RingKeeper keeper, Coordination coordination, KeyWatcher watches) {
         this.name = name;
         this.keeper = keeper;
         this.coordination = coordination;
+        this.watches = watches;
     }
 
     @Override
@@ -54,6 +57,16 @@ final class ExclusionGate implements CommandHandler, KeyLister, KeyFinder {
         } else {
             done.accept(new KeyFinder.Result.Refused(refusal));
         }
+    }
+
+    @Override
+    public Subscription watch(KeyWatcher.Query query, Sink sink) {
+        Outcome.NotApplied refusal = refusal();
+        if (refusal == null) {
+            return watches.watch(query, sink);
+        }
+        sink.fail(refusal);
+        return Subscription.ENDED;
     }
 
     /** Retryable, because another node can serve the request. */

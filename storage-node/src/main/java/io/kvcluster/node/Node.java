@@ -6,6 +6,7 @@ import io.kvcluster.node.admin.RepairService;
 import io.kvcluster.node.consensus.GroupEvents;
 import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.coordinator.OperationSettings;
+import io.kvcluster.node.feed.FeedSettings;
 import io.kvcluster.node.membership.Membership;
 import io.kvcluster.node.membership.MountedRing;
 import io.kvcluster.node.peer.GrpcTransport;
@@ -51,7 +52,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a {@link NodeCore} as a process. Startup order: probes, store recovery, client server, peer and admin server.
- * Shutdown reverses it: drain clients, transfer leadership, disconnect peers, mark the store clean.
+ * Shutdown reverses it: end watches, drain clients, transfer leadership, disconnect peers, mark the store clean.
  */
 final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -136,7 +137,8 @@ final class Node {
                         RepairConfig.defaults(),
                         GroupSettings.DEFAULT
                                 .withMemory(heap / RAFT_SHARE_OF_HEAP)
-                                .withElectionTimeout(config.electionTimeoutMillis())),
+                                .withElectionTimeout(config.electionTimeoutMillis()),
+                        FeedSettings.forHeap(heap)),
                 NodeComponents.PRODUCTION,
                 new NodeCore.Listeners(
                         new StoreEvents(metrics),
@@ -251,6 +253,7 @@ final class Node {
         LOG.info("event=stopping graceMillis={}", config.shutdownGraceMillis());
         health.enter(Phase.DRAINING, "the node is shutting down");
         clients.healthChanged();
+        core.watches().close();
         Duration grace = Duration.ofMillis(config.shutdownGraceMillis());
         try {
             boolean drained = clients.stop(grace);

@@ -7,6 +7,7 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
+import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.consensus.GroupEvents;
@@ -18,6 +19,9 @@ import io.kvcluster.node.coordinator.NodeHlc;
 import io.kvcluster.node.coordinator.OperationEvents;
 import io.kvcluster.node.coordinator.OperationSettings;
 import io.kvcluster.node.coordinator.RingPolicies;
+import io.kvcluster.node.feed.FeedSettings;
+import io.kvcluster.node.feed.Watches;
+import io.kvcluster.node.feed.journal.JournalService;
 import io.kvcluster.node.membership.AddressBook;
 import io.kvcluster.node.membership.LocalState;
 import io.kvcluster.node.membership.Members;
@@ -52,6 +56,7 @@ import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.version.Actor;
+import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.resolver.ConflictResolver;
 import io.kvcluster.ring.Ring;
@@ -61,6 +66,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The store, ring, peers and data plane of a node, wired in startup order on an {@link Environment} and a {@link
@@ -101,8 +107,9 @@ public final class NodeCore {
             PeerConfig peers,
             OperationSettings operations,
             RepairConfig repair,
-            GroupSettings groups) {
-        /** Uses the default repair and Raft settings. */
+            GroupSettings groups,
+            FeedSettings feed) {
+        /** Uses the default settings for repair, Raft and the change feed. */
         public Settings(
                 String name,
                 String address,
@@ -110,7 +117,16 @@ public final class NodeCore {
                 StoreConfig store,
                 PeerConfig peers,
                 OperationSettings operations) {
-            this(name, address, loops, store, peers, operations, RepairConfig.defaults(), GroupSettings.DEFAULT);
+            this(
+                    name,
+                    address,
+                    loops,
+                    store,
+                    peers,
+                    operations,
+                    RepairConfig.defaults(),
+                    GroupSettings.DEFAULT,
+                    FeedSettings.DEFAULT);
         }
     }
 
@@ -155,6 +171,7 @@ public final class NodeCore {
     private final ExclusionGate clients;
     private final NodeRepair repair;
     private final RaftGroups groups;
+    private final Watches watches;
     private final RequestTable requests;
 
     /**
@@ -200,13 +217,15 @@ public final class NodeCore {
         groups = newGroups(unlessExcluded);
         repair = components.repair(repairSetup(unlessExcluded), listeners.repair());
         coordination = new Coordination(coordinationSetup(node, world.resolvers()), listeners.operations());
-        clients = new ExclusionGate(settings.name(), keeper, coordination);
+        watches = newWatches(unlessExcluded);
+        clients = new ExclusionGate(settings.name(), keeper, coordination, watches);
 
         // 4. The handlers of peer requests.
         requests = new RequestTable(new RequestTable.Setup(node, replicas.size(), listeners.operations()::overloaded));
         coordination.serve(requests);
         repair.registerHandlers(requests);
         groups.serve(requests);
+        watches.register(requests);
     }
 
     private LocalState localState(DataDirectory identity, BooleanSupplier ready) {
@@ -287,6 +306,40 @@ public final class NodeCore {
                 new Coordination.Custom(policies::resolver, resolvers),
                 missedWrites(repair),
                 groups);
+    }
+
+    private Watches newWatches(NodeContext node) {
+        JournalService.Setup setup = new JournalService.Setup(
+                node,
+                replicas.stream().map(PartitionReplica::feed).toList(),
+                journalGroups(groups),
+                repair::coverage,
+                coordination.records());
+        return new Watches(
+                settings.name(),
+                setup,
+                settings.feed(),
+                environment.newRandom("feed"),
+                () -> Hlc.millis(hlc.current()));
+    }
+
+    private static JournalService.Groups journalGroups(RaftGroups groups) {
+        return new JournalService.Groups() {
+            @Override
+            public boolean hasWholeLog(int partition) {
+                return groups.hasWholeLog(partition);
+            }
+
+            @Override
+            public @Nullable String leader(int partition) {
+                return groups.leader(partition);
+            }
+
+            @Override
+            public void confirmLeadership(int partition, Consumer<Boolean> then) {
+                groups.confirmLeadership(partition, then);
+            }
+        };
     }
 
     private void requireRaftSupport() {
@@ -379,12 +432,14 @@ public final class NodeCore {
      * @param done runs on completion or timeout
      */
     public void prepareShutdown(Runnable done) {
+        watches.close();
         groups.transferLeadership(() -> peers.beginGracefulShutdown(done));
     }
 
     /** Refuses new client commands and closes the peer connections. Thread-safe. */
     public void stopServing() {
         coordination.close();
+        watches.close();
         groups.stop();
         repair.stop();
         peers.stop();
@@ -401,6 +456,14 @@ public final class NodeCore {
 
     public KeyFinder finder() {
         return clients;
+    }
+
+    public KeyWatcher watcher() {
+        return clients;
+    }
+
+    public Watches watches() {
+        return watches;
     }
 
     public CommandHandler handler() {

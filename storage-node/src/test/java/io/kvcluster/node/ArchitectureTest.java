@@ -61,6 +61,7 @@ class ArchitectureTest {
             Map.entry(
                     "consensus",
                     Set.of("coordinator", "replica", "storage", "peer", "version", "command", "raft", "ring", "proto")),
+            Map.entry("feed", Set.of("coordinator", "replica", "peer", "version", "command", "ring", "proto")),
             Map.entry("membership", Set.of("ring", "peer", "proto")),
             Map.entry("rpc", Set.of("coordinator", "command", "wire", "ring", "proto")),
             Map.entry(

@@ -29,6 +29,7 @@ final class EntryApplier {
     }
 
     private final Host host;
+    private final RaftStateMachine stateMachine;
     private final RaftEntryCache entries;
     private final EvictedEntries evicted;
     private final Proposals proposals;
@@ -58,6 +59,7 @@ final class EntryApplier {
             Proposals proposals,
             PendingReads reads) {
         this.host = host;
+        this.stateMachine = stateMachine;
         this.entries = entries;
         this.evicted = evicted;
         this.proposals = proposals;
@@ -113,6 +115,9 @@ final class EntryApplier {
         for (long index = before + 1; index <= applied; index++) {
             RaftEntry entry = entries.get(index);
             latestRing.committed(index, entry.entry.term().epoch());
+            if (entry.key != null && entry.record != null) {
+                stateMachine.onApplied(entry.key, entry.record);
+            }
             proposals.decided(index, entry);
         }
         if (applied < committed && !loading) {

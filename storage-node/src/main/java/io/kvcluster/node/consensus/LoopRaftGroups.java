@@ -422,6 +422,15 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         }
     }
 
+    /** False while the log is still being loaded, and if this replica has lost entries. */
+    boolean hasWholeLog(int partition) {
+        applyNewRing();
+        Hosted hosted = groups.get(partition);
+        return hosted == null
+                ? !recovery.isOpening(partition)
+                : hosted.replica().isComplete();
+    }
+
     void confirmLeadership(int partition, Consumer<Boolean> then) {
         Hosted hosted = groups.get(partition);
         if (hosted == null || stopped) {

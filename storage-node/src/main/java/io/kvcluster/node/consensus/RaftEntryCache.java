@@ -214,6 +214,17 @@ final class RaftEntryCache {
                     }
                 });
             }
+
+            @Override
+            public void forEachUnapplied(BiConsumer<Key, RecordMeta> record) {
+                for (long index = Math.max(first, applied.getAsLong() + 1); index <= last(); index++) {
+                    RaftEntry entry = get(index);
+                    RecordMeta meta = entry.meta();
+                    if (entry.key != null && meta != null) {
+                        record.accept(entry.key, meta);
+                    }
+                }
+            }
         };
     }
 

@@ -198,6 +198,14 @@ public final class RaftGroups implements GroupLeaders {
         return loopOf(partition).lacksEntriesBefore(partition, changedEpoch);
     }
 
+    /**
+     * Whether the replica knows every Raft entry that it has acknowledged. False while its log is being loaded, and after it
+     * has lost entries. Call on the partition's loop.
+     */
+    public boolean hasWholeLog(int partition) {
+        return loopOf(partition).hasWholeLog(partition);
+    }
+
     /** False while the partition is damaged and its group has not recorded that yet. Call on the partition's loop. */
     public boolean hasRecordedDamage(int partition) {
         return loopOf(partition).hasRecordedDamage(partition);

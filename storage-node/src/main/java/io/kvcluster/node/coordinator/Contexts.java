@@ -12,7 +12,7 @@ interface Contexts {
     byte[] token(Key key, KeyRecord record);
 
     /** @param nowMillis the HLC time; versions that have expired by then count as deleted */
-    Outcome read(Key key, @Nullable KeyRecord record, long nowMillis, Outcome.ServingInfo service);
+    Outcome.Read read(Key key, @Nullable KeyRecord record, long nowMillis, Outcome.ServingInfo service);
 
     sealed interface Parsed {
         /** @param nonMembers the context entries of stores that are not in the ring */

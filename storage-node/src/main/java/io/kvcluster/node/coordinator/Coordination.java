@@ -18,6 +18,7 @@ public final class Coordination {
     private final PeerRequests requests;
     private final LocalKeys localKeys;
     private final KeySearch finder;
+    private final RecordReader records;
 
     /**
      * Custom conflict resolvers.
@@ -81,6 +82,12 @@ public final class Coordination {
         this.localKeys = new LocalKeys(
                 setup.replicas(), setup.node().loops(), setup.node().rings(), barrier);
         this.finder = new KeySearch(setup, localKeys);
+        this.records = new RecordReader(coordinator, setup);
+    }
+
+    /** Reads whole records for the change feed. */
+    public RecordReader records() {
+        return records;
     }
 
     public CommandHandler handler() {

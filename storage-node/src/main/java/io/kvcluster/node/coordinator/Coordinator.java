@@ -36,6 +36,11 @@ public final class Coordinator implements CommandHandler, KeyLister {
             return true;
         }
 
+        /** Whether background reads must wait. */
+        boolean isBusy() {
+            return inFlight >= Limits.OPERATIONS_IN_FLIGHT_PER_LOOP / 2;
+        }
+
         void leave() {
             inFlight--;
         }
@@ -100,18 +105,40 @@ public final class Coordinator implements CommandHandler, KeyLister {
 
     @Override
     public void handle(Command command, Consumer<Outcome> done) {
-        Ring ring = rings.get();
-        if (closed != null || ring == null) {
-            done.accept(notServing());
+        Outcome.NotApplied refusal = refusal();
+        if (refusal == null) {
+            execute(command, node.rings().current(), done);
+        } else {
+            done.accept(refusal);
+        }
+    }
+
+    /** Starts a read of a whole record. Thread-safe. */
+    void readRecord(Command.Get get, RecordRead read) {
+        Outcome.NotApplied refusal = refusal();
+        if (refusal != null) {
+            read.complete(refusal);
             return;
         }
-        String clockSkewReason = node.peers().clockSkewReason();
-        if (clockSkewReason == null) {
-            execute(command, ring, done);
-        } else {
-            done.accept(
-                    new Outcome.NotApplied(Reason.CLOCK_SKEW, true, "node " + node.name() + ": " + clockSkewReason));
+        int partition = node.rings().current().partitionOf(get.key().bytes());
+        Lane lane = lanes.get(partition % lanes.size());
+        Execution execution = Execution.ofRecord(this, lane, get, partition, read);
+        if (lane.loop.isCurrent()) {
+            execution.run();
+        } else if (!lane.loop.offer(execution)) {
+            execution.refuse(overloaded());
         }
+    }
+
+    /** Returns null if this node may coordinate operations. */
+    private Outcome.@Nullable NotApplied refusal() {
+        if (closed != null || rings.get() == null) {
+            return notServing();
+        }
+        String clockSkewReason = node.peers().clockSkewReason();
+        return clockSkewReason == null
+                ? null
+                : new Outcome.NotApplied(Reason.CLOCK_SKEW, true, "node " + node.name() + ": " + clockSkewReason);
     }
 
     private void execute(Command command, Ring ring, Consumer<Outcome> done) {

@@ -5,8 +5,10 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.ring.Ring;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lifecycle of one client command. It is posted to the partition's core loop and handed to a {@link Protocol},
@@ -27,6 +29,9 @@ final class Execution implements Runnable {
     /** A lookup on behalf of another execution, which is not an operation of a client. */
     private boolean internal;
 
+    /** Set if the command reads a whole record. */
+    private @Nullable RecordRead recordRead;
+
     /** @param level the requested level, or the cluster's default */
     Execution(
             Coordinator coordinator,
@@ -43,6 +48,36 @@ final class Execution implements Runnable {
         this.partition = partition;
         this.trace = trace;
         this.done = done;
+    }
+
+    /** Creates the execution of a read at level quorum that returns the whole record. */
+    static Execution ofRecord(
+            Coordinator coordinator, Coordinator.Lane lane, Command.Get get, int partition, RecordRead read) {
+        Execution execution = new Execution(
+                coordinator, lane, get, ConsistencyLevel.QUORUM, partition, OperationTrace.NONE, read::complete);
+        execution.internal = true;
+        execution.owned = read.isFromLeader();
+        execution.recordRead = read;
+        return execution;
+    }
+
+    /** Null unless the command reads a whole record. */
+    @Nullable RecordRead recordRead() {
+        return recordRead;
+    }
+
+    /** Returns the outcome of a read that found this record, or null for an absent key. */
+    Outcome readOutcome(@Nullable KeyRecord record, long decidedMillis, Outcome.ServingInfo servedBy) {
+        ReplicaSet.NodeServices node = coordinator.node;
+        if (recordRead == null) {
+            return node.contexts().read(command.key(), record, decidedMillis, servedBy);
+        }
+        return recordRead.found(
+                new ReadRecord(
+                        record == null ? KeyRecord.EMPTY : record,
+                        decidedMillis,
+                        node.rings().current().recoveryEpoch()),
+                servedBy);
     }
 
     Command command() {
@@ -91,6 +126,11 @@ final class Execution implements Runnable {
 
     @Override
     public void run() {
+        if (recordRead != null && lane.isBusy()) {
+            refuse(new Outcome.NotApplied(
+                    Reason.OVERLOADED, true, "client operations take priority over the change feed"));
+            return;
+        }
         if (!lane.enter()) {
             refuse(coordinator.overloaded());
             return;

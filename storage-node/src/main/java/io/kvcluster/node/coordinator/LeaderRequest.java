@@ -5,11 +5,13 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerFailure;
 import io.kvcluster.node.peer.PeerResponseListener;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.wire.ForwardCodec;
+import io.kvcluster.proto.peer.ForwardAnswer;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
@@ -142,7 +144,9 @@ final class LeaderRequest implements GroupLeaders.Callback {
     @Override
     public void read(@Nullable KeyRecord record, long decidedMillis) {
         execution.trace().responded(node.name());
-        finish(node.contexts().read(execution.command().key(), record, decidedMillis, servingInfo()));
+        if (!finished) {
+            finish(execution.readOutcome(record, decidedMillis, servingInfo()));
+        }
     }
 
     @Override
@@ -234,7 +238,7 @@ final class LeaderRequest implements GroupLeaders.Callback {
     private void forward(Ring ring, Member to) {
         execution.trace().requested(to.getName(), OperationTrace.Step.FORWARD);
         PeerMessage.Builder message = ReplicaSet.message(ring, execution.trace())
-                .setForwardRequest(ForwardCodec.toLeader(execution.command()));
+                .setForwardRequest(ForwardCodec.toLeader(execution.command(), execution.recordRead() != null));
         mayBeAccepted = true;
         node.peers()
                 .sendRequest(
@@ -245,7 +249,7 @@ final class LeaderRequest implements GroupLeaders.Callback {
                         new PeerResponseListener() {
                             @Override
                             public void onResponse(PeerMessage response) {
-                                handleOutcome(ForwardCodec.decode(response.getForwardAnswer()));
+                                handleOutcome(decode(to, response.getForwardAnswer()));
                             }
 
                             @Override
@@ -253,6 +257,19 @@ final class LeaderRequest implements GroupLeaders.Callback {
                                 onPeerFailure(to, why);
                             }
                         });
+    }
+
+    private Outcome decode(Member from, ForwardAnswer response) {
+        RecordRead read = execution.recordRead();
+        if (read == null || !response.hasRecord()) {
+            return ForwardCodec.decode(response);
+        }
+        try {
+            return read.found(ReadRecord.decode(response.getRecord()), servingInfo());
+        } catch (MalformedMessageException bad) {
+            node.peers().reportMalformed(from.getStoreId(), bad);
+            return new Outcome.Unknown(Reason.INTERNAL, "Raft leader " + from.getName() + " sent a malformed record");
+        }
     }
 
     private void handleOutcome(Outcome outcome) {

@@ -1,8 +1,8 @@
 package io.kvcluster.node.coordinator;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.replica.FoundKeys;
@@ -120,21 +120,6 @@ final class LocalKeys {
                 .build();
     }
 
-    /** The highest key below all keys with the prefix; empty if there is none. */
-    static Optional<Key> before(ByteString prefix) {
-        byte[] bytes = prefix.toByteArray();
-        if (bytes.length == 0) {
-            return Optional.empty();
-        }
-        if (bytes[bytes.length - 1] == 0) {
-            return bytes.length == 1 ? Optional.empty() : Optional.of(Key.of(Arrays.copyOf(bytes, bytes.length - 1)));
-        }
-        byte[] before = Arrays.copyOf(bytes, Limits.KEY_BYTES);
-        before[bytes.length - 1]--;
-        Arrays.fill(before, bytes.length, before.length, (byte) 0xFF);
-        return Optional.of(Key.of(before));
-    }
-
     /** The scan of one loop's partitions. Confined to that loop until it ends. */
     private final class LoopScan {
         private final Loop loop;
@@ -157,7 +142,7 @@ final class LocalKeys {
             Optional<Key> after = question.getAfter().isEmpty()
                     ? Optional.empty()
                     : Optional.of(Key.of(question.getAfter().toByteArray()));
-            Optional<Key> before = before(question.getPrefix());
+            Optional<Key> before = KeyRange.withPrefix(prefix).before();
             this.from =
                     after.isEmpty() || (before.isPresent() && before.get().compareTo(after.get()) > 0) ? before : after;
         }

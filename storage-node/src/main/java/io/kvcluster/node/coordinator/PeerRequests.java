@@ -2,7 +2,6 @@ package io.kvcluster.node.coordinator;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Command;
-import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
@@ -40,14 +39,14 @@ import org.jspecify.annotations.Nullable;
 final class PeerRequests {
     private final List<PartitionReplica> replicas;
     private final Supplier<@Nullable Ring> rings;
-    private final CommandHandler coordinator;
+    private final Coordinator coordinator;
     private final Clock clock;
     private final OperationEvents events;
 
     PeerRequests(
             List<PartitionReplica> replicas,
             Supplier<@Nullable Ring> rings,
-            CommandHandler coordinator,
+            Coordinator coordinator,
             Clock clock,
             OperationEvents events) {
         this.replicas = replicas;
@@ -70,7 +69,9 @@ final class PeerRequests {
         try {
             Command command =
                     ForwardCodec.decode(request.message().getForwardRequest(), clock.nanos() + request.timeoutNanos());
-            if (isTraced(request)) {
+            if (request.message().getForwardRequest().getWholeRecord() && command instanceof Command.Get get) {
+                coordinator.readRecord(get, RecordRead.fromLeader(read -> answer(request, read.toResponse())));
+            } else if (isTraced(request)) {
                 events.within(request.message().getTrace(), () -> coordinator.handle(command, done));
             } else {
                 coordinator.handle(command, done);

@@ -290,8 +290,9 @@ final class QuorumRead extends Operation implements ReplicaRound.Request {
     }
 
     private @Nullable KeyRecord merged(ConflictPolicy policy) {
-        KeyRecord merged = null;
-        long digest = 0;
+        RecordRead whole = execution.recordRead();
+        KeyRecord merged = whole == null ? null : whole.included();
+        long digest = merged == null ? 0 : merged.digest();
         for (ReplicaResponse response : responses) {
             if (response == null || response.record() == null || (merged != null && response.digest() == digest)) {
                 continue;
@@ -327,8 +328,8 @@ final class QuorumRead extends Operation implements ReplicaRound.Request {
             return; // the replicas of the newer ring are not known to hold the result
         }
         KeyRecord record = found.record();
-        if (record == null) {
-            respond(found, null);
+        if (record == null || execution.recordRead() != null) {
+            respond(found, record);
         } else if (result == null) {
             KeyRecord seen = policies.get().view(record);
             result = seen;
@@ -340,10 +341,7 @@ final class QuorumRead extends Operation implements ReplicaRound.Request {
     }
 
     private void respond(WriteBack found, @Nullable KeyRecord seen) {
-        finish(replicaSet
-                .node()
-                .contexts()
-                .read(key, seen, found.decidedMillis(), replicaSet.servedBy(level, round.count())));
+        finish(execution.readOutcome(seen, found.decidedMillis(), replicaSet.servedBy(level, round.count())));
     }
 
     @Override

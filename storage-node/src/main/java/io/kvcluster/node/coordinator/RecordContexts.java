@@ -35,7 +35,7 @@ final class RecordContexts implements Contexts {
     }
 
     @Override
-    public Outcome read(Key key, @Nullable KeyRecord record, long nowMillis, Outcome.ServingInfo service) {
+    public Outcome.Read read(Key key, @Nullable KeyRecord record, long nowMillis, Outcome.ServingInfo service) {
         if (record == null) {
             return new Outcome.Read(List.of(), new byte[0], service);
         }

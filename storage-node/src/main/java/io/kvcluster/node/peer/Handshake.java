@@ -19,9 +19,10 @@ final class Handshake {
      * <li>6: key release
      * <li>7: batched ReadIndex across Raft groups
      * <li>8: forced recovery, and the disk-full flag in heartbeats
+     *   <li>9: the change feed
      * </ul>
      */
-    static final int PROTOCOL_MAX = 8;
+    static final int PROTOCOL_MAX = 9;
 
     /** First protocol with large messages. Older releases close the link when they receive one. */
     static final int PROTOCOL_LARGE_MESSAGES = 3;

@@ -120,6 +120,12 @@ public final class NodeRepair {
         onEachLoop(RepairScheduler::cancel);
     }
 
+    /** The HLC timestamp up to which the local replica holds every write (ADR 17). Call on the partition's loop. */
+    public long coverage(int partition) {
+        PartitionRepair repair = partitions.get(partition);
+        return Math.max(repair.watermark().coveredWithAll(), repair.replica().repairedUpTo());
+    }
+
     /** Thread-safe. */
     public RepairReport report() {
         RepairReport sum = RepairReport.EMPTY;

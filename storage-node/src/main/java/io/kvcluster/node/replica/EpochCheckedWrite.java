@@ -14,6 +14,7 @@ class EpochCheckedWrite implements WriteListener {
     private final long epoch;
     private final WriteListener listener;
     private SpacePriority priority = SpacePriority.NORMAL;
+    private boolean alreadyReported;
 
     /** Null unless this node assigns the write's timestamp. */
     private final @Nullable CoordinatedWriteListener coordinator;
@@ -48,6 +49,16 @@ class EpochCheckedWrite implements WriteListener {
     EpochCheckedWrite with(SpacePriority onFullDisk) {
         priority = onFullDisk;
         return this;
+    }
+
+    EpochCheckedWrite alreadyReported(boolean reported) {
+        alreadyReported = reported;
+        return this;
+    }
+
+    /** Whether the change feed learned of the record when its Raft entry was applied. */
+    boolean isAlreadyReported() {
+        return alreadyReported;
     }
 
     SpacePriority priority() {

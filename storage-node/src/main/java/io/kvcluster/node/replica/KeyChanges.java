@@ -34,6 +34,7 @@ final class KeyChanges {
     private final StoredRecords records;
     private final TimestampSource timestamps;
     private final PartitionTree tree;
+    private final ChangeNotifier notifier;
     private final LostDots lostDots;
 
     private final BiConsumer<RecordMeta, RecordMeta> replaced;
@@ -59,6 +60,7 @@ final class KeyChanges {
         this.store = copy.store();
         this.records = copy.records();
         this.tree = copy.tree();
+        this.notifier = copy.notifier();
         this.timestamps = timestamps;
         this.lostDots = lostDots;
     }
@@ -168,6 +170,7 @@ final class KeyChanges {
         state.newest = append.record();
         state.last = ticket;
         ticket.coordinatedHere = write.isCoordinatedHere();
+        ticket.alreadyReported = write.isAlreadyReported();
         pending.put(key, state);
         // A synchronous refusal, such as a full queue, must leave the key unchanged.
         ticket.insideAppendCall = true;
@@ -230,6 +233,9 @@ final class KeyChanges {
                 replaced.accept(state.durable, ticket.meta);
             }
             tree.replaced(key, state.durable, ticket.meta);
+            if (!ticket.alreadyReported) {
+                notifier.replaced(key, state.durable, ticket.meta);
+            }
             lostDots.seen(key, ticket.meta.context());
             state.durable = ticket.meta;
         }

@@ -131,6 +131,7 @@ final class KeyScans {
             boolean gone = Collectable.isCollectableAt(meta, watermark);
             if (gone && !changes.isPending(row.key()) && store.removeFromIndex(copy.partition(), row.key(), row.at())) {
                 copy.tree().replaced(row.key(), meta, null);
+                copy.notifier().collected(row.key(), meta);
                 collected++;
             }
         }

@@ -29,6 +29,7 @@ public final class PartitionReplica {
     private final RepairWrites repairWrites;
     private final RepairableReplica repair;
     private final RaftStateMachine stateMachine;
+    private final FeedReplica feed;
 
     /** @param actor the author of the writes that this store coordinates */
     PartitionReplica(
@@ -55,6 +56,7 @@ public final class PartitionReplica {
         this.lateWrites = new LateWrites(storage.partition(), storage.store(), promises, events);
         this.stateMachine =
                 new RaftStateMachine(storage, this.gate, merging, timestamps, changes, reads, lifecycle, lateWrites);
+        this.feed = new FeedReplica(storage, stateMachine);
         this.repairWrites = new RepairWrites(storage, this.gate, merging, lateWrites, changes, lostDots, lifecycle);
         this.repair = new RepairableReplica(
                 storage, this.gate, timestamps, promises, lifecycle, changes, reads, repairWrites, stateMachine);
@@ -63,6 +65,11 @@ public final class PartitionReplica {
     /** The interface for anti-entropy repair. */
     public RepairableReplica repair() {
         return repair;
+    }
+
+    /** The interface for the change feed. */
+    public FeedReplica feed() {
+        return feed;
     }
 
     /** The interface for the partition's Raft group. */

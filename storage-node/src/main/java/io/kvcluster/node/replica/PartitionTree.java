@@ -25,6 +25,9 @@ final class PartitionTree {
     private long tombstones;
     /** Raft-owned keys that can eventually be released. */
     private long releasable;
+
+    /** Keys with a version that has an expiry. */
+    private long expiring;
     /** Keys that are being promoted. */
     private final Set<Key> fenced = new LinkedHashSet<>();
 
@@ -57,10 +60,16 @@ final class PartitionTree {
         return ready ? releasable : 0;
     }
 
+    /** True until the tree is built. */
+    boolean mayHaveExpiringKeys() {
+        return !ready || expiring > 0;
+    }
+
     private void count(@Nullable RecordMeta meta, int by) {
         if (meta != null) {
             tombstones += Collectable.mayBecomeCollectable(meta) ? by : 0;
             releasable += Collectable.mayBeReleased(meta) ? by : 0;
+            expiring += meta.firstExpiryFrom(1) != 0 ? by : 0;
         }
     }
 
@@ -82,6 +91,7 @@ final class PartitionTree {
         lastScanned = null;
         tombstones = 0;
         releasable = 0;
+        expiring = 0;
         fenced.clear();
         tree = new MerkleTree(2);
     }
@@ -95,6 +105,7 @@ final class PartitionTree {
             tree = new MerkleTree(leaves);
             tombstones = 0;
             releasable = 0;
+            expiring = 0;
         }
         switch (store.scan(partition, Optional.ofNullable(lastScanned), rows)) {
             case Scan.Unavailable _ -> reset();

@@ -17,6 +17,9 @@ final class PendingAppend {
     /** This node coordinates the write, so other replicas receive it before it is durable here. */
     boolean coordinatedHere;
 
+    /** See {@link EpochCheckedWrite#isAlreadyReported}. */
+    boolean alreadyReported;
+
     /** The append call has not returned yet. A synchronous result is handled after it returns. */
     boolean insideAppendCall;
 

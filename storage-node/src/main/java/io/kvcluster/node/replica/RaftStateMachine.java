@@ -53,6 +53,9 @@ public final class RaftStateMachine {
 
             @Override
             public void forEach(BiConsumer<Key, RecordMeta> record) {}
+
+            @Override
+            public void forEachUnapplied(BiConsumer<Key, RecordMeta> record) {}
         };
 
         /** Whether the key has such an entry, committed or not. */
@@ -63,6 +66,9 @@ public final class RaftStateMachine {
 
         /** Visits every record that is not stored yet, committed or not. */
         void forEach(BiConsumer<Key, RecordMeta> record);
+
+        /** Visits the record of every entry that is not applied yet. */
+        void forEachUnapplied(BiConsumer<Key, RecordMeta> record);
     }
 
     /**
@@ -271,6 +277,10 @@ public final class RaftStateMachine {
         return storage.store().repairedUpTo(storage.partition());
     }
 
+    UnstoredEntries unstored() {
+        return unstored;
+    }
+
     boolean hasEntry(Key key) {
         return unstored.has(key);
     }
@@ -325,7 +335,24 @@ public final class RaftStateMachine {
         changes.change(
                 key,
                 lateWrites.ofGroup(record, merging.incomingRecordChange(record, encoded)),
-                EpochCheckedWrite.unchecked(gate, listener).with(SpacePriority.REPLACEMENT));
+                EpochCheckedWrite.unchecked(gate, listener)
+                        .with(SpacePriority.REPLACEMENT)
+                        .alreadyReported(unstored.has(key)));
+    }
+
+    /** Reports an applied entry to the change feed. Its record is stored later, and only if it is still the key's latest. */
+    public void onApplied(Key key, KeyRecord record) {
+        if (!storage.notifier().isAttached()) {
+            return;
+        }
+        if (record.ownership() == KeyOwnership.RELEASED) {
+            RecordView stored = lookup(key);
+            if (stored != null) {
+                storage.notifier().replaced(key, stored.meta(), record.meta());
+                return;
+            }
+        }
+        storage.notifier().committed(key, record.meta());
     }
 
     /** The node's current HLC time. */

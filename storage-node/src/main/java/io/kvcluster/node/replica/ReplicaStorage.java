@@ -9,6 +9,13 @@ import io.kvcluster.node.storage.RecordStore;
  * @param loop the partition's loop, to which all components are confined
  * @param tree the Merkle tree of the durable records
  * @param corrupt the keys whose records are corrupt
+ * @param notifier reports changes to the change feed
  */
 record ReplicaStorage(
-        int partition, RecordStore store, Loop loop, StoredRecords records, PartitionTree tree, CorruptKeys corrupt) {}
+        int partition,
+        RecordStore store,
+        Loop loop,
+        StoredRecords records,
+        PartitionTree tree,
+        CorruptKeys corrupt,
+        ChangeNotifier notifier) {}

@@ -41,7 +41,8 @@ public final class StoreEventRouter implements StoreListener {
                 loop,
                 new StoredRecords(partition, store, found, events),
                 trees.get(partition),
-                found);
+                found,
+                new ChangeNotifier());
     }
 
     /** A rebuilt index may contain collected tombstones again, so the tree is rebuilt too. */

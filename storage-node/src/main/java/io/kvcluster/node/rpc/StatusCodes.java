@@ -37,6 +37,7 @@ final class StatusCodes {
             case UNKNOWN_PATH, METHOD_NOT_ALLOWED, NOT_BUILT -> Status.Code.UNIMPLEMENTED;
             case FOREIGN_ORIGIN -> Status.Code.PERMISSION_DENIED;
             case NOT_FOUND -> Status.Code.NOT_FOUND;
+            case HISTORY_GONE -> Status.Code.OUT_OF_RANGE;
             // A plain retry fails again. The client must first resolve the siblings, or contact a replica.
             case TOO_MANY_SIBLINGS -> Status.Code.ABORTED;
             case NOT_A_REPLICA, VERSION_MISMATCH, NEEDS_LAST_WRITER_WINS, NOT_LEADER -> Status.Code.FAILED_PRECONDITION;
@@ -82,6 +83,7 @@ final class StatusCodes {
             case METHOD_NOT_ALLOWED -> 405;
             case NOT_ACCEPTABLE -> 406;
             case TOO_MANY_SIBLINGS, NEEDS_LAST_WRITER_WINS -> 409;
+            case HISTORY_GONE -> 410;
             case VERSION_MISMATCH -> 412;
             case UNSUPPORTED_MEDIA_TYPE -> 415;
             case NOT_A_REPLICA -> 421;

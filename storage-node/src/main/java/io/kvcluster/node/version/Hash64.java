@@ -4,12 +4,12 @@ package io.kvcluster.node.version;
  * A non-cryptographic hash that is stable across releases and JVMs. Each word is mixed with the SplitMix64 finalizer
  * (Steele et al., 2014, with Stafford's constants).
  */
-final class Hash64 {
+public final class Hash64 {
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
 
     private long state = GOLDEN_GAMMA;
 
-    Hash64 add(long word) {
+    public Hash64 add(long word) {
         state = mix(state * GOLDEN_GAMMA + word);
         return this;
     }
@@ -24,7 +24,7 @@ final class Hash64 {
     }
 
     /** Adds the length, then the bytes in words of eight; the last word is padded with zeros. */
-    Hash64 add(byte[] bytes) {
+    public Hash64 add(byte[] bytes) {
         add(bytes.length);
         long word = 0;
         for (int i = 0; i < bytes.length; i++) {
@@ -37,7 +37,7 @@ final class Hash64 {
         return bytes.length % Long.BYTES == 0 ? this : add(word);
     }
 
-    long value() {
+    public long value() {
         return state;
     }
 

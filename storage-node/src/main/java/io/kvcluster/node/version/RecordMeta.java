@@ -39,6 +39,18 @@ public record RecordMeta(KeyOwnership ownership, List<SiblingMeta> siblings, Con
         return latest;
     }
 
+    /** The earliest expiry at or after {@code fromMillis}; 0 if there is none. */
+    public long firstExpiryFrom(long fromMillis) {
+        long first = 0;
+        for (int i = 0; i < siblings.size(); i++) {
+            long expiry = siblings.get(i).expiryMillis();
+            if (expiry != 0 && expiry >= fromMillis && (first == 0 || expiry < first)) {
+                first = expiry;
+            }
+        }
+        return first;
+    }
+
     /** The total size of all values. */
     public long valueBytes() {
         long sum = 0;
@@ -53,7 +65,16 @@ public record RecordMeta(KeyOwnership ownership, List<SiblingMeta> siblings, Con
      * the peer protocol and must not change between releases.
      */
     public long digest() {
-        Hash64 hash = new Hash64().add(ownership.code()).add(siblings.size());
+        return digestAs(ownership);
+    }
+
+    /** Like {@link #digest}, but unaffected by a promotion, which changes no version. */
+    public long versionsDigest() {
+        return digestAs(KeyOwnership.LEADERLESS);
+    }
+
+    private long digestAs(KeyOwnership owner) {
+        Hash64 hash = new Hash64().add(owner.code()).add(siblings.size());
         for (int i = 0; i < siblings.size(); i++) {
             hash.add(siblings.get(i).dot());
         }

@@ -24,9 +24,13 @@ public final class ForwardCodec {
         };
     }
 
-    /** Encodes a command for the Raft leader of its partition, regardless of its consistency level. */
-    public static ForwardRequest toLeader(Command command) {
-        ForwardRequest.Builder forward = encode(command).toBuilder();
+    /**
+     * Encodes a command for the Raft leader of its partition, regardless of its consistency level.
+     *
+     * @param wholeRecord a read returns the whole record
+     */
+    public static ForwardRequest toLeader(Command command, boolean wholeRecord) {
+        ForwardRequest.Builder forward = encode(command).toBuilder().setWholeRecord(wholeRecord);
         switch (command) {
             case Command.Get _ -> forward.getGetBuilder().setConsistency(Consistency.STRONG);
             case Command.Put _ -> forward.getPutBuilder().setConsistency(Consistency.STRONG);

@@ -11,6 +11,7 @@ import io.kvcluster.node.consensus.GroupEvents;
 import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.coordinator.OperationEvents;
 import io.kvcluster.node.coordinator.OperationSettings;
+import io.kvcluster.node.feed.FeedSettings;
 import io.kvcluster.node.peer.PeerConfig;
 import io.kvcluster.node.replica.ReplicaEvents;
 import io.kvcluster.node.seams.Clock;
@@ -146,7 +147,8 @@ final class RepairCluster {
                                 PeerConfig.defaults(),
                                 OperationSettings.DEFAULT,
                                 config,
-                                GroupSettings.DEFAULT),
+                                GroupSettings.DEFAULT,
+                                FeedSettings.DEFAULT),
                         components,
                         new NodeCore.Listeners(
                                 StoreListener.NONE,

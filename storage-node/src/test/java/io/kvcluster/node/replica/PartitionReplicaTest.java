@@ -988,6 +988,9 @@ class PartitionReplicaTest {
     void aKeyWithAnUncommittedRaftEntryIsReportedAsFencedWithoutAFence() {
         replica.stateMachine().attach(new RaftStateMachine.UnstoredEntries() {
             @Override
+            public void forEachUnapplied(BiConsumer<Key, RecordMeta> record) {}
+
+            @Override
             public boolean has(Key key) {
                 return key.equals(KEY);
             }

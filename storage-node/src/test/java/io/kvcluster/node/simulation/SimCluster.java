@@ -130,7 +130,8 @@ final class SimCluster {
                 peerConfig(),
                 OperationSettings.DEFAULT,
                 repairConfig(),
-                setup.groups());
+                setup.groups(),
+                setup.feed());
     }
 
     private RepairConfig repairConfig() {

@@ -1,0 +1,363 @@
+package io.kvcluster.node.feed;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.coordinator.ReadRecord;
+import io.kvcluster.node.feed.journal.ByteBudget;
+import io.kvcluster.node.feed.journal.FeedMessages;
+import io.kvcluster.node.peer.MalformedMessageException;
+import io.kvcluster.node.peer.PeerValueDecoder;
+import io.kvcluster.node.version.Hash64;
+import io.kvcluster.node.version.RecordMeta;
+import io.kvcluster.proto.feed.ChangedKey;
+import io.kvcluster.proto.feed.FeedReadRequest;
+import io.kvcluster.proto.ring.Member;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the keys that replicas report, and delivers the results.
+ *
+ * <p><b>Must</b>: a key has at most one read in flight, and a report is served only by a read that starts after the state was
+ * reported. Otherwise events are reordered or stale.
+ *
+ * <p><b>Must</b>: that read is coordinated by a replica that reported the same digest, and so includes the state. Otherwise
+ * the read can miss a write that is still in flight, and the cursor passes it on the only replica that later rounds reach.
+ */
+final class KeyReads {
+    private static final int MAX_READS = 256;
+    private static final long MAX_BYTES = 1 << 20;
+
+    /** The heap that a read takes besides its values. */
+    private static final int READ_OVERHEAD_BYTES = 2 << 10;
+
+    /** Stands for a state that has no digest. Such a report always causes a read. */
+    private static final long NO_FINGERPRINT = 0;
+
+    /** @param tentative the state may become visible only later, so a read now says nothing about later reports of it */
+    private record Report(ReportBatch batch, long fingerprint, boolean tentative, int valueBytes) {
+        boolean hasSameState(Report source) {
+            return fingerprint != NO_FINGERPRINT && fingerprint == source.fingerprint && !source.tentative;
+        }
+
+        /** Null if any replica will do. */
+        @Nullable String storeId() {
+            ReportBatch.Reporter reporter = batch.reporter();
+            return reporter == null ? null : reporter.storeId();
+        }
+    }
+
+    /** A key with reports. It is either in the queue or being read. */
+    private static final class PendingKey {
+        final Key key;
+        final long keyHash;
+        List<Report> waiting = new ArrayList<>(2);
+
+        /** The reports that the read in flight serves; empty while the key is queued. */
+        List<Report> served = List.of();
+
+        boolean delivered;
+
+        PendingKey(Key key, long keyHash) {
+            this.key = key;
+            this.keyHash = keyHash;
+        }
+    }
+
+    private final Feed feed;
+    private final LoopFeeds host;
+    private final ByteBudget memory;
+    private final Map<Key, PendingKey> pending = new HashMap<>();
+    private final ArrayDeque<PendingKey> queue = new ArrayDeque<>();
+
+    /** The states that a finished read has included, and the results that were delivered. */
+    private final RecentFingerprints recent;
+
+    private int reads;
+    private long readBytes;
+    private long reservedBytes;
+    private boolean paused;
+    private boolean starting;
+    private int rotation;
+
+    KeyReads(Feed feed) {
+        this.feed = feed;
+        this.host = feed.host();
+        this.memory = host.services().memory().reports();
+        this.recent = new RecentFingerprints(host.services().memory().cursors());
+    }
+
+    /** Whether keys are waiting for the consumer. */
+    boolean isPaused() {
+        return paused;
+    }
+
+    // --- reports
+
+    /** Adds a replica's report to its batch. Call {@link #startReads} after the last one. */
+    void add(ReportBatch batch, ChangedKey changed) {
+        Key key;
+        try {
+            key = PeerValueDecoder.key(changed.getKey());
+        } catch (MalformedMessageException bad) {
+            host.client()
+                    .reportMalformed(Objects.requireNonNull(batch.reporter()).storeId(), bad);
+            batch.onReportAdded();
+            batch.onReportEnded(false);
+            return;
+        }
+        long keyHash = hashOf(key);
+        long fingerprint = changed.getDigest() == 0 ? NO_FINGERPRINT : fingerprint(keyHash, changed.getDigest());
+        if (fingerprint == NO_FINGERPRINT || !recent.contains(fingerprint)) {
+            add(key, keyHash, new Report(batch, fingerprint, changed.getTentative(), changed.getValueBytes()));
+        }
+    }
+
+    /** Adds a key whose value has expired. */
+    void addExpired(ReportBatch batch, Key key) {
+        add(key, hashOf(key), new Report(batch, NO_FINGERPRINT, false, 0));
+    }
+
+    private void add(Key key, long keyHash, Report report) {
+        report.batch().onReportAdded();
+        if (!reserve(FeedMessages.reportBytes(key.bytes().length))) {
+            report.batch().onReportEnded(false);
+            return;
+        }
+        PendingKey state = pending.get(key);
+        if (state == null) {
+            state = new PendingKey(key, keyHash);
+            pending.put(key, state);
+            queue.add(state);
+        }
+        (isIncluded(report, state.served) ? state.served : state.waiting).add(report);
+    }
+
+    private static boolean isIncluded(Report report, List<Report> served) {
+        // A hot key can have many reports, and the most recent ones are the likeliest to match.
+        for (int i = served.size() - 1; i >= 0; i--) {
+            if (report.hasSameState(served.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean reserve(long bytes) {
+        if (feed.isClosed()) {
+            return false;
+        }
+        if (!memory.tryReserve(bytes)) {
+            host.failPausedFeeds();
+            if (feed.isClosed() || !memory.tryReserve(bytes)) {
+                return false;
+            }
+        }
+        reservedBytes += bytes;
+        return true;
+    }
+
+    private void end(PendingKey state, List<Report> reports, boolean delivered) {
+        for (Report report : reports) {
+            if (feed.isClosed()) {
+                return;
+            }
+            long bytes = FeedMessages.reportBytes(state.key.bytes().length);
+            memory.release(bytes);
+            reservedBytes -= bytes;
+            report.batch().onReportEnded(delivered);
+        }
+    }
+
+    /** Removes the selected reports from the waiting ones and returns them. */
+    private static List<Report> take(PendingKey state, Predicate<Report> selected) {
+        List<Report> taken = new ArrayList<>(state.waiting.size());
+        state.waiting.removeIf(report -> selected.test(report) && taken.add(report));
+        return taken;
+    }
+
+    private static long hashOf(Key key) {
+        return new Hash64().add(key.bytes()).value();
+    }
+
+    private static long fingerprint(long first, long second) {
+        return new Hash64().add(first).add(second).value() | 1;
+    }
+
+    // --- reads
+
+    /** Starts reads as far as the consumer and the limits allow. */
+    void startReads() {
+        if (starting) {
+            return;
+        }
+        starting = true;
+        boolean wasPaused = paused;
+        paused = false;
+        while (!feed.isClosed() && !queue.isEmpty() && reads < MAX_READS && readBytes < MAX_BYTES) {
+            paused = !feed.consumer().isReady();
+            if (paused || !tryStart(queue.getFirst())) {
+                break;
+            }
+        }
+        if (wasPaused || paused) {
+            feed.rounds().excuseDelay();
+        }
+        starting = false;
+    }
+
+    private boolean tryStart(PendingKey state) {
+        if (state.waiting.stream().allMatch(report -> report.batch().hasFailed())) {
+            // These keys will be reported again, and their reporter is probably unreachable.
+            queue.removeFirst();
+            pending.remove(state.key);
+            end(state, state.waiting, false);
+            return true;
+        }
+        long bytes = READ_OVERHEAD_BYTES
+                + Integer.toUnsignedLong(state.waiting.getLast().valueBytes());
+        if (!host.permits().tryAcquire(bytes, this)) {
+            return false;
+        }
+        queue.removeFirst();
+        reads++;
+        readBytes += bytes;
+        Report chosen = choose(state.waiting);
+        ReportBatch.Reporter reporter = chosen.batch().reporter();
+        int partition = chosen.batch().partition();
+        String storeId = reporter == null ? anyReplica(partition) : reporter.storeId();
+        FeedReadRequest.Builder request =
+                FeedReadRequest.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(state.key.bytes()));
+        if (reporter != null) {
+            request.setJournalId(reporter.journalId()).setPosition(reporter.position());
+        }
+        state.served = take(state, report -> isServedBy(reporter, report));
+        List<Report> direct = List.copyOf(state.served);
+        state.served.addAll(take(state, report -> isIncluded(report, direct)));
+        host.client().read(storeId, partition, request.build(), read -> onRead(state, reporter, bytes, read));
+        return true;
+    }
+
+    /** The replica must not have lost data between the report and the read, which it verifies by the position. */
+    private static boolean isServedBy(ReportBatch.@Nullable Reporter coordinator, Report report) {
+        ReportBatch.Reporter reporter = report.batch().reporter();
+        return reporter == null
+                || (coordinator != null
+                        && reporter.storeId().equals(coordinator.storeId())
+                        && reporter.journalId() == coordinator.journalId()
+                        && reporter.position() >= coordinator.position());
+    }
+
+    /** The oldest report. If the local replica has reported the same state, its oldest report, which saves a round trip. */
+    private Report choose(List<Report> waiting) {
+        Report oldest = waiting.stream()
+                .filter(report -> !report.batch().hasFailed())
+                .findFirst()
+                .orElseThrow();
+        List<Report> local = waiting.stream()
+                .filter(report -> report.storeId() instanceof String store
+                        && host.client().isLocal(store))
+                .toList();
+        return isIncluded(oldest, local) ? local.getFirst() : oldest;
+    }
+
+    /** Takes turns among the reachable replicas, so that a retry avoids one that cannot serve. */
+    private String anyReplica(int partition) {
+        List<Member> readers = feed.ring().readers(partition);
+        String storeId = "";
+        for (int tries = 0; tries < readers.size(); tries++) {
+            storeId = readers.get(Math.floorMod(rotation++, readers.size())).getStoreId();
+            if (host.client().canReach(storeId)) {
+                break;
+            }
+        }
+        return storeId;
+    }
+
+    private void onRead(
+            PendingKey state, ReportBatch.@Nullable Reporter coordinator, long bytes, @Nullable ReadRecord read) {
+        if (read == null || !feed.acceptsResultOf(read.recoveryEpoch())) {
+            onReadFailed(state, coordinator);
+            release(bytes);
+            return;
+        }
+        RecordMeta record = read.record().meta();
+        long stateFingerprint = fingerprint(state.keyHash, record.digest());
+        long resultFingerprint = fingerprint(stateFingerprint, record.expiredBy(read.decidedMillis()));
+        // A key can be absent repeatedly, but no other result recurs after a later one.
+        boolean absent = record.siblings().isEmpty();
+        Runnable delivered = () -> {
+            if (!feed.isClosed()) {
+                if (!absent) {
+                    recent.add(stateFingerprint);
+                    recent.add(resultFingerprint);
+                }
+                feed.expiries().onDelivered(state.key, record.firstExpiryFrom(read.decidedMillis() + 1));
+                onDelivered(state);
+            }
+            release(bytes);
+        };
+        if (!absent && recent.contains(resultFingerprint)) {
+            delivered.run();
+        } else {
+            boolean listed = !state.delivered && state.served.getFirst().batch().isListed();
+            state.delivered = true;
+            feed.consumer().deliver(state.key, read, listed, delivered);
+        }
+    }
+
+    private void onDelivered(PendingKey state) {
+        List<Report> served = state.served;
+        for (Report report : served) {
+            if (report.fingerprint() != NO_FINGERPRINT && !report.tentative()) {
+                recent.add(report.fingerprint());
+            }
+        }
+        served.addAll(
+                take(state, report -> report.fingerprint() != NO_FINGERPRINT && recent.contains(report.fingerprint())));
+        requeueOrForget(state);
+        end(state, served, true);
+    }
+
+    /** The reports of other replicas get their own read. */
+    private void onReadFailed(PendingKey state, ReportBatch.@Nullable Reporter coordinator) {
+        List<Report> failed = new ArrayList<>();
+        for (Report report : state.served) {
+            (isServedBy(coordinator, report) ? failed : state.waiting).add(report);
+        }
+        requeueOrForget(state);
+        end(state, failed, false);
+    }
+
+    private void requeueOrForget(PendingKey state) {
+        state.served = List.of();
+        if (state.waiting.isEmpty()) {
+            pending.remove(state.key);
+        } else {
+            queue.add(state);
+        }
+    }
+
+    private void release(long bytes) {
+        reads--;
+        readBytes -= bytes;
+        host.permits().release(bytes);
+        startReads();
+    }
+
+    /** Reads in flight still release their permits. */
+    void close() {
+        paused = false;
+        memory.release(reservedBytes);
+        reservedBytes = 0;
+        recent.close();
+        pending.clear();
+        queue.clear();
+    }
+}

@@ -1,0 +1,204 @@
+package io.kvcluster.node.feed.journal;
+
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.coordinator.ReadRecord;
+import io.kvcluster.node.coordinator.RecordReader;
+import io.kvcluster.node.peer.MalformedMessageException;
+import io.kvcluster.node.peer.NodeContext;
+import io.kvcluster.node.peer.PeerMessageBuilders;
+import io.kvcluster.node.peer.PeerRequest;
+import io.kvcluster.node.peer.PeerValueDecoder;
+import io.kvcluster.node.peer.RequestTable;
+import io.kvcluster.node.replica.FeedReplica;
+import io.kvcluster.proto.feed.ChangesRequest;
+import io.kvcluster.proto.feed.ChangesResponse;
+import io.kvcluster.proto.feed.FeedReadRequest;
+import io.kvcluster.proto.feed.ScanRequest;
+import io.kvcluster.proto.feed.ScanResponse;
+import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.proto.peer.PeerMessage.BodyCase;
+import io.kvcluster.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Serves the requests of feeds to this node's replicas. A null result means that the request was refused. */
+public final class JournalService {
+    private static final int MAX_PAGE_BYTES = 1 << 20;
+
+    /** The Raft groups as the journal uses them. Calls and callbacks run on the partition's loop. */
+    public interface Groups {
+        /** False while the log is being loaded, and after the replica has lost entries. */
+        boolean hasWholeLog(int partition);
+
+        /** The store ID of the leader; null if it is unknown. */
+        @Nullable String leader(int partition);
+
+        /** Reports whether this node leads the group, confirmed after the call, and has applied every committed entry. */
+        void confirmLeadership(int partition, Consumer<Boolean> then);
+    }
+
+    /**
+     * Dependencies.
+     *
+     * @param replicas indexed by partition
+     * @param coverage by partition, the HLC timestamp up to which the replica holds every write
+     */
+    public record Setup(
+            NodeContext node,
+            List<FeedReplica> replicas,
+            Groups groups,
+            IntToLongFunction coverage,
+            RecordReader reader) {
+        public Setup {
+            replicas = List.copyOf(replicas);
+        }
+    }
+
+    private final Setup setup;
+    private final ByteBudget parkingMemory;
+    private final List<LoopJournal> journals = new ArrayList<>();
+
+    /**
+     * @param journalBytes the limit for the journals of all loops
+     * @param parkingBytes the limit for waiting polls; beyond it, polls return immediately
+     */
+    public JournalService(Setup setup, RandomGenerator random, long journalBytes, long parkingBytes) {
+        this.setup = setup;
+        this.parkingMemory = new ByteBudget(parkingBytes);
+        long journalId = random.nextLong() | 1; // 0 means none
+        AtomicLong positions = new AtomicLong();
+        int loops = setup.node().loops().size();
+        for (int loop = 0; loop < loops; loop++) {
+            journals.add(new LoopJournal(setup, journalId, loop, new ChangeJournal(positions, journalBytes / loops)));
+        }
+    }
+
+    static int pageBytes(int requested) {
+        return (int) Math.min(Integer.toUnsignedLong(requested), MAX_PAGE_BYTES);
+    }
+
+    public void register(RequestTable table) {
+        table.registerNodeService(
+                BodyCase.CHANGES_REQUEST,
+                request -> poll(
+                        request.storeId(),
+                        request.epoch(),
+                        request.message().getChangesRequest(),
+                        response -> respond(request, response, PeerMessage.Builder::setChangesResponse)));
+        table.registerPartitionService(
+                BodyCase.SCAN_REQUEST,
+                request -> respond(
+                        request,
+                        scan(request.partition(), request.message().getScanRequest()),
+                        PeerMessage.Builder::setScanResponse));
+        table.registerPartitionService(
+                BodyCase.FEED_READ_REQUEST,
+                request -> read(
+                        request.partition(),
+                        request.message().getFeedReadRequest(),
+                        setup.node().clock().nanos() + request.timeoutNanos(),
+                        read -> respond(
+                                request,
+                                read == null ? null : read.encode(),
+                                PeerMessage.Builder::setFeedReadResponse)));
+    }
+
+    private static <T> void respond(
+            PeerRequest request,
+            @Nullable T response,
+            BiFunction<PeerMessage.Builder, T, PeerMessage.Builder> setBody) {
+        if (response == null) {
+            request.reject(Refusal.CANNOT_SAY);
+        } else {
+            request.respond(setBody.apply(PeerMessageBuilders.next(), response));
+        }
+    }
+
+    /**
+     * Starts a long poll. Thread-safe; {@code done} runs on any thread, and never for a cancellation.
+     *
+     * @param from the requesting store
+     * @param epoch its ring epoch
+     */
+    public void poll(String from, long epoch, ChangesRequest request, Consumer<@Nullable ChangesResponse> done)
+            throws MalformedMessageException {
+        if (request.getCancel()) {
+            ParkedPolls.FeedId feed = new ParkedPolls.FeedId(from, request.getFeedId());
+            // A poll whose cancellation is dropped ends at its deadline.
+            journals.forEach(
+                    journal -> journal.loop().offer(() -> journal.parked().wake(feed)));
+        } else if (isBusy()) {
+            done.accept(null);
+        } else {
+            new ChangesPoll(setup, parkingMemory, from, epoch, request, done::accept).start(journals);
+        }
+    }
+
+    /** Feeds leave half of each mailbox to client operations. */
+    private boolean isBusy() {
+        return journals.stream().anyMatch(journal -> journal.loop().depth() > Limits.LOOP_MAILBOX / 2);
+    }
+
+    /**
+     * Returns one page of a scan. Call on the partition's loop. The requester's ring does not matter, because a position is
+     * a statement about this replica alone.
+     */
+    public @Nullable ScanResponse scan(int partition, ScanRequest request) throws MalformedMessageException {
+        LoopJournal journal = journalOf(partition);
+        journal.markUsed();
+        if (!canServe(partition, request.getJournalId(), request.getPosition())) {
+            return null;
+        }
+        FeedReplica replica = journal.replica(partition);
+        ScanResponse.Builder response = ScanResponse.newBuilder()
+                .setJournalId(journal.id())
+                .setPosition(journal.currentPosition(partition))
+                .setCoverage(setup.coverage().applyAsLong(partition))
+                .setWatermark(replica.watermark())
+                .setLeader(setup.node().storeId().equals(setup.groups().leader(partition)));
+        return new ScanPage(replica, request, response).read();
+    }
+
+    /** Reads a key that this replica may have reported. Call on the partition's loop; {@code done} runs there. */
+    public void read(int partition, FeedReadRequest request, long deadlineNanos, Consumer<@Nullable ReadRecord> done)
+            throws MalformedMessageException {
+        Key key = PeerValueDecoder.key(request.getKey());
+        if (canServe(partition, request.getJournalId(), request.getPosition())) {
+            setup.reader().read(partition, key, deadlineNanos, done);
+        } else {
+            done.accept(null);
+        }
+    }
+
+    /** @param journalId 0 if the request does not depend on an earlier response */
+    private boolean canServe(int partition, long journalId, long position) {
+        Ring ring = setup.node().rings().get();
+        LoopJournal journal = journalOf(partition);
+        return ring != null
+                && journal.canReport(partition, ring.epoch())
+                && (journalId == 0 || journal.isContinuousSince(partition, journalId, position));
+    }
+
+    private LoopJournal journalOf(int partition) {
+        return journals.get(partition % journals.size());
+    }
+
+    /** Ends all waiting polls, and lets no further poll wait. Thread-safe. */
+    public void close() {
+        journals.forEach(journal -> journal.loop().post(journal::close));
+    }
+
+    /** The heap that journals and waiting polls take. Thread-safe. */
+    public long memoryBytes() {
+        return parkingMemory.used()
+                + journals.stream().mapToLong(LoopJournal::allocatedBytes).sum();
+    }
+}

@@ -1,0 +1,64 @@
+package io.kvcluster.node.replica;
+
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.version.KeyOwnership;
+import io.kvcluster.node.version.RecordMeta;
+import io.kvcluster.node.version.SiblingMeta;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which changes of one partition's replica are visible to clients, and passes them to the change feed's journal.
+ * Confined to the partition's loop.
+ */
+final class ChangeNotifier {
+    private FeedReplica.@Nullable Listener listener;
+
+    void attach(FeedReplica.@Nullable Listener journal) {
+        listener = journal;
+    }
+
+    boolean isAttached() {
+        return listener != null;
+    }
+
+    /**
+     * A record became durable, or its Raft entry was applied.
+     *
+     * <p>Fences and the release of a tombstone are omitted. They change nothing that a client sees, and reading such a key
+     * could promote it again.
+     *
+     * @param before null if the key was absent
+     */
+    void replaced(Key key, @Nullable RecordMeta before, RecordMeta after) {
+        FeedReplica.Listener journal = listener;
+        if (journal == null) {
+            return;
+        }
+        List<SiblingMeta> previous = before == null ? List.of() : before.siblings();
+        boolean releasesTombstone = after.ownership() == KeyOwnership.RELEASED && !hasValue(previous);
+        if (!releasesTombstone && !after.siblings().equals(previous)) {
+            journal.changed(key, after);
+        }
+    }
+
+    /** A Raft entry with a write was applied. */
+    void committed(Key key, RecordMeta record) {
+        FeedReplica.Listener journal = listener;
+        if (journal != null) {
+            journal.changed(key, record);
+        }
+    }
+
+    /** A tombstone or an expired value was removed. The latter leaves no other trace of its expiry. */
+    void collected(Key key, RecordMeta record) {
+        FeedReplica.Listener journal = listener;
+        if (journal != null && hasValue(record.siblings())) {
+            journal.changed(key, null);
+        }
+    }
+
+    private static boolean hasValue(List<SiblingMeta> siblings) {
+        return siblings.stream().anyMatch(sibling -> !sibling.tombstone());
+    }
+}

@@ -1,0 +1,122 @@
+package io.kvcluster.node.replica;
+
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
+import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.storage.RecordStore;
+import io.kvcluster.node.storage.index.IndexRow;
+import io.kvcluster.node.version.RecordMeta;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** A partition's replica as the change feed uses it. Confined to the partition's loop. */
+public final class FeedReplica {
+    /** Receives the replica's changes once they are durable or committed. */
+    public interface Listener {
+        /** @param record null if the record was collected */
+        void changed(Key key, @Nullable RecordMeta record);
+    }
+
+    /**
+     * One state of a key. A key may have several.
+     *
+     * @param inRaftLog the state is in a Raft entry, committed or not, and is not stored yet
+     */
+    public record Row(Key key, RecordMeta record, boolean inRaftLog) {}
+
+    /**
+     * @param rows in key order
+     * @param upTo the last key that was examined; empty at the end of the range
+     */
+    public record Page(List<Row> rows, Optional<Key> upTo) {
+        public Page {
+            rows = List.copyOf(rows);
+        }
+    }
+
+    private final ReplicaStorage storage;
+    private final RaftStateMachine stateMachine;
+
+    FeedReplica(ReplicaStorage storage, RaftStateMachine stateMachine) {
+        this.storage = storage;
+        this.stateMachine = stateMachine;
+    }
+
+    /** @param listener null to stop the notifications */
+    public void attach(@Nullable Listener listener) {
+        storage.notifier().attach(listener);
+    }
+
+    /** Returns null if this store holds the partition, and it has not changed since this ring epoch. */
+    public @Nullable Refusal checkEpoch(long epoch) {
+        return stateMachine.checkEpoch(epoch);
+    }
+
+    public boolean isSuspect() {
+        return stateMachine.suspect();
+    }
+
+    /** The data generation, which changes after a restart and whenever records are lost or dropped. */
+    public long generation() {
+        return stateMachine.generation();
+    }
+
+    /** The durable watermark. Tombstones up to this timestamp may have been collected. */
+    public long watermark() {
+        return stateMachine.repairedUpTo();
+    }
+
+    /** False only if no stored record and no Raft entry has an expiry. */
+    public boolean mayHaveExpiringKeys() {
+        boolean[] found = {storage.tree().mayHaveExpiringKeys()};
+        stateMachine.unstored().forEach((_, record) -> found[0] |= record.firstExpiryFrom(1) != 0);
+        return found[0];
+    }
+
+    /** Visits the Raft entries that are not known to be committed, or are committed but not applied yet. */
+    public void forEachUnapplied(BiConsumer<Key, RecordMeta> entry) {
+        stateMachine.unstored().forEachUnapplied(entry);
+    }
+
+    /**
+     * Lists the stored records of a range, including tombstones, and the Raft entries of the same keys that are not stored
+     * yet. Returns null while the index is unavailable.
+     *
+     * @param after the end of the previous page; empty for the first page
+     * @param limit the maximum number of stored records
+     */
+    public @Nullable Page scan(KeyRange range, Optional<Key> after, int limit) {
+        if (!(storage.store().scan(storage.partition(), after.or(range::before), range.isExact() ? 1 : limit)
+                instanceof RecordStore.Scan.Page stored)) {
+            return null;
+        }
+        List<Row> rows = new ArrayList<>();
+        for (IndexRow row : stored.rows()) {
+            if (!range.contains(row.key())) {
+                break;
+            }
+            RecordMeta record = storage.records().meta(row.meta());
+            if (record == null) {
+                return null;
+            }
+            rows.add(new Row(row.key(), record, false));
+        }
+        boolean last =
+                stored.last() || range.isExact() || rows.size() < stored.rows().size();
+        Optional<Key> upTo =
+                last ? Optional.empty() : Optional.of(rows.getLast().key());
+        stateMachine.unstored().forEach((key, record) -> {
+            if (range.contains(key)
+                    && (after.isEmpty() || key.compareTo(after.get()) > 0)
+                    && (upTo.isEmpty() || key.compareTo(upTo.get()) <= 0)) {
+                rows.add(new Row(key, record, true));
+            }
+        });
+        rows.sort(Comparator.comparing(Row::key));
+        return new Page(rows, upTo);
+    }
+}
