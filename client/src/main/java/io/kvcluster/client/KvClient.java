@@ -42,7 +42,7 @@ import java.util.function.Supplier;
  *
  * <p>Keys are 1 to 4,096 bytes long, and values at most 1 MiB. Network and server errors, including violations of these
  * limits, are returned as outcomes and never thrown. The client retries within the timeout, and applies each write at
- * most once.
+ * most once. Only watches and streams report errors as exceptions.
  *
  * <p>Futures always complete normally, usually on a network thread. Continuations must not block unless they run on
  * another executor. Methods that do not return a future block the calling thread. An interrupt ends the wait with
@@ -51,6 +51,7 @@ import java.util.function.Supplier;
 public final class KvClient implements AutoCloseable {
     private final ClientContext engine;
     private final Targets targets;
+    private final Watches watches;
     private final Semaphore inFlightPermits;
     private final AutoCloseable network;
 
@@ -65,6 +66,7 @@ public final class KvClient implements AutoCloseable {
         Discovery discovery = new Discovery(nodes, nanoTime);
         this.engine = new ClientContext(nodes, discovery, timer, nanoTime, new Random());
         this.targets = new Targets(nodes);
+        this.watches = new Watches(engine);
         this.inFlightPermits = new Semaphore(config.maxInFlight());
         this.network = network;
         discovery.start(timer);
@@ -81,8 +83,11 @@ public final class KvClient implements AutoCloseable {
 
     /** Creates a client over the given channels. They have no event loop, so sessions are disabled. */
     static KvClient connect(KvClientConfig config, Function<Address, ManagedChannel> connector) {
-        return new KvClient(
-                config, address -> new Connection(connector.apply(address), null), () -> {}, System::nanoTime);
+        return connect(config, connector, System::nanoTime);
+    }
+
+    static KvClient connect(KvClientConfig config, Function<Address, ManagedChannel> connector, LongSupplier nanoTime) {
+        return new KvClient(config, address -> new Connection(connector.apply(address), null), () -> {}, nanoTime);
     }
 
     /** Reads a key. A key without a value yields {@link GetOutcome.NotFound}. */
@@ -249,6 +254,17 @@ public final class KvClient implements AutoCloseable {
 
     private static List<Outcome> outcomes(List<BatchOutcome> results) {
         return results.stream().map(BatchOutcome::outcome).toList();
+    }
+
+    /**
+     * Watches a key or a prefix. Blocks until a node has accepted the watch, up to the timeout of the options. Without a
+     * list or a token, the watch covers the writes that start after its first {@link WatchEvent.Synced}. The caller must
+     * close the watch.
+     *
+     * @throws WatchException if the watch is rejected, or no node accepts it in time
+     */
+    public Watch watch(WatchOptions options) {
+        return watches.open(options);
     }
 
     /** Returns the newest known ring, or empty if the client has not received one yet. Does not block. */
@@ -425,11 +441,12 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * Closes all connections and stops the client's threads. Writes in flight complete as {@link WriteOutcome.Unknown},
+     * Ends all watches, closes all connections and stops the client's threads. Writes in flight complete as {@link WriteOutcome.Unknown},
      * or as {@link WriteOutcome.NotApplied} if they had not been sent.
      */
     @Override
     public void close() {
+        watches.close();
         engine.timer().shutdownNow();
         engine.nodes().close();
         try {

@@ -13,6 +13,7 @@ import io.kvcluster.proto.kv.WriteResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Translates between the client's requests and outcomes and their protobuf form. */
@@ -138,6 +139,24 @@ final class Messages {
                 response.getContext(),
                 siblings,
                 servedBy(response.getServedBy()));
+    }
+
+    /** Returns empty for an event type of a later release. */
+    static Optional<WatchEvent> watchEvent(io.kvcluster.proto.kv.WatchEvent event) {
+        return Optional.ofNullable(
+                switch (event.getEventCase()) {
+                    case PUT ->
+                        new WatchEvent.Put(
+                                event.getPut().getKey(),
+                                Reading.of(event.getPut().getValue()));
+                    case DELETE ->
+                        new WatchEvent.Delete(
+                                event.getDelete().getKey(), event.getDelete().getVersion());
+                    case RESET -> new WatchEvent.Reset(event.getReset().getToken());
+                    case SYNCED -> new WatchEvent.Synced(event.getSynced().getToken());
+                    case PROGRESS -> new WatchEvent.Progress(event.getProgress().getToken());
+                    case EVENT_NOT_SET -> null;
+                });
     }
 
     static WriteOutcome applied(WriteResponse response) {

@@ -1,5 +1,7 @@
 package io.kvcluster.client;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -85,6 +87,11 @@ final class Node {
         if (session == null || !session.offer(request, timeoutNanos, traceparent, callback)) {
             UnaryCall.send(this, lane.channel(), method, request, timeoutNanos, traceparent, callback);
         }
+    }
+
+    /** Creates a long-lived call. It does not count as a pending request, because it may be silent for seconds. */
+    <Q, R> ClientCall<Q, R> newStream(MethodDescriptor<Q, R> method, CallOptions options) {
+        return nextChannel().channel().newCall(method, options);
     }
 
     /** Returns whether the node is connected, trusted, responsive and below its slow-start limit. */

@@ -72,6 +72,11 @@ final class NodePool implements AutoCloseable {
         return byAddress.values();
     }
 
+    /** Returns whether the node is still a seed or a member. */
+    boolean contains(Node node) {
+        return node.equals(byAddress.get(node.address()));
+    }
+
     /**
      * Chooses the node for the next attempt on a key.
      *

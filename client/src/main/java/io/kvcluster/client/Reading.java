@@ -30,6 +30,14 @@ public record Reading(GetOutcome outcome, Optional<Instant> expiresAt, List<Opti
                         .toList());
     }
 
+    /** @throws IllegalArgumentException if the read found no value */
+    GetOutcome.Found requireFound() {
+        if (outcome instanceof GetOutcome.Found found) {
+            return found;
+        }
+        throw new IllegalArgumentException("the outcome is " + outcome + ", but must be Found");
+    }
+
     static Optional<Instant> instant(long millis) {
         return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
     }

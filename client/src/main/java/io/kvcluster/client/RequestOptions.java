@@ -25,10 +25,14 @@ public record RequestOptions(Level level, Duration timeout, ByteString context, 
     public RequestOptions {
         Objects.requireNonNull(level, "level");
         Objects.requireNonNull(context, "context");
+        checkTimeout(timeout);
+        ttlMillis(ttl);
+    }
+
+    static void checkTimeout(Duration timeout) {
         if (timeout.compareTo(MIN_TIMEOUT) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
             throw new IllegalArgumentException("timeout is " + timeout + ", but must be between 1 ms and 1 h");
         }
-        ttlMillis(ttl);
     }
 
     /**
