@@ -5,6 +5,7 @@ import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
+import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.ClusterView;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The backend of the HTTP server, which starts before the store is recovered so that probes get a response. It refuses
  * operations until {@link #open}, then delegates to the core. Thread-safe.
  */
-final class ClientAccess implements CommandHandler, KeyLister, KeyFinder, ClusterView {
+final class ClientAccess implements CommandHandler, KeyLister, KeyFinder, KeyWatcher, ClusterView {
     private static final Outcome.NotApplied STILL_STARTING =
             new Outcome.NotApplied(Reason.STARTING, true, "the node is recovering its store");
 
@@ -62,6 +63,16 @@ final class ClientAccess implements CommandHandler, KeyLister, KeyFinder, Cluste
         } else {
             core.finder().find(request, done);
         }
+    }
+
+    @Override
+    public Subscription watch(KeyWatcher.Query query, Sink sink) {
+        NodeCore core = recovered;
+        if (core == null) {
+            sink.fail(STILL_STARTING);
+            return Subscription.ENDED;
+        }
+        return core.watcher().watch(query, sink);
     }
 
     @Override

@@ -110,7 +110,8 @@ final class Node {
         Tracing tracing = new Tracing(GlobalOpenTelemetry.get(), info.name());
         http = HttpServer.start(
                 listenAddresses(config.httpPort(), config.leaderHttpPort()),
-                new RpcBackend(info, access, access, access, access, health::forClients, page, tracing.requests()),
+                new RpcBackend(
+                        info, access, access, access, access, access, health::forClients, page, tracing.requests()),
                 environment.clock(),
                 rpcLimits,
                 new HttpOrigins(config.allowedOrigins()));
@@ -162,6 +163,7 @@ final class Node {
                         core.handler(),
                         core.keys(),
                         core.finder(),
+                        core.watcher(),
                         access,
                         health::forClients,
                         page,

@@ -1,5 +1,6 @@
 package io.kvcluster.node.rpc;
 
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.seams.Clock;
@@ -49,6 +50,15 @@ public final class ResponseMemory {
      */
     public static Problem full(boolean batch) {
         return batch ? Problem.of(new Outcome.Unknown(FULL.reason(), FULL.message()), true) : Problem.of(FULL);
+    }
+
+    /** Returns the size of a key and the result of reading it. */
+    static long size(Key key, Outcome.Read read) {
+        long bytes = (long) key.bytes().length + read.contextToken().length;
+        for (Outcome.Version sibling : read.siblings()) {
+            bytes += sibling.length();
+        }
+        return bytes;
     }
 
     /** @param disconnect closes the client's connection; may be called repeatedly and from any thread */
@@ -142,6 +152,10 @@ public final class ResponseMemory {
 
         private Reservation(Client client) {
             this.client = client;
+        }
+
+        public Client client() {
+            return client;
         }
 
         /**

@@ -3,6 +3,7 @@ package io.kvcluster.node.rpc;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
+import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.RequestTracing;
 
 /** The node services that the client APIs depend on. */
@@ -11,6 +12,7 @@ public record RpcBackend(
         CommandHandler handler,
         KeyLister keys,
         KeyFinder finder,
+        KeyWatcher watcher,
         ClusterView cluster,
         HealthView health,
         MetricsView metrics,
@@ -25,10 +27,11 @@ public record RpcBackend(
             CommandHandler handler,
             KeyLister keys,
             KeyFinder finder,
+            KeyWatcher watcher,
             ClusterView cluster,
             HealthView health,
             MetricsView metrics) {
-        this(info, handler, keys, finder, cluster, health, metrics, RequestTracing.OFF);
+        this(info, handler, keys, finder, watcher, cluster, health, metrics, RequestTracing.OFF);
     }
 
     /** Returns the backend for the ports of the leader Service, which forwards writes to the leader. */
@@ -38,6 +41,7 @@ public record RpcBackend(
                 (command, done) -> handler.handle(command.forwardingToLeader(), done),
                 keys,
                 finder,
+                watcher,
                 cluster,
                 health,
                 metrics,

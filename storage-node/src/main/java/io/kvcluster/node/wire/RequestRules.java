@@ -60,6 +60,16 @@ public final class RequestRules {
         return bytes.length == 0 ? bytes : key(field, bytes).bytes();
     }
 
+    /** The error for a watch that names neither a key nor a prefix. */
+    public static InvalidRequestException watchTargetMissing() {
+        return refusal(
+                Reason.INVALID_PARAMETER,
+                "key",
+                "",
+                "key or prefix",
+                "a watch must have either key or prefix; an empty prefix matches all keys");
+    }
+
     /** Checks only the numeric range. The coordinator checks that the partition exists. */
     public static int partition(String field, long partition) {
         if (partition < 0 || partition > Integer.MAX_VALUE) {

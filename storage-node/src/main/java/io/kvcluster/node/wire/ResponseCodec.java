@@ -2,10 +2,12 @@ package io.kvcluster.node.wire;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.proto.kv.Failure;
 import io.kvcluster.proto.kv.GetResponse;
+import io.kvcluster.proto.kv.KeyValue;
 import io.kvcluster.proto.kv.ServedBy;
 import io.kvcluster.proto.kv.Sibling;
 import io.kvcluster.proto.kv.WriteResponse;
@@ -47,16 +49,29 @@ public final class ResponseCodec {
 
     /** Encodes a read that found a value; see {@link #newestLiveVersion}. */
     public static GetResponse encode(Outcome.Read read, Outcome.Version shown, long callerEpoch) {
+        return values(read, shown)
+                .setServedBy(encode(read.servedBy(), callerEpoch))
+                .build();
+    }
+
+    /** Encodes an item of a page or a watch. The read must have found a value. */
+    public static KeyValue encode(Key key, Outcome.Read read) {
+        return KeyValue.newBuilder()
+                .setKey(wrap(key.bytes()))
+                .setValue(values(read, newestLiveVersion(read).orElseThrow()))
+                .build();
+    }
+
+    private static GetResponse.Builder values(Outcome.Read read, Outcome.Version shown) {
         GetResponse.Builder response = GetResponse.newBuilder()
                 .setValue(value(shown))
                 .setVersion(shown.version())
                 .setExpiresAtMillis(shown.expiresAtMillis())
-                .setContext(wrap(read.contextToken()))
-                .setServedBy(encode(read.servedBy(), callerEpoch));
+                .setContext(wrap(read.contextToken()));
         if (read.siblings().size() > 1) {
             read.siblings().forEach(sibling -> response.addSiblings(encode(sibling)));
         }
-        return response.build();
+        return response;
     }
 
     /** Encodes a read that found no value. */

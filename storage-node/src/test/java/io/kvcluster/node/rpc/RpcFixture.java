@@ -59,6 +59,7 @@ public final class RpcFixture implements AutoCloseable {
             .build();
 
     public final MapHandler store = new MapHandler();
+    public final ScriptedWatcher watcher = new ScriptedWatcher();
     public volatile boolean hasRing = true;
     public volatile boolean moving;
     /** The leader's name in single-leader mode, or null in leaderless mode. */
@@ -79,6 +80,7 @@ public final class RpcFixture implements AutoCloseable {
                 store,
                 store,
                 store,
+                watcher,
                 new FixedCluster(),
                 () -> health,
                 accept -> new MetricsView.Page("text/plain", ("accept=" + accept).getBytes(StandardCharsets.UTF_8)));
@@ -95,6 +97,7 @@ public final class RpcFixture implements AutoCloseable {
 
     public void reset() {
         store.reset();
+        watcher.reset();
         hasRing = true;
         moving = false;
         health = new HealthView.Health(NodeStatus.Phase.SERVING, "");

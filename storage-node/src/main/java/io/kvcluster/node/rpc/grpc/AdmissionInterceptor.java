@@ -1,8 +1,11 @@
 package io.kvcluster.node.rpc.grpc;
 
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -12,10 +15,12 @@ import io.grpc.StatusRuntimeException;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.Problem;
+import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.InvalidRequestException;
 import io.kvcluster.node.wire.RequestRules;
+import io.kvcluster.proto.kv.KvServiceGrpc;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,6 +34,9 @@ import org.slf4j.LoggerFactory;
  */
 final class AdmissionInterceptor implements ServerInterceptor {
     private static final Logger log = LoggerFactory.getLogger(AdmissionInterceptor.class);
+
+    /** The memory account of the current call's connection. Set only for FindKeys and Watch. */
+    static final Context.Key<ResponseMemory.Client> MEMORY = Context.key("response-memory");
 
     private final AdmissionControl admission;
     private final GrpcConnections connections;
@@ -54,8 +62,27 @@ final class AdmissionInterceptor implements ServerInterceptor {
                             : Problem.overloaded("this node has too many requests in flight"));
             return new ServerCall.Listener<>() {};
         }
-        MemoryLimitedCall<Q, A> responses = new MemoryLimitedCall<>(call, connections.client(call.getAttributes()));
-        return new GuardedListener<>(responses, next.startCall(responses, headers));
+        ResponseMemory.Client memory = connections.client(call.getAttributes());
+        MemoryLimitedCall<Q, A> responses = new MemoryLimitedCall<>(call, memory);
+        if (isMethod(call, KvServiceGrpc.getWatchMethod())) {
+            connections.markWatching(memory);
+            // A watch accounts for its own messages.
+            return new GuardedListener<>(responses, startWithMemory(memory, call, headers, next));
+        }
+        return new GuardedListener<>(
+                responses,
+                isMethod(call, KvServiceGrpc.getFindKeysMethod())
+                        ? startWithMemory(memory, responses, headers, next)
+                        : next.startCall(responses, headers));
+    }
+
+    private static <Q, A> ServerCall.Listener<Q> startWithMemory(
+            ResponseMemory.Client memory, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        return Contexts.interceptCall(Context.current().withValue(MEMORY, memory), call, headers, next);
+    }
+
+    private static boolean isMethod(ServerCall<?, ?> call, MethodDescriptor<?, ?> method) {
+        return call.getMethodDescriptor().getFullMethodName().equals(method.getFullMethodName());
     }
 
     private static void refuse(ServerCall<?, ?> call, Problem problem) {
@@ -69,6 +96,7 @@ final class AdmissionInterceptor implements ServerInterceptor {
         private long reservedBytes;
         private boolean refused;
         private boolean messageReceived;
+        private boolean admitted = true;
 
         GuardedListener(MemoryLimitedCall<Q, ?> call, ServerCall.Listener<Q> service) {
             super(service);
@@ -102,6 +130,10 @@ final class AdmissionInterceptor implements ServerInterceptor {
             }
             try {
                 super.onHalfClose();
+                if (isMethod(call, KvServiceGrpc.getWatchMethod())) {
+                    // An open watch is not a request in flight. Watches have their own limit.
+                    releaseAdmission();
+                }
             } catch (InvalidRequestException rejected) {
                 fail(Problem.of(rejected.error()));
             } catch (RuntimeException bug) {
@@ -115,16 +147,23 @@ final class AdmissionInterceptor implements ServerInterceptor {
 
         @Override
         public void onComplete() {
-            admission.release(reservedBytes);
+            releaseAdmission();
             call.releaseMemory();
             super.onComplete();
         }
 
         @Override
         public void onCancel() {
-            admission.release(reservedBytes);
+            releaseAdmission();
             call.releaseMemory();
             super.onCancel();
+        }
+
+        private void releaseAdmission() {
+            if (admitted) {
+                admitted = false;
+                admission.release(reservedBytes);
+            }
         }
 
         /**

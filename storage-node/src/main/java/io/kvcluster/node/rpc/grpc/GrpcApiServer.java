@@ -23,6 +23,9 @@ import java.util.concurrent.TimeUnit;
  * The gRPC server for clients: KvService, ClusterService, RepairService, RelayService, grpc.health.v1 and reflection.
  */
 public final class GrpcApiServer {
+    /** At shutdown, the time for a client to read the end of its watches. */
+    private static final Duration WATCH_DRAIN = Duration.ofSeconds(1);
+
     private record Listener(Server server, GrpcSessions sessions) {}
 
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -82,8 +85,7 @@ public final class GrpcApiServer {
                 .workerEventLoopGroup(eventLoops.group())
                 // Handlers only decode and dispatch, which is cheaper than a handoff to a thread pool.
                 .directExecutor()
-                .addService(sessions.bindInto(
-                        gate.guard(new GrpcKv(handler, backend.keys(), backend.finder(), deadlines).bindService())))
+                .addService(sessions.bindInto(gate.guard(new GrpcKv(backend, deadlines, eventLoops).bindService())))
                 .addService(gate.guard(new GrpcCluster(backend.info(), backend.cluster()).bindService()))
                 .addService(gate.guard(new GrpcRepair(repairs).bindService()))
                 .addService(gate.guard(relay.bindService()))
@@ -139,6 +141,7 @@ public final class GrpcApiServer {
             listener.server().shutdown();
         }
         boolean drained = admission.awaitIdle(grace);
+        closeStalledWatches(Math.min(WATCH_DRAIN.toNanos(), deadlineNanos - clock.nanos()));
         // A client that has not seen the shutdown yet may have a request in transit. An explicit rejection lets it
         // retry on another node, whereas a closed connection leaves the outcome unknown. gRPC closes each connection
         // once its client has acknowledged the shutdown and has no open calls.
@@ -150,5 +153,14 @@ public final class GrpcApiServer {
         }
         relay.close();
         return drained;
+    }
+
+    /** gRPC keeps an ended call open until the client has read its messages, and cannot reset a single call. */
+    private void closeStalledWatches(long waitNanos) throws InterruptedException {
+        long deadlineNanos = clock.nanos() + waitNanos;
+        for (Listener listener : listeners) {
+            listener.server().awaitTermination(Math.max(0, deadlineNanos - clock.nanos()), TimeUnit.NANOSECONDS);
+        }
+        connections.closeWatching();
     }
 }

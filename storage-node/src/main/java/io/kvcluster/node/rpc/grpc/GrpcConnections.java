@@ -12,6 +12,7 @@ import io.kvcluster.node.rpc.ResponseMemory;
 import java.net.SocketAddress;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Tracks client gRPC connections and their share of the {@link ResponseMemory}. gRPC buffers responses for a stalled
@@ -20,7 +21,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class GrpcConnections extends ServerTransportFilter {
     private static final Attributes.Key<ResponseMemory.Client> CLIENT = Attributes.Key.create("response-memory");
 
-    private record Accepted(SocketAddress address, ResponseMemory.Client client) {}
+    private record Accepted(
+            Channel channel, SocketAddress address, ResponseMemory.Client client, AtomicBoolean watching) {}
 
     private final ResponseMemory memory;
     private final ResponseMemory.Client fallbackClient;
@@ -51,12 +53,31 @@ final class GrpcConnections extends ServerTransportFilter {
         if (address == null) {
             return; // already disconnected
         }
-        Accepted accepted = new Accepted(address, memory.registerClient(() -> forceClose(connection)));
+        Accepted accepted = new Accepted(
+                connection, address, memory.registerClient(() -> forceClose(connection)), new AtomicBoolean());
         connections.add(accepted);
         connection.closeFuture().addListener(_ -> {
             connections.remove(accepted);
             accepted.client().unregister();
         });
+    }
+
+    /** Records that a connection has opened a watch. */
+    void markWatching(ResponseMemory.Client client) {
+        for (Accepted accepted : connections) {
+            if (accepted.client().equals(client)) {
+                accepted.watching().set(true);
+            }
+        }
+    }
+
+    /** Closes every connection that has ever opened a watch. */
+    void closeWatching() {
+        for (Accepted accepted : connections) {
+            if (accepted.watching().get()) {
+                forceClose(accepted.channel());
+            }
+        }
     }
 
     /** Closes the connection immediately, bypassing the gRPC handler, which would wait for open calls. */

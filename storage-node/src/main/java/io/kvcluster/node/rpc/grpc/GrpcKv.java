@@ -4,19 +4,26 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
+import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.rpc.BatchExecution;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.Problem;
+import io.kvcluster.node.rpc.ResponseMemory;
+import io.kvcluster.node.rpc.RpcBackend;
+import io.kvcluster.node.rpc.ValuePageRead;
+import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.wire.RequestCodec;
 import io.kvcluster.node.wire.RequestRules;
 import io.kvcluster.node.wire.ResponseCodec;
+import io.kvcluster.node.wire.WatchCodec;
 import io.kvcluster.proto.kv.BatchRequest;
 import io.kvcluster.proto.kv.BatchResponse;
 import io.kvcluster.proto.kv.BatchResult;
@@ -30,25 +37,31 @@ import io.kvcluster.proto.kv.ListKeysRequest;
 import io.kvcluster.proto.kv.ListKeysResponse;
 import io.kvcluster.proto.kv.PutRequest;
 import io.kvcluster.proto.kv.StoredRecord;
+import io.kvcluster.proto.kv.WatchRequest;
+import io.kvcluster.proto.kv.WatchResponse;
 import io.kvcluster.proto.kv.WriteResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Implements the unary methods of KvService. Runs on transport threads and must not block. {@link AdmissionInterceptor} converts
+ * Implements KvService except sessions. Runs on transport threads and must not block. {@link AdmissionInterceptor} converts
  * exceptions to error responses.
  */
 final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
     private final CommandHandler handler;
     private final KeyLister keys;
     private final KeyFinder finder;
+    private final KeyWatcher watcher;
+    private final EventLoops eventLoops;
     private final Deadlines deadlines;
 
-    GrpcKv(CommandHandler handler, KeyLister keys, KeyFinder finder, Deadlines deadlines) {
-        this.handler = handler;
-        this.keys = keys;
-        this.finder = finder;
+    GrpcKv(RpcBackend backend, Deadlines deadlines, EventLoops eventLoops) {
+        this.handler = backend.handler();
+        this.keys = backend.keys();
+        this.finder = backend.finder();
+        this.watcher = backend.watcher();
+        this.eventLoops = eventLoops;
         this.deadlines = deadlines;
     }
 
@@ -83,6 +96,7 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
 
     @Override
     public void listKeys(ListKeysRequest request, StreamObserver<ListKeysResponse> client) {
+        RequestRules.requestId("request_id", request.getRequestId());
         KeyLister.Query query = new KeyLister.Query(
                 RequestRules.partition("partition", request.getPartition()),
                 after(request.getAfter()),
@@ -132,6 +146,10 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
                 after(request.getAfter()),
                 RequestRules.keysPerPage("limit", Integer.toUnsignedLong(request.getLimit())),
                 deadline());
+        if (request.getValues()) {
+            findValues(query, request.getRequestId(), client);
+            return;
+        }
         finder.find(query, answer -> {
             switch (answer) {
                 case KeyFinder.Result.Page page -> {
@@ -144,6 +162,36 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
                 case KeyFinder.Result.Refused refused -> fail(client, Problem.of(refused.error()));
             }
         });
+    }
+
+    private void findValues(KeyFinder.Query query, String requestId, StreamObserver<FindKeysResponse> client) {
+        ResponseMemory.Reservation memory = AdmissionInterceptor.MEMORY.get().newReservation();
+        ValuePageRead.start(finder, handler, query, requestId, memory, result -> {
+            memory.close(); // the encoded response is charged instead
+            switch (result) {
+                case ValuePageRead.Result.Page page -> complete(client, encodeValues(page));
+                case ValuePageRead.Result.Failed failed -> fail(client, failed.problem());
+            }
+        });
+    }
+
+    private static FindKeysResponse encodeValues(ValuePageRead.Result.Page page) {
+        FindKeysResponse.Builder response =
+                FindKeysResponse.newBuilder().setRingEpoch(page.ringEpoch()).setIncludesValues(true);
+        page.items().forEach(item -> response.addItems(ResponseCodec.encode(item.key(), item.read())));
+        page.next().ifPresent(next -> response.setNext(UnsafeByteOperations.unsafeWrap(next.bytes())));
+        return response.build();
+    }
+
+    @Override
+    public void watch(WatchRequest request, StreamObserver<WatchResponse> client) {
+        KeyWatcher.Query query = WatchCodec.decode(request);
+        new GrpcWatch(
+                        (ServerCallStreamObserver<WatchResponse>) client,
+                        eventLoops.current(),
+                        AdmissionInterceptor.MEMORY.get(),
+                        !request.getOmitValues())
+                .start(watcher, query);
     }
 
     private static Optional<Key> after(ByteString key) {

@@ -45,6 +45,11 @@ record AcceptHeader(List<Range> ranges) {
         return quality;
     }
 
+    /** Returns true if the type is acceptable and listed by name, not only by a wildcard. */
+    boolean names(String type, String subtype) {
+        return ranges.stream().anyMatch(range -> range.specificity(type, subtype) == 2 && range.quality() > 0);
+    }
+
     private static double quality(String[] pieces) {
         for (int i = 1; i < pieces.length; i++) {
             String parameter = pieces[i].strip();

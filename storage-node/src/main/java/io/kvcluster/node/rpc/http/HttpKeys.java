@@ -7,6 +7,7 @@ import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.Problem;
+import io.kvcluster.node.rpc.ValuePageRead;
 import io.kvcluster.node.wire.RequestRules;
 import java.util.Base64;
 import java.util.List;
@@ -21,8 +22,9 @@ final class HttpKeys {
     private static final String AFTER = "after";
     private static final String NEXT = "next";
     private static final String LIMIT = "limit";
+    private static final String VALUES = "values";
     private static final List<String> PARAMETERS =
-            List.of(PREFIX, PARTITION, AFTER, NEXT, LIMIT, HttpParameters.TIMEOUT, HttpParameters.KEY_ENCODING);
+            List.of(PREFIX, PARTITION, AFTER, NEXT, LIMIT, VALUES, HttpParameters.TIMEOUT, HttpParameters.KEY_ENCODING);
 
     private final KeyLister keys;
     private final KeyFinder finder;
@@ -40,14 +42,17 @@ final class HttpKeys {
         Optional<Key> after = query.raw(AFTER).map(encoded -> HttpParameters.keyInUrl(AFTER, encoded, true, query));
         int limit = RequestRules.keysPerPage(LIMIT, query.text(LIMIT).isEmpty() ? 0 : number(LIMIT, query));
         long deadline = HttpParameters.deadlineNanos(query, call.arrivedNanos());
+        boolean values = HttpParameters.flag(query, VALUES, false);
         if (query.raw(PARTITION).isEmpty()) {
-            byte[] prefix = query.raw(PREFIX)
-                    .filter(encoded -> !encoded.isEmpty())
-                    .map(encoded -> HttpParameters.keyInUrl(PREFIX, encoded, true, query)
-                            .bytes())
-                    .orElse(new byte[0]);
+            byte[] prefix = HttpParameters.prefixInUrl(PREFIX, query.raw(PREFIX).orElse(""), query);
             Optional<Key> from = query.text(NEXT).map(HttpKeys::decodePageToken).or(() -> after);
-            return prefixResponse(operations.find(finder, new KeyFinder.Query(prefix, from, limit, deadline)));
+            KeyFinder.Query request = new KeyFinder.Query(prefix, from, limit, deadline);
+            return values
+                    ? valuesResponse(operations.findValues(finder, request, call))
+                    : prefixResponse(operations.find(finder, request));
+        }
+        if (values) {
+            throw HttpParameters.refusal(Reason.INVALID_PARAMETER, VALUES, "true", "omitted when partition is set");
         }
         for (String parameter : List.of(PREFIX, NEXT)) {
             query.text(parameter).ifPresent(given -> {
@@ -82,13 +87,30 @@ final class HttpKeys {
                 ObjectNode json = HttpJson.newObject();
                 ArrayNode listed = json.putArray("keys");
                 page.keys().forEach(key -> HttpResults.key(key, listed.addObject()));
-                page.next().ifPresent(next -> json.put(NEXT, Problem.BASE64URL.encodeToString(next.bytes())));
-                json.put("last", page.next().isEmpty());
-                json.put("ringEpoch", page.ringEpoch());
-                yield HttpReply.json(200, HttpJson.write(json));
+                yield prefixPage(json, page.next(), page.ringEpoch());
             }
             case KeyFinder.Result.Refused refused -> HttpProblems.toResponse(Problem.of(refused.error()));
         };
+    }
+
+    private HttpReply valuesResponse(ValuePageRead.Result response) {
+        return switch (response) {
+            case ValuePageRead.Result.Page page ->
+                operations.buildResponse(page.bytes(), () -> {
+                    ObjectNode json = HttpJson.newObject();
+                    ArrayNode listed = json.putArray("keys");
+                    page.items().forEach(item -> HttpResults.item(item.key(), item.read(), true, listed.addObject()));
+                    return prefixPage(json, page.next(), page.ringEpoch());
+                });
+            case ValuePageRead.Result.Failed failed -> HttpProblems.toResponse(failed.problem());
+        };
+    }
+
+    private static HttpReply prefixPage(ObjectNode json, Optional<Key> next, long ringEpoch) {
+        next.ifPresent(key -> json.put(NEXT, Problem.BASE64URL.encodeToString(key.bytes())));
+        json.put("last", next.isEmpty());
+        json.put("ringEpoch", ringEpoch);
+        return HttpReply.json(200, HttpJson.write(json));
     }
 
     private static HttpReply page(int partition, KeyLister.Result.Page page) {

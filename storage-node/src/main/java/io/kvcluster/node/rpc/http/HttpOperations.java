@@ -9,7 +9,9 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.rpc.BatchExecution;
 import io.kvcluster.node.rpc.Deadlines;
+import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.ResponseMemory;
+import io.kvcluster.node.rpc.ValuePageRead;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -54,7 +56,7 @@ final class HttpOperations {
      * Builds a response that contains values. Large ones are built with limited concurrency, because JSON encoding
      * temporarily needs many times the value size.
      */
-    HttpReply buildResponse(long valueBytes, Supplier<HttpReply> maker) {
+    <T> T buildResponse(long valueBytes, Supplier<T> maker) {
         if (valueBytes <= ResponseMemory.SMALL_BYTES) {
             return maker.get();
         }
@@ -118,6 +120,12 @@ final class HttpOperations {
         CompletableFuture<KeyFinder.Result> done = new CompletableFuture<>();
         finder.find(request, done::complete);
         return await(done, request.deadlineNanos(), new KeyFinder.Result.Refused(LIST_TIMED_OUT));
+    }
+
+    ValuePageRead.Result findValues(KeyFinder finder, KeyFinder.Query request, HttpCall call) {
+        CompletableFuture<ValuePageRead.Result> done = new CompletableFuture<>();
+        ValuePageRead.start(finder, handler, request, call.requestId(), call.memory(), done::complete);
+        return await(done, request.deadlineNanos(), new ValuePageRead.Result.Failed(Problem.of(LIST_TIMED_OUT)));
     }
 
     private <T> T await(CompletableFuture<T> done, long deadlineNanos, T timeoutResult) {

@@ -18,14 +18,18 @@ public record HttpOrigins(Set<String> allowed) {
         allowed = Set.copyOf(allowed);
     }
 
-    void requireAllowed(String origin, String host) {
+    boolean allows(String origin, String host) {
         String from = origin.toLowerCase(Locale.ROOT);
         String own = host.toLowerCase(Locale.ROOT);
         // A proxy in front of the node may terminate TLS.
-        if (!from.equals("http://" + own)
-                && !from.equals("https://" + own)
-                && !allowed.contains("*")
-                && !allowed.contains(from)) {
+        return from.equals("http://" + own)
+                || from.equals("https://" + own)
+                || allowed.contains("*")
+                || allowed.contains(from);
+    }
+
+    void requireAllowed(String origin, String host) {
+        if (!allows(origin, host)) {
             throw new InvalidRequest(
                             Reason.FOREIGN_ORIGIN,
                             "Origin",

@@ -98,6 +98,22 @@ final class HttpParameters {
         return RequestRules.key(field, keyBytes(field, bytes, query.text(KEY_ENCODING)));
     }
 
+    /** Parses a key prefix in a query. It is encoded like a key, but may be empty. */
+    static byte[] prefixInUrl(String field, String encoded, HttpQuery.Parameters query) {
+        return encoded.isEmpty()
+                ? new byte[0]
+                : keyInUrl(field, encoded, true, query).bytes();
+    }
+
+    /** Parses a boolean query parameter. */
+    static boolean flag(HttpQuery.Parameters query, String name, boolean ifAbsent) {
+        String text = query.text(name).orElse(Boolean.toString(ifAbsent));
+        if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
+            throw refusal(Reason.INVALID_PARAMETER, name, text, "true or false");
+        }
+        return Boolean.parseBoolean(text);
+    }
+
     /**
      * Parses a key in a JSON body.
      *

@@ -10,6 +10,8 @@ import java.util.Map;
 final class HttpProblems {
     static final String CONTENT_TYPE = "application/problem+json";
 
+    private static final String RETRY_AFTER = "Retry-After";
+
     /** Most transient errors clear within the failure detection time. */
     private static final String RETRY_AFTER_SECONDS = "1";
 
@@ -35,7 +37,12 @@ final class HttpProblems {
             return response.withHeader("X-KV-Leader", leader.toString());
         }
         boolean again = problem.effect() == Problem.Effect.NONE && problem.retryable();
-        return again ? response.withHeader("Retry-After", RETRY_AFTER_SECONDS) : response;
+        return again ? response.withHeader(RETRY_AFTER, RETRY_AFTER_SECONDS) : response;
+    }
+
+    /** Returns true for a problem response whose request can be repeated unchanged. */
+    static boolean invitesRetry(HttpReply response) {
+        return response.headers().containsKey(RETRY_AFTER);
     }
 
     /** Writes the fields common to problem responses and failed batch results. */

@@ -5,6 +5,7 @@ import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import io.helidon.webserver.CloseConnectionException;
+import io.helidon.webserver.ConnectionContext;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import io.kvcluster.node.command.Reason;
@@ -16,6 +17,7 @@ import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.InvalidRequestException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
@@ -56,19 +58,36 @@ final class HttpRequestHandler {
         this.tracing = tracing;
     }
 
-    void handle(ServerRequest request, ServerResponse response) {
+    void handle(ConnectionContext connection, ServerRequest request, ServerResponse response) {
         HttpBody body = body(request);
         ResponseMemory.Client client = responses.registerClient(Thread.currentThread()::interrupt);
         ResponseMemory.Reservation memory = client.newReservation();
         HttpReply answer;
         String path = request.prologue().uriPath().rawPath();
-        try (RequestTracing.HttpSpan span = span(request, path)) {
-            answer = admitAndDispatch(request, path, body, memory);
-            HttpReply sent =
-                    reserveResponseMemory(request, body.finished() ? answer : answer.withConnectionClose(), memory);
-            span.status(sent.status());
-            send(request, response, sent);
+        WatchStream stream = null;
+        try {
+            try (RequestTracing.HttpSpan span = span(request, path)) {
+                answer = admitAndDispatch(request, path, body, memory);
+                stream = answer.stream();
+                answer = path.equals(HttpWatch.PATH) ? forEventSource(request, answer) : answer;
+                if (stream == null || request.prologue().method().text().equals("HEAD")) {
+                    HttpReply sent = reserveResponseMemory(
+                            request, body.finished() ? answer : answer.withConnectionClose(), memory);
+                    span.status(sent.status());
+                    send(request, response, sent);
+                } else {
+                    span.status(answer.status());
+                }
+            }
+            if (stream != null && !response.isSent()) {
+                // Neither admission control nor the span covers the lifetime of a watch.
+                stream.sendTo(StreamedResponse.begin(connection, answer));
+                throw new CloseConnectionException("closing the connection after its event stream");
+            }
         } finally {
+            if (stream != null) {
+                stream.close();
+            }
             memory.close();
             client.unregister();
         }
@@ -80,6 +99,14 @@ final class HttpRequestHandler {
             // close it.
             throw new CloseConnectionException("closing the connection after its last response");
         }
+    }
+
+    private HttpReply forEventSource(ServerRequest request, HttpReply reply) {
+        String host = request.headers().first(HeaderNames.HOST).orElse("");
+        return HttpWatch.forEventSource(
+                reply,
+                String.join(",", request.headers().all(HeaderNames.ACCEPT, List::of)),
+                request.headers().first(HeaderNames.ORIGIN).filter(origin -> origins.allows(origin, host)));
     }
 
     /** Probes and scrapes are not traced. */
@@ -186,9 +213,10 @@ final class HttpRequestHandler {
     private static void send(ServerRequest request, ServerResponse response, HttpReply answer) {
         response.status(Status.create(answer.status()));
         response.header(HeaderNames.CONTENT_TYPE, answer.contentType());
-        answer.headers().forEach(response::header);
+
         // Caches must not serve an old value, or a 404 for a key that has been written since.
         response.header(HeaderNames.CACHE_CONTROL, "no-store");
+        answer.headers().forEach(response::header);
         if (answer.close()) {
             response.header(HeaderValues.CONNECTION_CLOSE);
         }

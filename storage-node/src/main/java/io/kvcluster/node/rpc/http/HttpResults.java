@@ -6,6 +6,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.wire.Levels;
+import io.kvcluster.node.wire.ResponseCodec;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
@@ -31,7 +32,20 @@ final class HttpResults {
     }
 
     static void read(Outcome.Read read, Outcome.Version shown, ObjectNode json) {
-        value(shown.value(), json);
+        versions(read, shown, true, json);
+        writeServedBy(read.servedBy(), json);
+    }
+
+    /** Writes an item of a page or a watch. The read must have found a value. */
+    static void item(Key key, Outcome.Read read, boolean values, ObjectNode json) {
+        key(key, json);
+        versions(read, ResponseCodec.newestLiveVersion(read).orElseThrow(), values, json);
+    }
+
+    private static void versions(Outcome.Read read, Outcome.Version shown, boolean values, ObjectNode json) {
+        if (values) {
+            value(shown.value(), json);
+        }
         json.put("version", version(shown.version()));
         expiresAt(shown).ifPresent(time -> json.put("expiresAt", time));
         json.put("context", Problem.BASE64URL.encodeToString(read.contextToken()));
@@ -41,14 +55,13 @@ final class HttpResults {
                 ObjectNode each = siblings.addObject();
                 if (sibling.deleted()) {
                     each.put("deleted", true);
-                } else {
+                } else if (values) {
                     value(sibling.value(), each);
                 }
                 each.put("version", version(sibling.version()));
                 expiresAt(sibling).ifPresent(time -> each.put("expiresAt", time));
             }
         }
-        writeServedBy(read.servedBy(), json);
     }
 
     /** In RFC 3339 form; empty if the value never expires. */

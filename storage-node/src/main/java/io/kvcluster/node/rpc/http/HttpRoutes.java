@@ -44,6 +44,7 @@ final class HttpRoutes {
         HttpCompatEndpoints forms = new HttpCompatEndpoints(operations);
         HttpBatch batch = new HttpBatch(operations, deleteWarning);
         HttpKeys keys = new HttpKeys(backend.keys(), backend.finder(), operations);
+        HttpWatch watch = new HttpWatch(backend.watcher(), operations);
         HttpCluster cluster = new HttpCluster(backend.info(), backend.cluster());
         HttpNode node = new HttpNode(backend);
         HttpOpenApi openApi = new HttpOpenApi();
@@ -61,6 +62,11 @@ final class HttpRoutes {
                         "/keys",
                         "list the cluster's keys by ?prefix=, or the keys in this node's replica of a ?partition=",
                         keys::get),
+                new Route(
+                        "GET",
+                        HttpWatch.PATH,
+                        "stream the changes of a ?key= or ?prefix= as server-sent events",
+                        watch::get),
                 new Route("GET", "/mapping", "get the partition and replicas of a ?key=", cluster::mapping),
                 new Route("GET", "/nodes", "list the members and their status as seen by this node", cluster::nodes),
                 new Route("GET", "/ring", "get this node's current ring", cluster::ring),
@@ -96,6 +102,7 @@ final class HttpRoutes {
                 .filter(route -> route.matchesMethod(call.method()))
                 .findFirst()
                 .map(route -> route.endpoint().handle(call))
+                .or(() -> HttpWatch.preflight(call))
                 .orElseGet(() -> wrongMethod(call, matchingRoutes));
     }
 
