@@ -30,11 +30,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A client of one cluster. It is thread-safe, and one instance per process is usually enough. It connects in the
@@ -52,6 +54,7 @@ public final class KvClient implements AutoCloseable {
     private final ClientContext engine;
     private final Targets targets;
     private final Watches watches;
+    private final PrefixReads prefixReads;
     private final Semaphore inFlightPermits;
     private final AutoCloseable network;
 
@@ -67,6 +70,7 @@ public final class KvClient implements AutoCloseable {
         this.engine = new ClientContext(nodes, discovery, timer, nanoTime, new Random());
         this.targets = new Targets(nodes);
         this.watches = new Watches(engine);
+        this.prefixReads = new PrefixReads(this, nanoTime, config.maxInFlight());
         this.inFlightPermits = new Semaphore(config.maxInFlight());
         this.network = network;
         discovery.start(timer);
@@ -99,8 +103,12 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #get}, but also returns the expiry time of the value. */
     public Reading read(ByteString key, RequestOptions options) {
+        return awaitReading(readAsync(key, options));
+    }
+
+    static Reading awaitReading(CompletableFuture<Reading> read) {
         return await(
-                readAsync(key, options),
+                read,
                 () -> Reading.of(
                         new GetOutcome.Failed(ClientReason.INTERRUPTED.name(), "interrupted while waiting", true)));
     }
@@ -287,6 +295,14 @@ public final class KvClient implements AutoCloseable {
         return ring();
     }
 
+    /**
+     * Runs the action once with the first ring that the client receives, without waiting for it. The action runs on the
+     * calling thread if that ring has arrived. Otherwise it runs on a network thread and must not block.
+     */
+    public void onFirstRing(Consumer<Ring> action) {
+        var _ = engine.nodes().firstRing().thenAccept(action);
+    }
+
     private boolean awaitTopology(Predicate<Topology> condition, Duration timeout) {
         CountDownLatch connected = new CountDownLatch(1);
         var check = engine.timer()
@@ -360,10 +376,34 @@ public final class KvClient implements AutoCloseable {
                 .setAfter(after)
                 .setLimit(most)
                 .build();
-        return await(
-                query(targets.any(), KvServiceGrpc.getFindKeysMethod(), request, timeout)
-                        .thenApply(KvClient::page),
-                KvClient::interrupted);
+        return page(findKeys(request, timeout));
+    }
+
+    /**
+     * Like {@link #keys(ByteString, ByteString, int, Duration)}, but also reads each key at quorum. The page is not a
+     * snapshot, and also ends at about 1 MiB of values. If the node runs an earlier release, the client reads the keys
+     * itself.
+     *
+     * @param after {@link ValuePage#next} of the previous page, or any key to start after; empty for the first page
+     * @param most the maximum number of keys, 1 to 1000
+     * @param timeout the time limit including retries, from 1 ms to 1 hour
+     */
+    public Answer<ValuePage> values(ByteString prefix, ByteString after, int most, Duration timeout) {
+        return prefixReads.page(prefix, after, most, timeout);
+    }
+
+    /**
+     * Streams all keys that start with a prefix, with their values, in byte order. The stream reads one page at a time
+     * as it is consumed, and throws {@link PrefixReadException} if a page fails. It does not need to be closed.
+     *
+     * @param timeout the time limit for each page, from 1 ms to 1 hour
+     */
+    public Stream<KeyValue> values(ByteString prefix, Duration timeout) {
+        return prefixReads.stream(prefix, timeout);
+    }
+
+    Answer<FindKeysResponse> findKeys(FindKeysRequest request, Duration timeout) {
+        return await(query(targets.any(), KvServiceGrpc.getFindKeysMethod(), request, timeout), KvClient::interrupted);
     }
 
     private static Answer<KeyPage> page(Answer<FindKeysResponse> response) {

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,6 +44,7 @@ final class NodePool implements AutoCloseable {
     private final List<Node> seeds;
     private final Map<Address, Node> byAddress = new ConcurrentHashMap<>();
     private final AtomicReference<Topology> topology = new AtomicReference<>(Topology.UNKNOWN);
+    private final CompletableFuture<Ring> firstRing = new CompletableFuture<>();
     private final AtomicInteger nextSeed = new AtomicInteger();
     /**
      * Leaders learned from redirects, by partition. In single-leader mode, the leader is not always the first replica.
@@ -61,6 +64,10 @@ final class NodePool implements AutoCloseable {
 
     Topology topology() {
         return topology.get();
+    }
+
+    CompletionStage<Ring> firstRing() {
+        return firstRing;
     }
 
     List<Node> seeds() {
@@ -187,6 +194,7 @@ final class NodePool implements AutoCloseable {
             leaders.clear();
         }
         shutDownAllExcept(byStore.values());
+        firstRing.complete(ring);
     }
 
     /** Updates only the member states, if the responding node has no ring or one that this client cannot parse. */

@@ -21,7 +21,9 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -34,6 +36,8 @@ public final class FakeCluster implements AutoCloseable {
     private final AtomicLong versions = new AtomicLong(1000);
     private final List<FakeNode> nodes = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
+    private final FakeWatches watches = new FakeWatches();
+    private final Map<Integer, String> relocated = new ConcurrentHashMap<>();
     private final int replicationFactor;
     private volatile Ring ring;
 
@@ -91,6 +95,15 @@ public final class FakeCluster implements AutoCloseable {
 
     public List<FakeNode> nodes() {
         return nodes;
+    }
+
+    public FakeWatches watches() {
+        return watches;
+    }
+
+    /** Makes all nodes report another address for this node, which keeps serving at the old one. */
+    void relocate(int node, String address) {
+        relocated.put(node, address);
     }
 
     public Ring ring() {
@@ -184,7 +197,9 @@ public final class FakeCluster implements AutoCloseable {
 
     /** Returns the node's current address. */
     String address(int node) {
-        return loopback ? "127.0.0.1:" + nodes.get(node).port : nodes.get(node).name();
+        return relocated.getOrDefault(
+                node,
+                loopback ? "127.0.0.1:" + nodes.get(node).port : nodes.get(node).name());
     }
 
     private RingTable table(long epoch, String previousHash, int rotation) {

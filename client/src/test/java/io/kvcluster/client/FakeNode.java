@@ -7,6 +7,7 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kvcluster.proto.kv.BatchOperation;
 import io.kvcluster.proto.kv.BatchRequest;
@@ -39,6 +40,8 @@ import io.kvcluster.proto.kv.SessionAnswers;
 import io.kvcluster.proto.kv.SessionRequest;
 import io.kvcluster.proto.kv.SessionRequests;
 import io.kvcluster.proto.kv.StoredRecord;
+import io.kvcluster.proto.kv.WatchRequest;
+import io.kvcluster.proto.kv.WatchResponse;
 import io.kvcluster.proto.kv.WriteResponse;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
@@ -137,7 +140,7 @@ public final class FakeNode {
         behaviour = next;
     }
 
-    /** Lists keys as an earlier release does: without stored records and without the node's store ID. */
+    /** Lists keys as an earlier release does: without values, stored records and the node's store ID. */
     public void actAsEarlierRelease() {
         earlierRelease = true;
     }
@@ -145,6 +148,11 @@ public final class FakeNode {
     /** Never responds to GetRing, but serves all other requests. */
     public void withholdRing() {
         withholdsRing = true;
+    }
+
+    /** Responds to later GetRing calls again. */
+    public void releaseRing() {
+        withholdsRing = false;
     }
 
     /** Changes each listing before it is sent. */
@@ -303,7 +311,7 @@ public final class FakeNode {
         }
     }
 
-    private static RuntimeException error(Status.Code code, Reason reason) {
+    static RuntimeException error(Status.Code code, Reason reason) {
         return error(code, reason, Map.of());
     }
 
@@ -516,12 +524,25 @@ public final class FakeNode {
                     .sorted(order)
                     .toList();
             List<ByteString> page = following.subList(0, Math.min(Math.min(10, request.getLimit()), following.size()));
-            serve(
-                    observer,
-                    () -> Optional.of(FindKeysResponse.newBuilder()
-                            .addAllKeys(page)
-                            .setNext(page.size() == following.size() ? ByteString.EMPTY : page.getLast())
-                            .build()));
+            FindKeysResponse.Builder response = FindKeysResponse.newBuilder()
+                    .setNext(page.size() == following.size() ? ByteString.EMPTY : page.getLast())
+                    .setIncludesValues(request.getValues() && !earlierRelease);
+            for (ByteString key : page) {
+                if (response.getIncludesValues()) {
+                    read(key, Consistency.QUORUM, 0)
+                            .ifPresent(value -> response.addItemsBuilder()
+                                    .setKey(key)
+                                    .setValue(value.toBuilder().clearServedBy()));
+                } else {
+                    response.addKeys(key);
+                }
+            }
+            serve(observer, () -> Optional.of(response.build()));
+        }
+
+        @Override
+        public void watch(WatchRequest request, StreamObserver<WatchResponse> observer) {
+            owner.watches().accept(FakeNode.this, request, (ServerCallStreamObserver<WatchResponse>) observer);
         }
 
         @Override

@@ -12,11 +12,9 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete a key, or all keys with a prefix.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -41,7 +39,7 @@ final class DeleteCommand implements Callable<Integer> {
 
     @Option(
             names = "--prefix",
-            converter = PrefixFlag.class,
+            converter = PrefixFlag.OfDelete.class,
             description = "Delete every key that starts with KEY. The deletion is not atomic.")
     private boolean prefix;
 
@@ -88,17 +86,6 @@ final class DeleteCommand implements Callable<Integer> {
             WriteOutcome outcome = new Deletes(client, options).delete(name).join();
             Outcomes.print(output, "delete of", name, outcome);
             return Outcomes.exitCode(outcome);
-        }
-    }
-
-    /** Replaces picocli's "is not a boolean" error for {@code --prefix=p} with the correct syntax. */
-    static final class PrefixFlag implements ITypeConverter<Boolean> {
-        @Override
-        public Boolean convert(String value) {
-            if (value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false")) {
-                return Boolean.valueOf(value);
-            }
-            throw new TypeConversionException("it takes no value. Pass the prefix as KEY: kv delete --prefix " + value);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.kvcluster.client.cli;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
+import io.kvcluster.client.Level;
 import io.kvcluster.client.Reading;
 import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ConnectionOptions;
@@ -24,8 +25,9 @@ import picocli.CommandLine.Parameters;
         name = "get",
         mixinStandardHelpOptions = true,
         description = {
-            "Print the value of a key.",
-            "On a terminal, the value is printed as a line of text, or as base64 if it is binary. A file or a pipe receives the exact bytes."
+            "Print the value of a key, or all values with a prefix.",
+            "On a terminal, the value is printed as a line of text, or as base64 if it is binary. A file or a pipe receives the exact bytes.",
+            "With --prefix, each key is read at quorum and printed as one line with a tab between key and value. Control characters and backslashes are escaped; use -o json for exact values."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class GetCommand implements Callable<Integer> {
@@ -41,10 +43,10 @@ final class GetCommand implements Callable<Integer> {
     @Mixin
     private ExitCodeOption exitCodes;
 
-    @Parameters(paramLabel = "KEY", description = "The key, 1 to 4096 bytes.")
+    @Parameters(paramLabel = "KEY", description = "The key (1 to 4096 bytes), or the prefix if --prefix is set.")
     private String key;
 
-    @Option(names = "--base64", description = "Decode KEY from base64.")
+    @Option(names = "--base64", description = "Decode KEY and --after from base64.")
     private boolean base64;
 
     @Option(
@@ -53,9 +55,35 @@ final class GetCommand implements Callable<Integer> {
             description = "Write the exact bytes of the value to FILE, or to standard output if FILE is -.")
     private @Nullable String file;
 
+    @Option(
+            names = "--prefix",
+            converter = PrefixFlag.OfGet.class,
+            description = "Read every key that starts with KEY, in byte order. The result is not a snapshot.")
+    private boolean prefix;
+
+    @Option(
+            names = "--after",
+            paramLabel = "KEY",
+            defaultValue = "",
+            description = "With --prefix, read only the keys that sort after KEY.")
+    private String after;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "With --prefix, the maximum number of keys to read. Default: 0 (no limit).")
+    private long limit;
+
     @Override
     public Integer call() throws IOException {
         ByteString name = ByteString.copyFrom(Outcomes.bytes(key, base64));
+        if (prefix) {
+            return getPrefix(name);
+        }
+        if (!after.isEmpty() || limit != 0) {
+            throw new IllegalArgumentException("--after and --limit require --prefix");
+        }
         try (KvClient client = connection.open()) {
             Reading reading = client.read(name, connection.options(consistency.level()));
             GetOutcome outcome = reading.outcome();
@@ -71,6 +99,24 @@ final class GetCommand implements Callable<Integer> {
                 Outcomes.printError(output, "get of", name, outcome);
             }
             return outcome instanceof GetOutcome.NotFound ? exitCodes.negative() : Outcomes.exitCode(outcome);
+        }
+    }
+
+    private int getPrefix(ByteString start) throws IOException {
+        if (limit < 0) {
+            throw new IllegalArgumentException("--limit is " + limit + ", but must be 1 or more, or 0 for all");
+        }
+        if (file != null) {
+            throw new IllegalArgumentException("--prefix cannot be combined with --to-file, which holds one value");
+        }
+        Level level = consistency.level();
+        if (level != Level.DEFAULT && level != Level.QUORUM) {
+            throw new IllegalArgumentException(
+                    "--consistency is " + level.label() + ", but must be quorum with --prefix");
+        }
+        ByteString from = ByteString.copyFrom(Outcomes.bytes(after, base64));
+        try (KvClient client = connection.open()) {
+            return new PrefixGet(client, connection.timeout(), output, start).run(from, limit);
         }
     }
 

@@ -43,6 +43,7 @@ public final class KvMain implements Runnable, BinaryOutput {
         COMMANDS.put("put", PutCommand.class);
         COMMANDS.put("delete", DeleteCommand.class);
         COMMANDS.put("keys", KeysCommand.class);
+        COMMANDS.put("watch", WatchCommand.class);
         COMMANDS.put("batch", BatchCommand.class);
         COMMANDS.put("import", ImportCommand.class);
         COMMANDS.put("export", ExportCommand.class);

@@ -15,6 +15,7 @@ import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.records.Bytes;
 import java.util.Base64;
+import java.util.List;
 
 /** Converts the outcome of a single operation to text, JSON and an exit code. */
 final class Outcomes {
@@ -109,6 +110,11 @@ final class Outcomes {
             reading.siblingsExpireAt().get(i).ifPresent(time -> sibling.put("expiresAt", time.toString()));
         }
         return json;
+    }
+
+    /** Describes a value from a prefix read or a watch, which have no outcome and no serving node per key. */
+    static ObjectNode item(ByteString key, Reading reading) {
+        return json(key, reading).remove(List.of("outcome", "consistency", "node", "replicas"));
     }
 
     static void print(Output output, String operation, ByteString key, WriteOutcome outcome) {

@@ -44,12 +44,42 @@ class KvCommandsTest {
         String file = directory.resolve("export").toString();
 
         for (Kv run : List.of(
-                Kv.run("put", server, forward, "k", "v"),
+                Kv.run("delete", server, forward, "k"),
                 Kv.run("export", server, forward, "--consistency=local", file))) {
             assertThat(run.code()).as(run.err()).isEqualTo(0);
             assertThat(run.err().lines().filter(line -> line.contains("--forward")))
                     .containsExactly(warning);
         }
+    }
+
+    @Test
+    void getPrefixPrintsAllPagesAsLinesJsonAndYaml() throws IOException {
+        for (int i = 10; i < 35; i++) {
+            cluster.node(0)
+                    .map()
+                    .put(ByteString.copyFromUtf8("p/" + i), new FakeNode.Stored(ByteString.copyFromUtf8("v\n" + i), i));
+        }
+        Kv.run("put", server, "q", "other");
+
+        assertThat(Kv.run("get", server, "--prefix", "p/").out().lines())
+                .containsExactlyElementsOf(IntStream.range(10, 35)
+                        .mapToObj(i -> "p/" + i + "\tv\\n" + i)
+                        .toList());
+        JsonNode json = Kv.run("get", server, "--prefix", "p/", "--after=p/11", "--limit=12", "-o", "json")
+                .json();
+        assertThat(json.path("items")).hasSize(12);
+        assertThat(json.at("/items/0/value").asText()).isEqualTo("v\n12");
+        assertThat(json.at("/items/0/versionString").asText()).isEqualTo("12");
+        assertThat(json.path("next").asText()).isEqualTo("p/23");
+        assertThat(new YAMLMapper()
+                        .readTree(Kv.run("get", server, "--prefix", "p/", "--after=p/11", "--limit=12", "-o", "yaml")
+                                .out()))
+                .isEqualTo(json);
+        assertThat(Kv.run("get", server, "--prefix", "p/", "--limit=1").err()).contains("--after p/10");
+        assertThat(Kv.run("get", server, "--prefix", "none", "-o", "json")
+                        .json()
+                        .path("items"))
+                .isEmpty();
     }
 
     @Test

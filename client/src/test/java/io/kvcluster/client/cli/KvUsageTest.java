@@ -27,6 +27,14 @@ class KvUsageTest {
                 "put k v --context !!                  | is not base64",
                 "local up --nodes 3                    | must be started through the bin/kv launcher",
                 "delete --prefix=p                     | Pass the prefix as KEY: kv delete --prefix p",
+                "get --prefix=p                        | Pass the prefix as KEY: kv get --prefix p",
+                "get --prefix p -c one                 | --consistency is one, but must be quorum",
+                "get --prefix p --to-file f            | cannot be combined with --to-file",
+                "get --prefix p --limit -1             | --limit is -1",
+                "get k --limit 1                       | require --prefix",
+                "watch                                 | KEY",
+                "watch k --count -1                    | --count is -1",
+                "watch k --timeout 2h                  | must be between 1 ms and 1 h",
                 "import                                | FILE",
                 "import x --format xml                 | must be one of auto, json, json-lines, csv, consul, etcd, redis, debian-packages",
                 "import x --concurrency 0              | must be 1..10000",
@@ -49,7 +57,7 @@ class KvUsageTest {
     @ValueSource(
             strings = {
                 "get", "put", "delete", "batch", "import", "export", "verify", "status", "ring", "nodes", "mapping",
-                "bench"
+                "bench", "watch"
             })
     void everyCommandHasHelp(String command) {
         Kv help = Kv.run(command, "--help");

@@ -9,7 +9,6 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +19,6 @@ import picocli.CommandLine.Spec;
 /** The options for connecting to a cluster. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ConnectionOptions {
-    private static final Duration MAX_RING_WAIT = Duration.ofSeconds(2);
-
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -60,15 +57,13 @@ public final class ConnectionOptions {
     }
 
     /**
-     * Prints a warning for each {@code --forward} name that is not in the ring. With forwards, waits up to 2 s or half
-     * the timeout for the ring, and prints nothing if it does not arrive.
+     * Prints a warning for each {@code --forward} name that is not in the ring, when the ring arrives. A command that
+     * finishes earlier prints nothing, because it has not used the forwards.
      */
     public void warnAboutUnknownForwards(KvClient client) {
-        if (forwards.isEmpty()) {
-            return;
+        if (!forwards.isEmpty()) {
+            client.onFirstRing(this::warnAboutForwardsNotIn);
         }
-        Duration wait = Collections.min(List.of(MAX_RING_WAIT, timeout.dividedBy(2)));
-        client.awaitRing(wait).ifPresent(this::warnAboutForwardsNotIn);
     }
 
     private void warnAboutForwardsNotIn(Ring ring) {

@@ -68,8 +68,26 @@ public final class Output {
         out.flush();
     }
 
+    /** Prints one of a stream of results: a line of JSON, or a YAML document. */
+    public void record(JsonNode json) {
+        addVersionStrings(json);
+        try {
+            out().print(
+                            format == Format.YAML
+                                    ? "---\n" + YAML.writeValueAsString(json)
+                                    : json + System.lineSeparator());
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("failed to serialize the result", e);
+        }
+    }
+
+    /** Returns a writer for a JSON or YAML result with a long list in this field. */
+    public ListOutput list(String field) {
+        return new ListOutput(format == Format.YAML ? YAML : JSON, out(), field);
+    }
+
     /** Versions exceed 2^53, so jq and JavaScript round them as numbers. */
-    private static void addVersionStrings(JsonNode node) {
+    static void addVersionStrings(JsonNode node) {
         node.forEach(Output::addVersionStrings);
         if (node instanceof ObjectNode object && object.path("version").isIntegralNumber()) {
             object.put(
