@@ -181,13 +181,22 @@ bench-start: package ## Compare the first minute of a cluster with its warm thro
 #> OTHER=DIR  another built checkout to compare with
 	@OTHER=$(OTHER) build/bench-start $(BENCH)
 
-.PHONY: bench-peers
-bench-peers: package ## Compare with etcd and Redis (docs/results/peers.md)
-#> BENCH="20 3"  rounds, and seconds per round
-#> LED=2  use single-leader mode with this write quorum
+.PHONY: comparison-classes
+comparison-classes: package
 	@$(MVN) -q install -DskipTests -pl client -am
 	@$(MVN) -q -f e2e/store-comparison package
+
+.PHONY: bench-peers
+bench-peers: comparison-classes ## Compare with etcd and Redis (docs/results/peers.md)
+#> BENCH="20 3"  rounds, and seconds per round
+#> LED=2  use single-leader mode with this write quorum
 	@LED=$(LED) build/bench-peers $(BENCH)
+
+.PHONY: bench-watch
+bench-watch: comparison-classes ## Measure the latency and the cost of watches (docs/results/watch.md)
+#> BENCH="throughput latency idle"  parts to run
+#> OTHER=DIR  a built checkout without watches, as the baseline for throughput
+	@OTHER=$(OTHER) build/bench-watch $(BENCH)
 
 .PHONY: bench-growth
 bench-growth: package ## Measure CPU time at 3 to 9 nodes and 10k to 1M keys (client/target/growth)

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Runs one workload against kvcluster, etcd and Redis. Built by "make bench-peers"; not part of the reactor or the images. -->
+<!-- Benchmarks against etcd and Redis. Built by "make bench-peers" and "make bench-watch"; not part of the reactor or the images. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
