@@ -275,6 +275,24 @@ public final class KvClient implements AutoCloseable {
         return watches.open(options);
     }
 
+    /**
+     * Acquires a lock with {@link LockOptions#of default options}, and waits for it without a limit.
+     *
+     * @throws IllegalArgumentException unless the TTL is between 5 s and 24 h
+     */
+    public LockOutcome lock(ByteString name, Duration ttl) {
+        return lock(name, LockOptions.of(ttl));
+    }
+
+    /**
+     * Acquires the lock whose key is {@code name}. While another client holds it, this method watches the key. Waiters are
+     * not served in order. Transient errors are retried for the maximum wait, but for at least 5 s. Close an acquired
+     * lock before this client, or it blocks others until its lease expires.
+     */
+    public LockOutcome lock(ByteString name, LockOptions options) {
+        return ClusterLockStore.acquire(this, engine, name, options);
+    }
+
     /** Returns the newest known ring, or empty if the client has not received one yet. Does not block. */
     public Optional<Ring> ring() {
         return engine.nodes().topology().ring();

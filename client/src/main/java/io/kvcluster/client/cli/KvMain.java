@@ -3,6 +3,7 @@ package io.kvcluster.client.cli;
 import io.kvcluster.client.cli.bench.BenchCommand;
 import io.kvcluster.client.cli.common.BinaryOutput;
 import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.lock.LockCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -45,6 +46,7 @@ public final class KvMain implements Runnable, BinaryOutput {
         COMMANDS.put("keys", KeysCommand.class);
         COMMANDS.put("watch", WatchCommand.class);
         COMMANDS.put("batch", BatchCommand.class);
+        COMMANDS.put("lock", LockCommand.class);
         COMMANDS.put("import", ImportCommand.class);
         COMMANDS.put("export", ExportCommand.class);
         COMMANDS.put("verify", VerifyCommand.class);

@@ -1,0 +1,127 @@
+package io.kvcluster.client;
+
+import io.kvcluster.proto.kv.Reason;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Acquires a lock by creating its key.
+ *
+ * <p>A write with an unknown outcome may create the key at any later time. The contender recognizes its own value and
+ * overwrites it with compare-and-set. A lease therefore always starts with an acknowledged write, whose send time and
+ * version are known.
+ */
+final class LockAcquisition {
+    /** Transient errors are retried for this long even if the maximum wait is shorter. */
+    private static final long MIN_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final LockStore store;
+    private final LeaseTimes times;
+    private final long maxWaitNanos;
+    private final long startNanos;
+    /** Whether the key has, or may later have, this contender's value. */
+    private boolean mayHaveWritten;
+
+    LockAcquisition(LockStore store, LockOptions options) {
+        this.store = store;
+        this.times = new LeaseTimes(options.validity().toNanos());
+        this.maxWaitNanos = options.maxWait().map(Duration::toNanos).orElse(Long.MAX_VALUE);
+        this.startNanos = store.nanoTime();
+    }
+
+    sealed interface Result {
+        record Held(Lease lease) implements Result {}
+
+        record NotHeld(LockOutcome outcome) implements Result {}
+    }
+
+    Result run() {
+        Result result;
+        try {
+            result = acquire();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            mayHaveWritten = true;
+            result = new Result.NotHeld(
+                    new LockOutcome.Failed(ClientReason.INTERRUPTED.name(), "interrupted while waiting for the lock"));
+        }
+        if (mayHaveWritten && result instanceof Result.NotHeld) {
+            LockRelease.run(store, 0);
+        }
+        return result;
+    }
+
+    private Result acquire() throws InterruptedException {
+        long expected = 0;
+        for (int failures = 0; ; ) {
+            long sentNanos = store.nanoTime();
+            LockOutcome.Failed failure = null;
+            switch (store.put(expected, times.acquireTimeoutNanos())) {
+                case ConditionalOutcome.Ended(WriteOutcome.Applied applied) -> {
+                    if (store.nanoTime() - sentNanos < times.validityNanos() / 2) {
+                        return new Result.Held(new Lease(store, times, applied.version(), sentNanos));
+                    }
+                    mayHaveWritten = true;
+                    expected = applied.version();
+                    failure = new LockOutcome.Failed(
+                            ClientReason.NO_ANSWER.name(), "the response took more than half of the lease");
+                }
+                case ConditionalOutcome.Ended(WriteOutcome.NotApplied refused) -> {
+                    failure = explain(refused);
+                    if (!refused.retryable()) {
+                        return new Result.NotHeld(failure);
+                    }
+                }
+                case ConditionalOutcome.Ended(WriteOutcome.Unknown(String reason, String message)) -> {
+                    mayHaveWritten = true;
+                    failure = new LockOutcome.Failed(reason, message);
+                }
+                case ConditionalOutcome.Mismatch(long current)
+                when current == 0 -> {
+                    expected = 0;
+                    failure = new LockOutcome.Failed(
+                            Reason.VERSION_MISMATCH.name(), "the lease expired before it was confirmed");
+                }
+                case ConditionalOutcome.Mismatch _ -> {
+                    expected = 0;
+                    switch (mayHaveWritten ? store.owner(times.acquireTimeoutNanos()) : new LockStore.Owner.NotSelf()) {
+                        case LockStore.Owner.Self(long version) -> expected = version;
+                        case LockStore.Owner.Unknown(String reason, String message) ->
+                            failure = new LockOutcome.Failed(reason, message);
+                        case LockStore.Owner.NotSelf _ -> {
+                            Optional<LockOutcome> ended = awaitVacancy();
+                            if (ended.isPresent()) {
+                                return new Result.NotHeld(ended.get());
+                            }
+                            failures = 0;
+                        }
+                    }
+                }
+            }
+            if (failure != null) {
+                if (elapsedNanos() >= Math.max(maxWaitNanos, MIN_RETRY_NANOS)) {
+                    return new Result.NotHeld(failure);
+                }
+                store.sleep(LeaseTimes.backoffNanos(++failures));
+            }
+        }
+    }
+
+    private Optional<LockOutcome> awaitVacancy() throws InterruptedException {
+        long remainingNanos = maxWaitNanos - elapsedNanos();
+        return remainingNanos <= 0 ? Optional.of(new LockOutcome.Busy()) : store.awaitVacancy(remainingNanos);
+    }
+
+    private long elapsedNanos() {
+        return store.nanoTime() - startNanos;
+    }
+
+    private static LockOutcome.Failed explain(WriteOutcome.NotApplied refused) {
+        return new LockOutcome.Failed(
+                refused.reason(),
+                refused.reason().equals(Reason.NEEDS_LAST_WRITER_WINS.name())
+                        ? "locks use compare-and-set, which requires spec.conflictResolution: LastWriterWins"
+                        : refused.message());
+    }
+}

@@ -1,0 +1,130 @@
+package io.kvcluster.client.cli.lock;
+
+import com.google.protobuf.ByteString;
+import io.kvcluster.client.KvClient;
+import io.kvcluster.client.KvLock;
+import io.kvcluster.client.LockOptions;
+import io.kvcluster.client.LockOutcome;
+import io.kvcluster.client.cli.common.ConnectionOptions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Runs a command while holding a lock. */
+@Command(
+        name = "lock",
+        mixinStandardHelpOptions = true,
+        showEndOfOptionsDelimiterInUsageHelp = true,
+        description = "Run a command while holding a lock.",
+        footer = {
+            "",
+            "The command receives the fencing token in $KV_FENCING_TOKEN. If the lease cannot be renewed, the command and its descendants receive SIGTERM and then SIGKILL before it expires.",
+            "The exit code is that of the command, or: 2 usage error, 123 the lock was lost, 124 the lock was still held after --wait, 125 another failure, 126 the command cannot be run, 127 the command was not found."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class LockCommand implements Callable<Integer> {
+    private static final int LOST = 123;
+    private static final int BUSY = 124;
+    private static final int FAILED = 125;
+    private static final int CANNOT_RUN = 126;
+    private static final int NOT_FOUND = 127;
+    private static final int SIGNAL_BASE = 128;
+    /** The JDK reports ENOENT only in the exception's message. */
+    private static final Pattern NO_SUCH_FILE = Pattern.compile("error[=:] ?2\\b");
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private ConnectionOptions connection;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The lock's key, 1 to 4096 bytes.")
+    private String name;
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "COMMAND",
+            description = "The command and its arguments. Write -- before it.")
+    private List<String> command;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "DURATION",
+            defaultValue = "10s",
+            description =
+                    "Duration of the lease, from 5s to 24h. A holder that crashes blocks the lock for this long. Default: ${DEFAULT-VALUE}.")
+    private Duration ttl;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            description = "Maximum time to wait for another holder; 0s does not wait. Default: no limit.")
+    private @Nullable Duration maxWait;
+
+    @Option(
+            names = "--holder",
+            paramLabel = "TEXT",
+            description = "Description of this holder, stored in the lock's value. At most 4096 bytes.")
+    private String holder = "";
+
+    @Override
+    public Integer call() {
+        LockOptions options = new LockOptions(ttl, Optional.ofNullable(maxWait), ByteString.copyFromUtf8(holder));
+        try (Signals signals = Signals.intercept();
+                KvClient client = connection.open()) {
+            // Without this check, a wrong address would look like a busy lock.
+            LockOutcome outcome = client.nodes(connection.timeout())
+                            instanceof KvClient.Answer.Failed<?>(String reason, String message)
+                    ? new LockOutcome.Failed(reason, message + ". Check --server or $KV_SERVER")
+                    : client.lock(ByteString.copyFromUtf8(name), options);
+            Optional<Signals.Signal> signal = signals.stopInterrupting();
+            if (signal.isPresent()) {
+                if (outcome instanceof LockOutcome.Acquired(KvLock lock)) {
+                    lock.close();
+                }
+                return SIGNAL_BASE + signal.get().number();
+            }
+            return switch (outcome) {
+                case LockOutcome.Acquired(KvLock lock) -> run(lock, options, signals);
+                case LockOutcome.Busy _ -> fail(BUSY, "lock " + name + " is held by another client");
+                case LockOutcome.Failed(String reason, String message) ->
+                    fail(FAILED, "cannot acquire lock " + name + ": " + message + " [" + reason + "]");
+            };
+        }
+    }
+
+    private int run(KvLock lock, LockOptions options, Signals signals) {
+        try (lock;
+                Watchdog watchdog = Watchdog.start()) {
+            Supervisor supervisor = new Supervisor(
+                    lock, options.validity(), watchdog, cause -> report("lost lock " + name + ": " + cause));
+            signals.forwardTo(supervisor::signal);
+            return supervisor.run(command).orElse(LOST);
+        } catch (Supervisor.StartFailure e) {
+            String message = String.valueOf(e.getMessage());
+            return fail(NO_SUCH_FILE.matcher(message).find() ? NOT_FOUND : CANNOT_RUN, message);
+        } catch (IOException e) {
+            return fail(FAILED, "cannot start the watchdog, which needs /bin/sh: " + e.getMessage());
+        }
+    }
+
+    private int fail(int exitCode, String message) {
+        report(message);
+        return exitCode;
+    }
+
+    private void report(String message) {
+        spec.commandLine().getErr().println("kv: " + message);
+    }
+}

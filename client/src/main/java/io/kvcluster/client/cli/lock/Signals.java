@@ -1,0 +1,103 @@
+package io.kvcluster.client.cli.lock;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Intercepts the signals that would stop the JVM. At first, a signal interrupts the thread that created this object.
+ * Later, signals are forwarded.
+ *
+ * <p>A shutdown hook cannot tell signals apart, so this uses {@code sun.misc.Signal} from the module jdk.unsupported.
+ * It does so by reflection, because javac's warning about that class cannot be suppressed.
+ */
+final class Signals implements AutoCloseable {
+    enum Signal {
+        HUP(1),
+        INT(2),
+        TERM(15);
+
+        private final int number;
+
+        Signal(int number) {
+            this.number = number;
+        }
+
+        int number() {
+            return number;
+        }
+    }
+
+    private final Map<Signal, Object> previousHandlers = new EnumMap<>(Signal.class);
+    private @Nullable Thread waiter = Thread.currentThread();
+    private @Nullable Consumer<Signal> receiver;
+    private @Nullable Signal pending;
+
+    private Signals() {}
+
+    static Signals intercept() {
+        Signals signals = new Signals();
+        for (Signal signal : Signal.values()) {
+            signals.previousHandlers.put(signal, install(signal, handler(() -> signals.received(signal))));
+        }
+        return signals;
+    }
+
+    /** Clears the calling thread's interrupt flag, and returns the signal that has set it. */
+    synchronized Optional<Signal> stopInterrupting() {
+        waiter = null;
+        boolean _ = Thread.interrupted();
+        return Optional.ofNullable(pending);
+    }
+
+    /** Also forwards a signal that has arrived since {@link #stopInterrupting}. */
+    synchronized void forwardTo(Consumer<Signal> newReceiver) {
+        receiver = newReceiver;
+        if (pending != null) {
+            newReceiver.accept(pending);
+        }
+    }
+
+    private synchronized void received(Signal signal) {
+        pending = signal;
+        if (receiver != null) {
+            receiver.accept(signal);
+        } else if (waiter != null) {
+            waiter.interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        previousHandlers.forEach(Signals::install);
+    }
+
+    private static Object handler(Runnable action) {
+        try {
+            MethodHandle run = MethodHandles.publicLookup()
+                    .findVirtual(Runnable.class, "run", MethodType.methodType(void.class))
+                    .bindTo(action);
+            return MethodHandleProxies.asInterfaceInstance(
+                    Class.forName("sun.misc.SignalHandler"), MethodHandles.dropArguments(run, 0, Object.class));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this JVM cannot handle signals", e);
+        }
+    }
+
+    /** Returns the previous handler. */
+    private static Object install(Signal signal, Object handler) {
+        try {
+            Class<?> type = Class.forName("sun.misc.Signal");
+            return type.getMethod("handle", type, Class.forName("sun.misc.SignalHandler"))
+                    .invoke(null, type.getConstructor(String.class).newInstance(signal.name()), handler);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this JVM cannot handle SIG" + signal, e);
+        }
+    }
+}

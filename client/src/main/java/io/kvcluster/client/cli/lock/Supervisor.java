@@ -1,0 +1,128 @@
+package io.kvcluster.client.cli.lock;
+
+import io.kvcluster.client.KvLock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Runs a command for as long as a lock is held.
+ *
+ * <p><b>Must</b>: the command's processes are killed before the lease's deadline, and before the lock is released.
+ */
+final class Supervisor {
+    private static final Duration MAX_GRACE = Duration.ofSeconds(10);
+    /** The time before the deadline at which SIGKILL is sent. */
+    private static final Duration KILL_LEAD = Duration.ofMillis(250);
+
+    private final KvLock lock;
+    private final Watchdog watchdog;
+    private final Consumer<String> onLoss;
+    /** The remaining lease at which SIGTERM is sent. */
+    private final Duration grace;
+
+    private final Duration watchdogInterval;
+    private final Queue<Signals.Signal> signals = new ArrayBlockingQueue<>(16);
+    private final Semaphore events = new Semaphore(0);
+
+    /** The command could not be started. */
+    static final class StartFailure extends Exception {
+        private static final long serialVersionUID = 1;
+
+        StartFailure(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
+    Supervisor(KvLock lock, Duration validity, Watchdog watchdog, Consumer<String> onLoss) {
+        this.lock = lock;
+        this.watchdog = watchdog;
+        this.onLoss = onLoss;
+        this.grace = min(validity.dividedBy(4), MAX_GRACE);
+        this.watchdogInterval = validity.dividedBy(4);
+    }
+
+    /** Forwards a signal to the command and its descendants. Thread-safe. */
+    void signal(Signals.Signal signal) {
+        if (signals.offer(signal)) {
+            events.release();
+        }
+    }
+
+    /** Returns the command's exit code, or empty if the lock was lost. */
+    OptionalInt run(List<String> command) throws StartFailure {
+        CompletableFuture<String> lost = lock.lost();
+        var _ = lost.thenRun(events::release);
+        if (!timeUntilTermination().isPositive()) {
+            onLoss.accept(lost.getNow("the lease was not renewed in time"));
+            return OptionalInt.empty();
+        }
+        watchdog.killIn(lock.remaining());
+        Process process = start(command);
+        watchdog.guard(process.pid());
+        var _ = process.onExit().thenRun(events::release);
+        ProcessTree tree = new ProcessTree(process.toHandle(), watchdog.marker());
+        OptionalInt exitCode = supervise(process, tree);
+        if (exitCode.isEmpty()) {
+            terminate(tree);
+            // Writing to standard error can block, so it comes last.
+            onLoss.accept(lost.getNow("the lease was not renewed in time") + "; the command was terminated");
+        }
+        watchdog.disarm();
+        return exitCode;
+    }
+
+    private Process start(List<String> command) throws StartFailure {
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        builder.environment().put("KV_FENCING_TOKEN", Long.toUnsignedString(lock.token()));
+        builder.environment().put(watchdog.marker(), "1");
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            throw new StartFailure(e);
+        }
+    }
+
+    private OptionalInt supervise(Process process, ProcessTree tree) {
+        boolean signalled = false;
+        while (timeUntilTermination().isPositive()) {
+            if (!process.isAlive()) {
+                if (signalled) {
+                    terminate(tree); // A shell exits on SIGTERM without waiting for its children.
+                }
+                return OptionalInt.of(process.exitValue());
+            }
+            watchdog.killIn(lock.remaining());
+            for (Signals.Signal signal = signals.poll(); signal != null; signal = signals.poll()) {
+                signalled = true;
+                tree.signal(signal);
+            }
+            try {
+                var _ = events.tryAcquire(
+                        min(timeUntilTermination(), watchdogInterval).toNanos(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException _) {
+                signal(Signals.Signal.TERM);
+            }
+        }
+        return OptionalInt.empty();
+    }
+
+    private Duration timeUntilTermination() {
+        return lock.remaining().minus(grace);
+    }
+
+    private void terminate(ProcessTree tree) {
+        tree.terminate(min(lock.remaining(), grace).minus(KILL_LEAD));
+    }
+
+    private static Duration min(Duration a, Duration b) {
+        return a.compareTo(b) <= 0 ? a : b;
+    }
+}
