@@ -187,6 +187,22 @@ groups:
           summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} discarded acknowledged writes"
           description: "A write at level one or local was superseded by a value written at level strong, although its timestamp was later. Write such keys at level quorum or strong."
           runbook_url: "docs/guides/troubleshooting.md#kvwritesdiscarded"
+      - alert: KvWatchesStalled
+        expr: increase(kvstore_watch_stalls_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Watches on node {{ $labels.namespace }}/{{ $labels.pod }} keep stalling"
+          description: "The node ends watches because it cannot reach a quorum of replicas, so their clients receive changes late. Check the node's connections to its peers."
+          runbook_url: "docs/guides/troubleshooting.md#kvwatchesstalled"
+      - alert: KvWatchesNearLimit
+        expr: kvstore_watches > 900
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} is close to its limit of 1,000 watches"
+          description: "At the limit, the node rejects new watches with OVERLOADED. Watch prefixes instead of single keys, or spread the clients over more nodes."
+          runbook_url: "docs/guides/troubleshooting.md#kvwatchesnearlimit"
       - alert: KvClusterUnavailable
         expr: kvcluster_operator_available == 0 unless kvcluster_operator_stopped > 0
         for: 1m

@@ -2,6 +2,7 @@ package io.kvcluster.node;
 
 import io.kvcluster.node.admin.RepairService;
 import io.kvcluster.node.consensus.RaftGroups;
+import io.kvcluster.node.feed.FeedReport;
 import io.kvcluster.node.peer.PeerReport;
 import io.kvcluster.node.peer.clock.ClockReport;
 import io.kvcluster.node.rpc.grpc.GrpcApiServer;
@@ -38,6 +39,19 @@ record ComponentGauges(
     @Override
     public boolean ready() {
         return health.current().ready();
+    }
+
+    @Override
+    public FeedState feed() {
+        FeedReport report = core.watches().report();
+        return new FeedState(
+                report.watches(),
+                report.events(),
+                report.resets(),
+                report.stalls(),
+                report.scans(),
+                report.lagNanos(),
+                report.memoryBytes());
     }
 
     @Override

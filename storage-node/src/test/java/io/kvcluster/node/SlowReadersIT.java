@@ -15,6 +15,7 @@ import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.PutRequest;
 import io.kvcluster.proto.kv.SessionRequest;
 import io.kvcluster.proto.kv.SessionRequests;
+import io.kvcluster.proto.kv.WatchRequest;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -107,6 +108,31 @@ class SlowReadersIT {
             socket.connect(new InetSocketAddress(nodes.address(0), 8080));
             socket.getOutputStream()
                     .write("GET /kv/large HTTP/1.1\r\nHost: node\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        }
+        assertOtherClientsAreServed();
+    }
+
+    @Test
+    void unreadWatchesDoNotStarveOtherClients() throws Exception {
+        for (int i = 0; i < CLIENTS; i++) {
+            sendWithoutReading(
+                    KvServiceGrpc.getWatchMethod(),
+                    WatchRequest.newBuilder()
+                            .setPrefix(ByteString.EMPTY)
+                            .setList(true)
+                            .build());
+            Socket socket = new Socket();
+            open.add(socket);
+            socket.setReceiveBufferSize(4 * 1024);
+            socket.connect(new InetSocketAddress(nodes.address(0), 8080));
+            socket.getOutputStream()
+                    .write("GET /watch?prefix=&list=true HTTP/1.1\r\nHost: node\r\n\r\n"
+                            .getBytes(StandardCharsets.US_ASCII));
+        }
+        for (int i = 0; i < 20; i++) {
+            assertThat(put(ByteString.copyFromUtf8("large-" + i), ByteString.copyFromUtf8("v".repeat(512 * 1024))))
+                    .as("write " + i)
+                    .isTrue();
         }
         assertOtherClientsAreServed();
     }

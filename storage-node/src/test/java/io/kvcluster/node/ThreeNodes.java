@@ -27,11 +27,18 @@ import java.util.stream.IntStream;
 final class ThreeNodes implements AutoCloseable {
     private final Path directory;
     private final String subnet;
+    private final Map<String, String> settings;
     private final Node[] nodes = new Node[3];
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     /** @param subnet "127.x.y"; the nodes use the addresses .1 to .3 */
     ThreeNodes(Path directory, String subnet) {
+        this(directory, subnet, Map.of());
+    }
+
+    /** @param settings further environment variables of each node */
+    ThreeNodes(Path directory, String subnet, Map<String, String> settings) {
+        this.settings = settings;
         this.directory = directory;
         this.subnet = subnet;
     }
@@ -41,7 +48,7 @@ final class ThreeNodes implements AutoCloseable {
     }
 
     void start(int node) throws Exception {
-        Map<String, String> environment = new HashMap<>();
+        Map<String, String> environment = new HashMap<>(settings);
         environment.put("KV_CLUSTER", "three");
         environment.put("KV_NODE_NAME", "three-" + node);
         environment.put("KV_ZONE", "zone-" + node);

@@ -66,6 +66,7 @@ final class GaugeMetrics {
                 node::unreadableMessages);
         repair(node, registry);
         groups(node, registry);
+        feed(node, registry);
         CounterWithCallback.builder()
                 .name("kvstore_overload_rejections_total")
                 .help("Requests and tasks rejected because a queue or memory limit was reached")
@@ -169,6 +170,45 @@ final class GaugeMetrics {
                 "kvstore_group_copies_total",
                 "State transfers received because the Raft leader no longer had the required entries",
                 () -> node.groups().stateTransfers());
+    }
+
+    private static void feed(NodeGauges node, PrometheusRegistry registry) {
+        gauge(
+                registry,
+                "kvstore_watches",
+                "Open watches that this node serves",
+                () -> node.feed().watches());
+        counter(
+                registry,
+                "kvstore_watch_events_total",
+                "Put and delete events sent to watches",
+                () -> node.feed().events());
+        counter(
+                registry,
+                "kvstore_watch_resets_total",
+                "Watches that lost their history and listed again or ended with HISTORY_GONE",
+                () -> node.feed().resets());
+        counter(
+                registry,
+                "kvstore_watch_stalls_total",
+                "Watches that ended because they could not reach a quorum of replicas",
+                () -> node.feed().stalls());
+        counter(
+                registry,
+                "kvstore_feed_scans_total",
+                "Partition scans started by the change feed",
+                () -> node.feed().scans());
+        gauge(
+                registry,
+                "kvstore_feed_memory_bytes",
+                "Heap used by the change feed",
+                () -> node.feed().memoryBytes());
+        GaugeWithCallback.builder()
+                .name("kvstore_feed_lag_seconds")
+                .help("Longest time for which a consumer of the change feed has been behind a replica")
+                .labelNames("consumer")
+                .callback(gauge -> gauge.call(node.feed().lagNanos() / 1e9, "watch"))
+                .register(registry);
     }
 
     private static void counter(PrometheusRegistry registry, String name, String help, DoubleSupplier value) {

@@ -48,6 +48,17 @@ public interface NodeGauges {
 
     GroupState groups();
 
+    FeedState feed();
+
+    /**
+     * State of the change feed. Totals are counted since startup.
+     *
+     * @param resets watches that lost their history
+     * @param stalls watches that ended because they reached no quorum
+     * @param lagNanos the longest time for which an open watch has been behind a replica
+     */
+    record FeedState(int watches, long events, long resets, long stalls, long scans, long lagNanos, long memoryBytes) {}
+
     /**
      * State of the local Raft groups. Totals are counted since startup.
      *

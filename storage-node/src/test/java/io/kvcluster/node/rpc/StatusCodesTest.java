@@ -43,6 +43,7 @@ class StatusCodesTest {
             TOO_MANY_SIBLINGS         ABORTED             409
             VERSION_MISMATCH          FAILED_PRECONDITION 412
             NEEDS_LAST_WRITER_WINS    FAILED_PRECONDITION 409
+            HISTORY_GONE              OUT_OF_RANGE        410
             NO_RING                   UNAVAILABLE         503
             NOT_ENOUGH_REPLICAS       UNAVAILABLE         503
             NOT_A_REPLICA             FAILED_PRECONDITION 421

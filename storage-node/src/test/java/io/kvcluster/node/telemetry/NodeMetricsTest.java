@@ -213,7 +213,24 @@ class NodeMetricsTest {
                 .contains("kvstore_tombstones 7.0");
     }
 
+    @Test
+    void theChangeFeedIsReported() {
+        assertThat(text())
+                .contains("kvstore_watches 31.0")
+                .contains("kvstore_watch_events_total 32.0")
+                .contains("kvstore_watch_resets_total 33.0")
+                .contains("kvstore_watch_stalls_total 34.0")
+                .contains("kvstore_feed_scans_total 35.0")
+                .contains("kvstore_feed_lag_seconds{consumer=\"watch\"} 1.5")
+                .contains("kvstore_feed_memory_bytes 36.0");
+    }
+
     private static final class FixedGauges implements NodeGauges {
+        @Override
+        public FeedState feed() {
+            return new FeedState(31, 32, 33, 34, 35, 1_500_000_000, 36);
+        }
+
         @Override
         public GroupState groups() {
             return new GroupState(21, 1, 5, 22, 23, 24, 2, 3, 4_096, 8_192);

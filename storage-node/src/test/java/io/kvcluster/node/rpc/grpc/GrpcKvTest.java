@@ -1,6 +1,7 @@
 package io.kvcluster.node.rpc.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -42,6 +43,7 @@ import io.kvcluster.proto.kv.GetNodesRequest;
 import io.kvcluster.proto.kv.GetRequest;
 import io.kvcluster.proto.kv.GetRingRequest;
 import io.kvcluster.proto.kv.KvServiceGrpc;
+import io.kvcluster.proto.kv.ListKeysRequest;
 import io.kvcluster.proto.kv.PutRequest;
 import io.kvcluster.proto.kv.WriteResponse;
 import io.kvcluster.proto.repair.GetRepairRequest;
@@ -80,6 +82,13 @@ class GrpcKvTest {
     void stop() throws Exception {
         channel.shutdownNow().awaitTermination(5, TimeUnit.SECONDS);
         node.close();
+    }
+
+    @Test
+    void listKeysValidatesTheRequestId() {
+        assertThatThrownBy(() -> kv.listKeys(
+                        ListKeysRequest.newBuilder().setRequestId("a b").build()))
+                .hasMessageStartingWith("INVALID_ARGUMENT: request_id");
     }
 
     @Test

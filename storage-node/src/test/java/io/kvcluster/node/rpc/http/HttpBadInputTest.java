@@ -928,6 +928,22 @@ class HttpBadInputTest {
     }
 
     private static void listings(List<Bad> table) {
+        bad(
+                table,
+                "values of a partition",
+                "GET /keys?partition=0&values=true",
+                400,
+                Reason.INVALID_PARAMETER,
+                "values",
+                "omitted when partition is set");
+        bad(
+                table,
+                "values that is no boolean",
+                "GET /keys?values=1",
+                400,
+                Reason.INVALID_PARAMETER,
+                "values",
+                "true or false");
         bad(table, "listing of no partition", "GET /keys?partition=", 400, Reason.INVALID_PARAMETER, "partition", "''");
         bad(
                 table,

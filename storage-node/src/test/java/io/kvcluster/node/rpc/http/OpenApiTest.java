@@ -8,8 +8,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.WatchEvent;
 import io.kvcluster.node.rpc.HealthView;
 import io.kvcluster.node.rpc.MapHandler;
 import io.kvcluster.node.rpc.RpcFixture;
@@ -59,6 +61,10 @@ class OpenApiTest {
     @BeforeEach
     void fetchDocument() throws IOException {
         node.reset();
+        node.watcher.onOpen(sink -> {
+            sink.accept(new WatchEvent.Synced("token"));
+            sink.fail(new Outcome.NotApplied(Reason.SHUTTING_DOWN, true, "stopping"));
+        });
         RawHttp.Response served = request("GET /openapi", "");
         document = new OpenApiDocument(served.json());
         assertThat(served.status()).isEqualTo(200);
@@ -116,7 +122,8 @@ class OpenApiTest {
                 document.assertMatchesSchema(parameter.get("schema"), parameter.get("example"));
                 String given = name + "=" + parameter.get("example").textValue();
                 String required = requiredQuery(operation);
-                String query = required.isEmpty() || required.startsWith(name + "=") ? given : required + "&" + given;
+                boolean replacesRequired = required.startsWith(name + "=") || name.equals("prefix");
+                String query = required.isEmpty() || replacesRequired ? given : required + "&" + given;
                 RawHttp.Response answer = request(requestLine(operation) + "?" + query, body(operation));
                 document.assertDescribes(operation, answer);
                 assertThat(answer.status()).as(operation + " " + given).isIn(200, 404, 501);
@@ -220,6 +227,7 @@ class OpenApiTest {
                 new Outcome.Version(1, new byte[] {-1}, false));
         node.store.respondWith(new Outcome.Read(siblings, new byte[] {1}, MapHandler.SERVING_INFO));
         document.assertDescribes("GET /kv/{key}", request("GET /kv/a", ""));
+        document.assertDescribes("GET /keys", request("GET /keys?values=true", ""));
         RawHttp.Response bytes = requestWithHeader("GET /kv/a", "Accept: application/octet-stream", "");
         document.assertDescribes("GET /kv/{key}", bytes);
         assertThat(bytes.headers()).containsKeys(headers());
@@ -264,13 +272,20 @@ class OpenApiTest {
             for (String operation : OPERATIONS) {
                 node.store.respondWith(new Outcome.NotApplied(reason, true, "no"));
                 boolean aboutTheRequest = reason.ordinal() < Reason.NOT_BUILT.ordinal();
-                boolean ofAnotherOperation = reason == Reason.VERSION_MISMATCH && operation.startsWith("GET");
+                boolean ofAnotherOperation = reason == Reason.HISTORY_GONE
+                        || (reason == Reason.VERSION_MISMATCH && operation.startsWith("GET"));
                 if (!aboutTheRequest && !ofAnotherOperation) {
                     document.assertDescribes(operation, request(requestLineWithQuery(operation), body(operation)));
                 }
                 node.store.respondWith(new Outcome.Unknown(reason, "who knows"));
                 document.assertDescribes(operation, request(requestLineWithQuery(operation), body(operation)));
             }
+        }
+        node.store.values.put(Key.of(new byte[] {'a'}), NOTHING);
+        document.assertDescribes("GET /keys", request("GET /keys?values=true", ""));
+        for (Reason reason : List.of(Reason.HISTORY_GONE, Reason.NOT_BUILT, Reason.NO_RING)) {
+            node.watcher.onOpen(sink -> sink.fail(new Outcome.NotApplied(reason, false, "no")));
+            document.assertDescribes("GET /watch", request("GET /watch?key=a", ""));
         }
         node.store.reset();
     }
@@ -310,7 +325,7 @@ class OpenApiTest {
 
     private static String requiredQuery(String operation) {
         return switch (operation) {
-            case "GET /mapping", "GET /kv" -> "key=a";
+            case "GET /mapping", "GET /kv", "GET /watch" -> "key=a";
             default -> "";
         };
     }
