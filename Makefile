@@ -352,6 +352,17 @@ dashboards-check: jdk ## Run all dashboard and alert queries on a real Prometheu
 	@test -n "$(PROMETHEUS)" || { echo "dashboards-check needs Prometheus: run apt-get install prometheus, or set PROMETHEUS=/path"; exit 1; }
 	$(E2E) -Dit.test=DashboardsCheck,AlertRulesCheck -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false -De2e.prometheus=$(PROMETHEUS)
 
+# Debian: apt-get install curl chromium nginx-light.
+NGINX ?= $(shell command -v nginx || command -v /usr/sbin/nginx)
+.PHONY: watch-check
+watch-check: jdk ## Test watches with curl, an EventSource in Chromium, and nginx
+#> CHROMIUM=PATH NGINX=PATH  browser and nginx binaries
+	@command -v curl > /dev/null || { echo "watch-check needs curl: run apt-get install curl"; exit 1; }
+	@test -n "$(CHROMIUM)" || { echo "watch-check needs Chromium: run apt-get install chromium, or set CHROMIUM=/path"; exit 1; }
+	@test -n "$(NGINX)" || { echo "watch-check needs nginx: run apt-get install nginx-light, or set NGINX=/path"; exit 1; }
+	$(E2E) -Dit.test=WatchCheck -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
+	  -De2e.chromium=$(CHROMIUM) -De2e.nginx=$(NGINX)
+
 # With SUITE=chaos, machine faults need their commands (at least PARTITION and HEAL).
 SUITE = scenarios
 OTHER_NODE_IMAGE ?=

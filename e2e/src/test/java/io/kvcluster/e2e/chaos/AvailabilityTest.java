@@ -47,6 +47,7 @@ class AvailabilityTest {
                 List.of(),
                 List.of(),
                 Optional.empty(),
+                Optional.empty(),
                 List.of()));
     }
 

@@ -2,6 +2,7 @@ package io.kvcluster.e2e.chaos;
 
 import io.kvcluster.e2e.chaos.ReplicaReader.ReplicaValue;
 import io.kvcluster.e2e.chaos.Violation.Guarantee;
+import io.kvcluster.e2e.watch.WatchChecker;
 import io.kvcluster.history.Action;
 import io.kvcluster.history.History;
 import io.kvcluster.history.HistoryChecker;
@@ -51,6 +52,7 @@ final class ChaosChecker {
         }
         checkConvergence(run, problems);
         checkDigests(run, problems);
+        run.watches().ifPresent(watches -> checkWatches(run, new WatchChecker(watches), problems));
         run.flaws().forEach(flaw -> problems.add(new Violation(Guarantee.RING_WHOLE, flaw)));
         problems.addAll(run.timeouts());
         run.recovery().ifPresent(recovery -> problems.addAll(recovery.violations()));
@@ -66,6 +68,8 @@ final class ChaosChecker {
     static boolean isChecked(ChaosRun run, Guarantee guarantee) {
         return switch (guarantee) {
             case FAULTS_OFTEN -> run.length().compareTo(FULL_RUN_LENGTH) >= 0;
+            case WATCH_COMPLETE, WATCH_ORDERED, WATCH_NOTHING_INVENTED, WATCH_ENOUGH ->
+                run.watches().isPresent();
             case SERVICE_RESTORED -> run.recovery().isPresent();
             case SERVICE_DURING_DRILLS -> ran(run, Drill.ALL_DISKS_FULL) && ran(run, Drill.QUORUM_CHANGE);
             case RECOVERY_REQUESTED -> ran(run, Drill.LOG_DAMAGE_ON_ALL);
@@ -189,6 +193,18 @@ final class ChaosChecker {
         if (!run.digests().isEqual()) {
             problems.add(new Violation(Guarantee.REPLICAS_EQUAL, "partition digests differ: " + run.digests()));
         }
+    }
+
+    private static void checkWatches(ChaosRun run, WatchChecker checker, List<Violation> problems) {
+        boolean everyNodeRestarted = run.faults().stream().anyMatch(fault -> fault.kind() == FaultKind.ROLLING_RESTART);
+        addAll(Guarantee.WATCH_COMPLETE, checker.staleCaches(), problems);
+        addAll(Guarantee.WATCH_ORDERED, checker.decreasingVersions(), problems);
+        addAll(Guarantee.WATCH_NOTHING_INVENTED, checker.inventedValues(), problems);
+        addAll(Guarantee.WATCH_ENOUGH, checker.coverageGaps(everyNodeRestarted), problems);
+    }
+
+    private static void addAll(Guarantee guarantee, List<String> messages, List<Violation> problems) {
+        messages.forEach(message -> problems.add(new Violation(guarantee, message)));
     }
 
     // --- minimum coverage

@@ -8,6 +8,10 @@ import io.kvcluster.e2e.chaos.Violation.Guarantee;
 import io.kvcluster.e2e.cluster.Digests;
 import io.kvcluster.e2e.traffic.Acknowledged;
 import io.kvcluster.e2e.traffic.FaultInterval;
+import io.kvcluster.e2e.watch.Received;
+import io.kvcluster.e2e.watch.Versioned;
+import io.kvcluster.e2e.watch.WatchLog;
+import io.kvcluster.e2e.watch.WatchRun;
 import io.kvcluster.history.Action;
 import io.kvcluster.history.History;
 import io.kvcluster.history.Operation;
@@ -45,6 +49,7 @@ class ChaosCheckerTest {
     private Duration length = Duration.ofSeconds(SECONDS);
     private List<String> flaws = List.of();
     private List<Violation> stuck = List.of();
+    private Optional<WatchRun> watches = Optional.empty();
     private Optional<RecoveryCheck.Result> recovery = Optional.empty();
     private final List<Drill.Result> drills = new ArrayList<>();
     private double minRate = PER_SECOND;
@@ -107,6 +112,7 @@ class ChaosCheckerTest {
                 digests,
                 flaws,
                 stuck,
+                watches,
                 recovery,
                 drills);
     }
@@ -377,6 +383,26 @@ class ChaosCheckerTest {
                 .contains("| 1 of 1 | 50 | recovered after a forced recovery | 2.5 | 1 |")
                 .contains("| replication factor 1 | all disks full | | | not checked |")
                 .contains("| replication factor 5 | all drills | | | not checked |");
+    }
+
+    @Test
+    void watchViolationsFailTheRunAndAreReported(@TempDir Path folder) throws IOException {
+        assertThat(page(folder)).contains("| " + Guarantee.WATCH_COMPLETE.sentence() + " | not checked |");
+
+        List<Received> events = List.of(new Received.Put("q0", "invented", 2), new Received.Delete("q0", 1));
+        watches = Optional.of(new WatchRun(
+                List.of(new WatchLog("broken", events, 1, "")),
+                Map.of("q2", new Versioned("v2", 3)),
+                List.of(new History(quorum))));
+
+        assertViolates(
+                Guarantee.WATCH_COMPLETE,
+                Guarantee.WATCH_ORDERED,
+                Guarantee.WATCH_NOTHING_INVENTED,
+                Guarantee.WATCH_ENOUGH);
+        assertThat(page(folder))
+                .contains("| " + Guarantee.WATCH_COMPLETE.sentence() + " | 1 |")
+                .contains("| broken | 1 | 1 | 0 | 0 | 0 | 0 |");
     }
 
     @Test

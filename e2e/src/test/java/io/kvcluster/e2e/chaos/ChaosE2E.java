@@ -12,6 +12,9 @@ import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.e2e.traffic.Acknowledged;
 import io.kvcluster.e2e.traffic.Traffic;
+import io.kvcluster.e2e.watch.WatchRun;
+import io.kvcluster.e2e.watch.WatchWorkload;
+import io.kvcluster.history.History;
 import io.kvcluster.proto.ring.Member;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,6 +52,10 @@ final class ChaosE2E {
     private static final Duration CONVERGENCE =
             Duration.ofSeconds(Settings.number("chaos.convergence", 120 * Settings.slowness()));
 
+    /** Watches read changed keys at quorum, which can repair replicas. Without them, convergence depends more on hints and anti-entropy. */
+    private static final boolean WATCH =
+            !Settings.text("chaos.watch").orElse("true").equals("false");
+
     private final Target target;
 
     ChaosE2E(Target target) {
@@ -82,6 +89,7 @@ final class ChaosE2E {
         try (KvClient client = cluster.connect();
                 Probes probes = new Probes(client);
                 Populations clients = new Populations(cluster);
+                WatchWorkload watchers = WATCH ? new WatchWorkload(cluster, "") : null;
                 ProgressLine progress = new ProgressLine(clients, LENGTH)) {
             ChaosState state = new ChaosState(target, cluster, health, progress, kinds, LENGTH);
             List<String> flaws = new ArrayList<>();
@@ -99,6 +107,8 @@ final class ChaosE2E {
             }
             List<Population> populations = new ArrayList<>(clients.stop());
             populations.add(probes.stop());
+            Optional<WatchWorkload> workload = Optional.ofNullable(watchers);
+            workload.ifPresent(WatchWorkload::stopWriting);
             progress.print("all clients have stopped; waiting until the replicas are equal");
             Map<String, String> stores = stores(health);
             ReplicaReader.Settled settled =
@@ -107,6 +117,14 @@ final class ChaosE2E {
             Digests.Comparison digests = new Digests(client, storeIds).awaitEqual(storeIds.size(), CONVERGENCE);
             progress.print(digests.toString());
             flaws.addAll(health.flaws(ChangeLane.INITIAL_SHAPE));
+            List<History> histories =
+                    populations.stream().map(Population::history).toList();
+            Optional<WatchRun> watches = workload.map(running -> {
+                progress.print("comparing the watchers' caches with the store");
+                WatchRun finished = running.finish(client, histories, CONVERGENCE);
+                running.close();
+                return finished;
+            });
             progress.print("reading and writing every key at every level");
             RecoveryCheck.Result recovery = RecoveryCheck.run(cluster, client, ledger(settled), DataLoss.NONE);
             return new ChaosRun(
@@ -119,6 +137,7 @@ final class ChaosE2E {
                     digests,
                     flaws,
                     state.problems(),
+                    watches,
                     Optional.of(recovery),
                     List.of());
         }
@@ -198,7 +217,12 @@ final class ChaosE2E {
                 .map(image -> " OTHER_NODE_IMAGE=" + image)
                 .orElse("");
         List<String> properties = Stream.of(
-                        "slowness", "chaos.without", "chaos.convergence", "chaos.recovery", "chaos.drills")
+                        "slowness",
+                        "chaos.without",
+                        "chaos.convergence",
+                        "chaos.recovery",
+                        "chaos.drills",
+                        "chaos.watch")
                 .flatMap(name -> Settings.text(name).map(value -> "-De2e." + name + "=" + value).stream())
                 .toList();
         String arguments = properties.isEmpty() ? "" : " E2E_ARGS=\"" + String.join(" ", properties) + "\"";

@@ -46,6 +46,15 @@ final class ChaosPage {
             does not hold is a success. A write with an unknown outcome is a failure. Each client has one operation in flight, so a client that waits for a
             timeout counts one failure, and sends the operations that it missed afterwards. A missed goal is reported but does not fail the run.
 
+            ### Watches
+
+            Three Java clients list and watch all keys throughout the main run, and each builds a cache only from its events. Two watches stay open and reconnect
+            by themselves. The third is closed every 7 s, and resumed from its token 2 s later. Two more clients put and delete 2,000 further keys at `one`,
+            `eventual`, `quorum` and `strong`, with a TTL of 8 s. Only the watch checks cover those keys, and the operation counts exclude them.
+
+            After the replicas have converged and every TTL has passed, each cache must have exactly the keys, values and versions of the store. A reconnect is a
+            `synced` event after the first one. A reset is a list after the first one.
+
             ### Recovery
 
             The recovery check starts after the main run's replicas have been compared, and in a drill as soon as the fault stops. Within the time limit, every

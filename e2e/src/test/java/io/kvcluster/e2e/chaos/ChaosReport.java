@@ -1,6 +1,7 @@
 package io.kvcluster.e2e.chaos;
 
 import io.kvcluster.e2e.result.Machine;
+import io.kvcluster.e2e.watch.WatchRun;
 import io.kvcluster.history.Operation;
 import io.kvcluster.history.Outcome.Unknown;
 import java.io.IOException;
@@ -79,6 +80,10 @@ final class ChaosReport {
 
                 %s
 
+                ### Watches
+
+                %s
+
                 ### Recovery
 
                 The time limit is %d s.
@@ -111,6 +116,7 @@ final class ChaosReport {
                                 : "an annotation and, with `OTHER_NODE_IMAGE`, in the image",
                         availability.shareTable(),
                         availability.failureTable(),
+                        run.watches().map(WatchRun::table).orElse("This run had no watchers."),
                         RecoveryCheck.BOUND.toSeconds(),
                         RecoveryReport.table(run));
     }
@@ -261,6 +267,8 @@ final class ChaosReport {
                     .formatted(isUnchecked(guarantee) ? RecoveryReport.NOT_CHECKED : verdict, guarantee.sentence()));
         }
         words.append(availability.shareTable().indent(2));
+        run.watches()
+                .ifPresent(watches -> words.append('\n').append(watches.table().indent(2)));
         problems.stream()
                 .limit(PROBLEMS_SHOWN)
                 .forEach(problem -> words.append("  ").append(problem).append('\n'));

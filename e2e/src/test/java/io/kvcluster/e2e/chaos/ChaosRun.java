@@ -2,6 +2,7 @@ package io.kvcluster.e2e.chaos;
 
 import io.kvcluster.e2e.chaos.ReplicaReader.ReplicaValue;
 import io.kvcluster.e2e.cluster.Digests;
+import io.kvcluster.e2e.watch.WatchRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param digests the comparison of whole partitions after convergence
  * @param flaws the differences between the final cluster and its desired shape
  * @param timeouts the steps that timed out
+ * @param watches the events of the watchers; empty if the run had none
  * @param recovery the recovery check after the main run; empty if it did not run
  * @param drills the recovery drills that ran
  */
@@ -30,6 +32,7 @@ record ChaosRun(
         Digests.Comparison digests,
         List<String> flaws,
         List<Violation> timeouts,
+        Optional<WatchRun> watches,
         Optional<RecoveryCheck.Result> recovery,
         List<Drill.Result> drills) {
     ChaosRun {
@@ -53,6 +56,7 @@ record ChaosRun(
                 digests,
                 flaws,
                 timeouts,
+                watches,
                 recovery,
                 results);
     }

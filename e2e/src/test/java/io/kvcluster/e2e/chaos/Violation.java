@@ -10,6 +10,9 @@ record Violation(Guarantee guarantee, String message) {
         NOTHING_RESURRECTED("no deleted key reappears"),
         NOTHING_INVENTED("every value read was written by a client"),
         REPLICAS_EQUAL("all replicas converge"),
+        WATCH_COMPLETE("every cache built from watch events equals the store at the end"),
+        WATCH_ORDERED("the versions of a key never decrease in a watch"),
+        WATCH_NOTHING_INVENTED("every value in a watch event was written by a client"),
         RING_WHOLE(
                 "the final ring is fully replicated, no partition is moving, and each node owns its assigned partitions"),
         RECOVERED("every recovery and every requested change completes within its time limit"),
@@ -21,6 +24,7 @@ record Violation(Guarantee guarantee, String message) {
         FAULTS_OFTEN("every fault type was injected at least 5 times (runs of 30 minutes or more)"),
         CLIENTS_ENOUGH("at least 10 clients shared at least 50 hot keys, with unique values"),
         LOAD_ENOUGH("throughput between faults reaches the required minimum"),
+        WATCH_ENOUGH("every watcher saw deletes and expiries, and interrupted watches resumed without a list"),
         UNKNOWN_RARE("at most 1% of outcomes are unknown, and only during or just after a node fault");
 
         private final String sentence;

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvcluster.client.Address;
+import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
+import io.kvcluster.e2e.watch.HttpWatch;
+import io.kvcluster.e2e.watch.Received;
+import io.kvcluster.e2e.watch.WatchedKeys;
 import io.kvcluster.history.HistoryChecker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,8 +69,12 @@ final class RaftReleaseIT {
                 Traffic strong = Traffic.start(members.connect(), strongPlan)) {
             for (int member = 0; member < Members.COUNT; member++) {
                 strong.awaitMore(OPERATIONS_PER_STAGE, PATIENCE);
+                if (member > 0) {
+                    assertWatchIsRefused(members.node(member - 1));
+                }
                 members.restartWith(member, Release.current());
             }
+            assertWatchWorks(members.node(0));
             strong.awaitMore(OPERATIONS_PER_STAGE, PATIENCE);
             for (Traffic traffic : List.of(quorum, strong)) {
                 TrafficReport report = traffic.stop();
@@ -80,6 +88,25 @@ final class RaftReleaseIT {
             }
         }
         members.assertRunningWithoutErrors();
+    }
+
+    private static void assertWatchIsRefused(NodeClient upgraded) {
+        try (HttpWatch watch = new HttpWatch(upgraded, "prefix=&list=true")) {
+            NodeClient.Response refused = watch.awaitEnd();
+            assertThat(refused.status()).as("%s", refused).isEqualTo(501);
+            assertThat(refused.reason()).isEqualTo("NOT_BUILT");
+        }
+    }
+
+    private void assertWatchWorks(NodeClient node) {
+        try (KvClient client = members.connect()) {
+            WatchedKeys keys = new WatchedKeys(client, "watched");
+            Received listed = keys.put("listed", "value");
+            try (HttpWatch watch = new HttpWatch(node, "list=true&prefix=" + keys.prefix())) {
+                watch.awaitSynced(1);
+                watch.awaitReceived(listed, keys.put("added", "value"));
+            }
+        }
     }
 
     /** One test, because the second half needs the cluster that the first half leaves, and starting nodes takes most of the time. */

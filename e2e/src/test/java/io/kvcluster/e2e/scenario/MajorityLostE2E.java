@@ -12,6 +12,9 @@ import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Kubectl;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
+import io.kvcluster.e2e.watch.HttpWatch;
+import io.kvcluster.e2e.watch.Received;
+import io.kvcluster.e2e.watch.WatchCache;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.RingJson;
@@ -41,6 +44,7 @@ final class MajorityLostE2E {
     @Test
     void aLeaderlessClusterIsRebuiltFromOneOfThreeVolumes() {
         Cluster cluster = filled("majority", spec());
+        String token = watchToken(cluster);
         loseAllButTheLast(cluster);
 
         cluster.annotate("kvcluster.io/force-recovery", Long.toString(epoch(cluster)));
@@ -51,6 +55,7 @@ final class MajorityLostE2E {
                 .asString()
                 .contains("Surviving members: majority-2");
         assertRingIsReadableByEarlierClients(cluster);
+        assertWatchCannotResume(cluster, token);
         cluster.delete();
     }
 
@@ -164,6 +169,27 @@ final class MajorityLostE2E {
                     .isEqualTo("again");
         }
         assertThat(cluster.nodes()).anyMatch(node -> node.get(DELETED, STRONG).status() == 404);
+    }
+
+    private static String watchToken(Cluster cluster) {
+        try (HttpWatch watch = new HttpWatch(cluster.nodes().getLast(), "prefix=key-")) {
+            watch.awaitSynced(1);
+            return watch.token();
+        }
+    }
+
+    /** A forced recovery can lose writes that a watcher has seen, so even the survivor must reject its earlier token. */
+    private static void assertWatchCannotResume(Cluster cluster, String token) {
+        NodeClient survivor = cluster.nodes().getLast();
+        try (HttpWatch refused = new HttpWatch(survivor, "prefix=key-&resume=" + token);
+                HttpWatch listing = new HttpWatch(survivor, "prefix=key-&list=true&resume=" + token)) {
+            NodeClient.Response response = refused.awaitEnd();
+            assertThat(response.status()).as("%s", response).isEqualTo(410);
+            assertThat(response.reason()).isEqualTo("HISTORY_GONE");
+            listing.awaitSynced(1);
+            assertThat(listing.received()).startsWith(new Received.Reset());
+            assertThat(WatchCache.replay(listing.received())).containsOnlyKeys(KEYS);
+        }
     }
 
     /** Earlier clients reject unknown fields and verify the hash. */

@@ -202,7 +202,7 @@ public final class Traffic implements AutoCloseable {
             } else if (die < plan.writePercent()) {
                 String value = name + "-" + written++;
                 var operation = recorder.invoke(name, key, Action.put(value));
-                WriteOutcome outcome = client.put(bytes, ByteString.copyFromUtf8(value), options);
+                WriteOutcome outcome = client.put(bytes, ByteString.copyFromUtf8(value), options.lasting(plan.ttl()));
                 complete(operation, write(outcome));
                 Acknowledged.of(outcome, value).ifPresent(write -> newest.merge(key, write, Acknowledged::newer));
             } else {
@@ -228,7 +228,10 @@ public final class Traffic implements AutoCloseable {
                     name, key, Action.compareAndSet(found.value().toStringUtf8(), value));
             var seen = recorder.invoke(name + CONDITION_READER, key, Action.get());
             switch (client.putIf(
-                    new Condition.Version(found.version()), bytes, ByteString.copyFromUtf8(value), options)) {
+                    new Condition.Version(found.version()),
+                    bytes,
+                    ByteString.copyFromUtf8(value),
+                    options.lasting(plan.ttl()))) {
                 case ConditionalOutcome.Ended(WriteOutcome outcome) -> {
                     complete(operation, write(outcome));
                     boolean applied = outcome instanceof WriteOutcome.Applied;

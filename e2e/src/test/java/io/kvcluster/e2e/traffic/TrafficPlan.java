@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
  * @param deletePercent the percentage of operations that are deletes, included in {@code writePercent}
  * @param replacePercent the percentage of puts that read the key and, if it exists, replace it by compare-and-set
  * @param otherLevels further levels, each used as often as {@code level}
+ * @param ttl the TTL of every put, or zero for none; the history checkers do not model expiry
  */
 public record TrafficPlan(
         String prefix,
@@ -28,7 +29,8 @@ public record TrafficPlan(
         int writePercent,
         int deletePercent,
         int replacePercent,
-        List<Level> otherLevels) {
+        List<Level> otherLevels,
+        Duration ttl) {
     public TrafficPlan {
         otherLevels = List.copyOf(otherLevels);
     }
@@ -42,7 +44,7 @@ public record TrafficPlan(
             Duration timeout,
             int writePercent,
             int deletePercent) {
-        this(prefix, clients, keys, pace, level, timeout, writePercent, deletePercent, 0, List.of());
+        this(prefix, clients, keys, pace, level, timeout, writePercent, deletePercent, 0, List.of(), Duration.ZERO);
     }
 
     /** Twelve clients on 64 keys at quorum, with 800 operations per second in total. */
@@ -58,7 +60,7 @@ public record TrafficPlan(
     /** Returns a plan in which this percentage of puts use compare-and-set. */
     public TrafficPlan withCompareAndSet(int percent) {
         return new TrafficPlan(
-                prefix, clients, keys, pace, level, timeout, writePercent, deletePercent, percent, otherLevels);
+                prefix, clients, keys, pace, level, timeout, writePercent, deletePercent, percent, otherLevels, ttl);
     }
 
     /** Returns a plan that also uses these levels on the same keys. */
@@ -73,7 +75,24 @@ public record TrafficPlan(
                 writePercent,
                 deletePercent,
                 replacePercent,
-                List.of(levels));
+                List.of(levels),
+                ttl);
+    }
+
+    /** Returns a plan whose values expire. */
+    public TrafficPlan withTtl(Duration newTtl) {
+        return new TrafficPlan(
+                prefix,
+                clients,
+                keys,
+                pace,
+                level,
+                timeout,
+                writePercent,
+                deletePercent,
+                replacePercent,
+                otherLevels,
+                newTtl);
     }
 
     public List<String> allKeys() {

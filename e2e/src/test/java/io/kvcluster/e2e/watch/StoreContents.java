@@ -1,0 +1,46 @@
+package io.kvcluster.e2e.watch;
+
+import com.google.protobuf.ByteString;
+import io.kvcluster.client.GetOutcome;
+import io.kvcluster.client.KeyPage;
+import io.kvcluster.client.KvClient;
+import io.kvcluster.client.Level;
+import io.kvcluster.client.RequestOptions;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads the store without a watch. */
+final class StoreContents {
+    private static final int PAGE_KEYS = 200;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final RequestOptions QUORUM =
+            RequestOptions.DEFAULT.at(Level.QUORUM).within(TIMEOUT);
+
+    private StoreContents() {}
+
+    /** Lists the keys with the prefix and reads each one at quorum. */
+    static Map<String, Versioned> read(KvClient client, String prefix) {
+        Map<String, Versioned> contents = new HashMap<>();
+        ByteString after = ByteString.EMPTY;
+        do {
+            KvClient.Answer<KeyPage> answer = client.keys(ByteString.copyFromUtf8(prefix), after, PAGE_KEYS, TIMEOUT);
+            if (!(answer instanceof KvClient.Answer.Got<KeyPage>(KeyPage page))) {
+                throw new AssertionError("failed to list the keys with prefix '" + prefix + "': " + answer);
+            }
+            Map<String, CompletableFuture<GetOutcome>> reads = new HashMap<>();
+            page.keys().forEach(key -> reads.put(key.toStringUtf8(), client.getAsync(key, QUORUM)));
+            reads.forEach((key, read) -> {
+                switch (read.join()) {
+                    case GetOutcome.Found found ->
+                        contents.put(key, new Versioned(found.value().toStringUtf8(), found.version()));
+                    case GetOutcome.NotFound _ -> {} // It expired after it was listed.
+                    case GetOutcome.Failed failed -> throw new AssertionError("failed to read " + key + ": " + failed);
+                }
+            });
+            after = page.next();
+        } while (!after.isEmpty());
+        return contents;
+    }
+}
