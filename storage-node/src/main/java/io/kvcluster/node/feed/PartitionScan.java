@@ -176,11 +176,6 @@ final class PartitionScan {
 
     /** Ends the scan if the remaining participants cannot achieve anything. */
     private boolean mayContinue() {
-        if (listing && participants.isEmpty() && reportedKeys) {
-            feed.fail(
-                    FeedConsumer.Failure.HISTORY_GONE); // a listed key could be deleted and collected before a new scan
-            return false;
-        }
         boolean needsQuorum = initial ? after.isEmpty() : witness == null || findsExpiries();
         if (participants.isEmpty() || hasLostWitness() || (needsQuorum && !hasQuorum())) {
             abort();
@@ -381,8 +376,11 @@ final class PartitionScan {
         feed.rounds().evaluate(partition);
     }
 
+    /** A list that has sent keys cannot be retried, because the retry would not report the keys that were deleted since. */
     private void abort() {
-        if (!ended) {
+        if (listing && reportedKeys) {
+            feed.fail(FeedConsumer.Failure.HISTORY_GONE);
+        } else if (!ended) {
             partition.requireExpiryScanFrom(expiringFromMillis);
             end(hasLostWitness());
         }
