@@ -50,6 +50,7 @@ final class LoopPoll {
     private long quietUpTo;
 
     private boolean parked;
+    private boolean replacedPredecessor;
     private boolean collecting;
     private boolean finished;
     private long deadlineNanos;
@@ -87,7 +88,7 @@ final class LoopPoll {
             return; // another loop has ended the wait
         }
         journal.markUsed();
-        journal.parked().wake(feedId());
+        replacePredecessor();
         long oldest = checkPositions();
         long end = journal.entries().position();
         quietUpTo = journal.entries().read(oldest, end, range(), entry -> slotOf(entry) < 0);
@@ -104,6 +105,14 @@ final class LoopPoll {
         parkedEpoch = ringEpoch();
         parked = true;
         journal.parked().add(this);
+    }
+
+    /** Ends the feed's earlier poll. It does so only once, because a poll that is parked later is this one's successor. */
+    private void replacePredecessor() {
+        if (!replacedPredecessor) {
+            replacedPredecessor = true;
+            journal.parked().wake(feedId());
+        }
     }
 
     /** A new ring ends the wait, because the feed may have to poll other replicas. */
@@ -177,7 +186,7 @@ final class LoopPoll {
         collecting = true;
         journal.markUsed();
         unpark(journal.entries().position());
-        journal.parked().wake(feedId());
+        replacePredecessor();
         Ring ring = setup.node().rings().get();
         pendingConfirmations = 1;
         if (ring != null && poll.request().getConfirmLeadership()) {
