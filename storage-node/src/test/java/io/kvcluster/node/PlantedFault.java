@@ -88,6 +88,68 @@ public enum PlantedFault {
             "confirmMismatch(write, condition, callback);",
             "callback.mismatch(version(current));")),
 
+    // --- the change feed
+    DELIVER_RAW_RECORD(
+            patch(
+                    "coordinator.RecordReader",
+                    "coordinator.readRecord(get, RecordRead.including(local, finished));",
+                    "done.accept(new ReadRecord(local == null ? KeyRecord.EMPTY : local, 0, node.rings().current().recoveryEpoch()));")),
+    READ_WITHOUT_REPORTER(patch(
+                    "feed.KeyReads",
+                    "reporter == null ? anyReplica(partition) : reporter.storeId();",
+                    "anyReplica(partition);")
+            .and(patch(
+                    "feed.KeyReads",
+                    "request.setJournalId(reporter.journalId()).setPosition(reporter.position());",
+                    ""))),
+    READ_OMITS_SLOW_LOCAL_RECORD(
+            patch("coordinator.RecordReader", "RecordRead.including(local,", "RecordRead.including(null,")),
+    SERVE_REPORT_WITH_EARLIER_READ(
+            patch("feed.KeyReads", "isIncluded(report, state.served) ?", "!state.served.isEmpty() ?")),
+    READ_KEY_CONCURRENTLY(
+            patch("feed.KeyReads", "if (state == null) {", "if (state == null || !state.served.isEmpty()) {")),
+    FOLLOW_JOURNAL_BY_TIMESTAMP(
+            patch(
+                    "feed.journal.LoopJournal",
+                    "long position = record == null",
+                    "long lastPollMillis = setup.node().clock().wallMillis() - (setup.node().clock().nanos() - lastUsedNanos) / 1_000_000; if (record != null && io.kvcluster.node.version.Hlc.millis(record.greatestHlc()) < lastPollMillis - 100) return; long position = record == null")),
+    ADVANCE_CURSOR_BEFORE_DELIVERY(patch(
+            "feed.MemberPoller",
+            "cursor.busy = true;",
+            "cursor.busy = true; cursor.position = changes.getPosition();")),
+    TOKEN_HAS_NEWEST_POSITION(patch(
+            "feed.Feed",
+            "Math.min(position, replica.position)",
+            "position == Long.MAX_VALUE ? replica.position : Math.max(position, replica.position)")),
+    TOKEN_COVERS_PARTITION_WITHOUT_POSITION(patch(
+            "feed.Feed",
+            "if (isWorthSaving(replica)) {",
+            "included.set(replica.partition.number()); if (isWorthSaving(replica)) {")),
+    POLL_OMITS_UNAPPLIED_ENTRIES(patch("feed.journal.LoopPoll", "!poll.request().getIncludeUnapplied()", "true")),
+    REPORT_WITHOUT_WHOLE_LOG(patch("feed.journal.LoopJournal", "&& setup.groups().hasWholeLog(partition)", "")),
+    REPORT_WHILE_LOADING_LOG(patch("consensus.LoopRaftGroups", "? !recovery.isOpening(partition)", "? true")),
+    COMPLETE_ROUND_WITHOUT_LEADER(patch(
+                    "feed.Rounds",
+                    "cursor.confirmedRound == current);",
+                    "false); if (++responses > partition.replicas.size() / 2) return true;")
+            .and(patch("feed.Rounds", "ListingQuorum quorum =", "int responses = 0; ListingQuorum quorum ="))),
+    SCAN_OMITS_UNSTORED_ENTRIES(patch("feed.journal.ScanPage", "(row.inRaftLog() ||", "(!row.inRaftLog() &&")),
+    SCAN_OMITS_ENTRIES_BELOW_FLOOR(patch("feed.journal.ScanPage", "(row.inRaftLog() ||", "(")),
+    TAKE_POSITION_AFTER_SCAN(patch(
+            "feed.PartitionScan", "cursor.position = participant.first()", "cursor.position = participant.page()")),
+    TAKE_COVERAGE_AFTER_SCAN(
+            patch("feed.PartitionScan", "participant.first().getCoverage()", "participant.page().getCoverage()")),
+    IGNORE_WATERMARK_OF_LAST_PAGE(patch(
+            "feed.PartitionScan",
+            "&& mayHaveMissedDeletes()",
+            "&& !participants.getFirst().page().getUpTo().isEmpty() && mayHaveMissedDeletes()")),
+    END_SCAN_BEFORE_WITNESS(patch("feed.PartitionScan", "awaitWitness();", "commit();")),
+    FEED_SURVIVES_FORCED_RECOVERY(patch(
+            "feed.Feed",
+            "if (otherRecoveryEpoch > recoveryEpoch) {",
+            "otherRecoveryEpoch = recoveryEpoch; if (false) {")),
+    TOKEN_SURVIVES_FORCED_RECOVERY(patch("feed.WatchTokens", "body.getRecoveryEpoch() != recoveryEpoch", "false")),
+
     // --- reverts of earlier fixes
     MOVE_IGNORES_INCOMPLETE_REPLICA(patch(
             "consensus.RaftReplica",

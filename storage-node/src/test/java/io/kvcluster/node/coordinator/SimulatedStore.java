@@ -33,6 +33,9 @@ final class SimulatedStore {
     private final Map<Integer, Long> repaired = new HashMap<>();
     private final Map<Integer, Long> copyEpochs = new HashMap<>();
 
+    /** If positive, every read of a record takes this long. */
+    long readNanos;
+
     SimulatedStore(VirtualTime time, RandomGenerator random) {
         this.time = time;
         this.random = random;
@@ -101,7 +104,9 @@ final class SimulatedStore {
             StoredVersion held = visible.getOrDefault(partition, Map.of()).get(key);
             ReadResult result =
                     held != null && held.at().equals(at) ? new ReadResult.Bytes(held.record()) : new ReadResult.Gone();
-            if (random.nextBoolean()) {
+            if (readNanos > 0) {
+                loop.schedule(readNanos, () -> done.accept(result));
+            } else if (random.nextBoolean()) {
                 done.accept(result);
             } else {
                 loop.schedule(random.nextInt(300_000), () -> done.accept(result));
