@@ -1,7 +1,8 @@
-// A gRPC client that writes and reads a key, retries writes only when that is safe, and increments a counter atomically.
+// A gRPC client that retries writes only when that is safe, increments a counter atomically, and reads and watches a prefix.
 //
 //	make -C ../../.. examples-check   # generates the package kvpb from kv.proto
 //	go run . localhost:50051
+//	go run . localhost:50051 config/  # prints the changes under this prefix
 package main
 
 import (
@@ -102,6 +103,17 @@ func main() {
 	}
 	defer connection.Close()
 	kv := kvpb.NewKvServiceClient(connection)
+	if len(os.Args) > 2 {
+		for event, err := range watch(context.Background(), kv, []byte(os.Args[2]), silenceLimit) {
+			if err != nil {
+				log.Fatal(err)
+			}
+			if event.GetProgress() == nil {
+				fmt.Println(describe(event))
+			}
+		}
+		return
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	version, err := put(ctx, kv, []byte("greeting"), []byte("héllo from Go"), false)
@@ -119,4 +131,49 @@ func main() {
 		log.Fatal(err)
 	}
 	fmt.Println("visits", visits)
+	if err := showPrefix(ctx, kv); err != nil {
+		log.Fatal(err)
+	}
+}
+
+// showPrefix reads a prefix, and then watches it until it sees its own change.
+func showPrefix(ctx context.Context, kv kvpb.KvServiceClient) error {
+	prefix, key := []byte("config/"), "config/go"
+	if _, err := put(ctx, kv, []byte(key), []byte("old"), true); err != nil {
+		return err
+	}
+	for item, err := range readPrefix(ctx, kv, prefix) {
+		if err != nil {
+			return err
+		}
+		fmt.Printf("read %q %q\n", item.Key, item.Value.Value)
+	}
+	for event, err := range watch(ctx, kv, prefix, silenceLimit) {
+		if err != nil {
+			return err
+		}
+		fmt.Println(describe(event))
+		if event.GetSynced() != nil {
+			if _, err := put(ctx, kv, []byte(key), []byte("new"), true); err != nil {
+				return err
+			}
+		} else if item := event.GetPut(); string(item.GetKey()) == key && string(item.Value.Value) == "new" {
+			break
+		}
+	}
+	return nil
+}
+
+func describe(event *kvpb.WatchEvent) string {
+	switch e := event.Event.(type) {
+	case *kvpb.WatchEvent_Put:
+		return fmt.Sprintf("put %q %q", e.Put.Key, e.Put.Value.GetValue())
+	case *kvpb.WatchEvent_Delete:
+		return fmt.Sprintf("delete %q", e.Delete.Key)
+	case *kvpb.WatchEvent_Reset_:
+		return "reset"
+	case *kvpb.WatchEvent_Synced:
+		return "synced"
+	}
+	return "progress"
 }

@@ -72,7 +72,7 @@ func refusal(failure string) error {
 	return refused.Err()
 }
 
-func serve(t *testing.T, fake *node) kvpb.KvServiceClient {
+func serve(t *testing.T, fake kvpb.KvServiceServer) kvpb.KvServiceClient {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -1,11 +1,15 @@
-"""A gRPC client that writes and reads a key, retries writes only when that is safe, and increments a counter atomically.
+"""A gRPC client that retries writes only when that is safe, increments a counter atomically, and reads and watches a prefix.
 
     pip install grpcio grpcio-tools grpcio-status
     python -m grpc_tools.protoc -I proto --python_out=. --grpc_python_out=. kvcluster/v1/kv.proto kvcluster/v1/ring.proto
     python kv.py localhost:50051
+    python kv.py localhost:50051 config/   # prints the changes under this prefix
 """
 
+import contextlib
+import random
 import sys
+import threading
 import time
 
 import grpc
@@ -81,6 +85,74 @@ def add(kv, key, amount, patience=10.0):
                 raise
 
 
+def read_prefix(kv, prefix):
+    """Yields the keys with a prefix in byte order, each with its value, version and expiry. This is not a snapshot."""
+    after = b""
+    while True:
+        page = kv.FindKeys(kv_pb2.FindKeysRequest(prefix=prefix, after=after, values=True), timeout=10)
+        if not page.includes_values:
+            raise NotImplementedError("the node's release cannot read values by prefix; upgrade it")
+        yield from page.items
+        if not page.next:  # an empty page is not necessarily the last
+            return
+        after = page.next
+
+
+def watch(kv, prefix, silence=25.0):
+    """Yields the current values under a prefix and then their changes, as WatchEvents. Events may repeat.
+
+    Reconnects with the latest token. If the token is too old, the node sends `reset` and all values again: at the next
+    `synced`, discard the keys that were not sent since. Nodes send `progress` every 10 s, so silence means a dead connection.
+    """
+    token, pause = "", 0.05
+    while True:
+        stream = kv.Watch(kv_pb2.WatchRequest(prefix=prefix, list=True, resume=token))
+        try:
+            while response := receive(stream, silence):
+                for event in response.events:
+                    kind = event.WhichOneof("event")
+                    if kind in ("reset", "synced", "progress"):
+                        token = getattr(event, kind).token
+                    if kind == "synced":
+                        pause = 0.05
+                    if kind is not None:  # ignore event types of later releases
+                        yield event
+        except grpc.RpcError as error:
+            info = error_info(error)
+            retryable = info.metadata["retryable"] == "true" if info else error.code() != grpc.StatusCode.UNIMPLEMENTED
+            if not retryable:
+                raise
+        finally:
+            stream.cancel()
+        time.sleep(random.uniform(pause / 2, pause))
+        pause = min(2 * pause, 2)
+
+
+def receive(stream, timeout):
+    """Returns the next message, or None at the end of the stream. Cancels the stream after the timeout."""
+    timer = threading.Timer(timeout, stream.cancel)
+    timer.daemon = True
+    timer.start()
+    try:
+        return next(stream, None)
+    finally:
+        timer.cancel()
+
+
+def describe(event):
+    kind = event.WhichOneof("event")
+    if kind == "put":
+        return f"put {event.put.key!r} {event.put.value.value!r}"
+    return f"delete {event.delete.key!r}" if kind == "delete" else kind
+
+
+def follow(server, prefix):
+    with grpc.insecure_channel(server) as channel, contextlib.suppress(KeyboardInterrupt):
+        for event in watch(kv_pb2_grpc.KvServiceStub(channel), prefix):
+            if not event.HasField("progress"):
+                print(describe(event), flush=True)
+
+
 def main(server):
     with grpc.insecure_channel(server) as channel:
         kv = kv_pb2_grpc.KvServiceStub(channel)
@@ -89,6 +161,20 @@ def main(server):
         print(kv.Get(kv_pb2.GetRequest(key=b"greeting"), timeout=5).value.decode())
         print("visits", add(kv, b"visits", 1))
 
+        put(kv, b"config/python", b"old", only_writer=True)
+        for item in read_prefix(kv, b"config/"):
+            print("read", item.key, item.value.value)
+        with contextlib.closing(watch(kv, b"config/")) as events:
+            for event in events:
+                print(describe(event))
+                if event.HasField("synced"):
+                    put(kv, b"config/python", b"new", only_writer=True)
+                elif event.put.key == b"config/python" and event.put.value.value == b"new":
+                    break
+
 
 if __name__ == "__main__":
-    main(sys.argv[1] if len(sys.argv) > 1 else "localhost:50051")
+    if len(sys.argv) > 2:
+        follow(sys.argv[1], sys.argv[2].encode())
+    else:
+        main(sys.argv[1] if len(sys.argv) > 1 else "localhost:50051")

@@ -1,6 +1,8 @@
-"""put() against a node that refuses, and one whose connection breaks after it has written; add() beside another client."""
+"""put() against a node that refuses, and one whose connection breaks after it has written; add() beside another client;
+read_prefix() and watch() against scripted pages and streams."""
 
 import concurrent.futures
+import threading
 import unittest
 
 import grpc
@@ -17,6 +19,25 @@ class Node(kv_pb2_grpc.KvServiceServicer):
         self.written = 0
         self.value = b""
         self.between = []  # what another client writes after each read
+        self.pages = {}  # by `after`
+        self.streams = []  # the events of each Watch call, and then its failure
+        self.resumed = []
+
+    def FindKeys(self, request, context):
+        return self.pages[request.after]
+
+    def Watch(self, request, context):
+        self.resumed.append(request.resume)
+        events, failure = self.streams.pop(0)
+        yield kv_pb2.WatchResponse(events=events)
+        if failure == "silent":
+            cancelled = threading.Event()
+            if context.add_callback(cancelled.set):
+                cancelled.wait()
+        elif failure == "broken":
+            context.abort(grpc.StatusCode.UNAVAILABLE, "Connection reset by peer")
+        else:
+            self.refuse(failure, context)
 
     def Get(self, request, context):
         if self.written == 0:
@@ -94,6 +115,33 @@ class KvTest(unittest.TestCase):
         self.node.failures = ["broken"]
         with self.assertRaises(kv.OutcomeUnknown):
             kv.add(self.kv, b"k", 1)
+
+    def test_a_prefix_read_continues_after_an_empty_page(self):
+        self.node.pages = {
+            b"": kv_pb2.FindKeysResponse(includes_values=True, items=[{"key": b"a"}], next=b"a"),
+            b"a": kv_pb2.FindKeysResponse(includes_values=True, next=b"b"),
+            b"b": kv_pb2.FindKeysResponse(includes_values=True, items=[{"key": b"c"}]),
+        }
+        self.assertEqual([item.key for item in kv.read_prefix(self.kv, b"")], [b"a", b"c"])
+
+    def test_a_prefix_read_fails_on_an_earlier_release(self):
+        self.node.pages = {b"": kv_pb2.FindKeysResponse(keys=[b"a"])}
+        with self.assertRaises(NotImplementedError):
+            list(kv.read_prefix(self.kv, b""))
+
+    def test_a_watch_resumes_with_the_latest_token_until_a_permanent_error(self):
+        self.node.streams = [
+            ([{"reset": {"token": "1"}}, {"put": {"key": b"a"}}], "broken"),
+            ([{"synced": {"token": "2"}}, {}], "OVERLOADED"),
+            ([{"progress": {"token": "3"}}], "silent"),
+            ([{"delete": {"key": b"a"}}], "INVALID_PARAMETER"),
+        ]
+        kinds = []
+        with self.assertRaises(grpc.RpcError):
+            for event in kv.watch(self.kv, b"", silence=2):
+                kinds.append(event.WhichOneof("event"))
+        self.assertEqual(kinds, ["reset", "put", "synced", "progress", "delete"])
+        self.assertEqual(self.node.resumed, ["", "1", "2", "3"])
 
 
 if __name__ == "__main__":
