@@ -5,6 +5,7 @@ import io.kvcluster.node.seams.Loop;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -124,24 +125,26 @@ final class ExpiryTimers {
                 && due.size() < MAX_DUE) {
             Timer timer = waiting.removeFirst();
             due.add(timer);
-            read(timer, services.nanos());
+            read(timer, OptionalLong.empty());
         }
         setAlarm();
     }
 
     /** Repeats the read while it fails, or while its coordinator's clock has not reached the expiry. */
-    private void read(Timer timer, long failingSinceNanos) {
+    private void read(Timer timer, OptionalLong failingSinceNanos) {
         if (feed.isClosed() || !due.contains(timer)) {
             return;
         }
-        if (services.nanos() - failingSinceNanos
+        long now = services.nanos();
+        if (now - failingSinceNanos.orElse(now)
                 > services.settings().stallAfter().toNanos()) {
             feed.fail(FeedConsumer.Failure.STALLED);
             return;
         }
         ReportBatch batch = new ReportBatch(feed.partitionOf(timer.key()).number(), null, false, delivered -> {
             if (due.contains(timer)) {
-                long since = delivered ? services.nanos() : failingSinceNanos;
+                OptionalLong since =
+                        delivered ? OptionalLong.empty() : OptionalLong.of(failingSinceNanos.orElse(services.nanos()));
                 feed.host().loop().schedule(RETRY_NANOS, () -> read(timer, since));
             } else {
                 feed.consumer().onCursorAdvanced();

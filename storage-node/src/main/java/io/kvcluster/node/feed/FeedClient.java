@@ -87,15 +87,18 @@ final class FeedClient {
         }
     }
 
-    void scan(String storeId, int partition, ScanRequest request, Consumer<@Nullable ScanResponse> done) {
+    /** @param epoch see {@link JournalService#scan} */
+    void scan(String storeId, int partition, long epoch, ScanRequest request, Consumer<@Nullable ScanResponse> done) {
         if (isLocal(storeId)) {
             runOnLoopOf(partition, done, () -> {
-                ScanResponse response = services.journals().scan(partition, request);
+                ScanResponse response = services.journals().scan(partition, epoch, request);
                 loop.post(() -> done.accept(response));
             });
         } else {
-            PeerMessage.Builder message =
-                    PeerMessageBuilders.next().setPartition(partition).setScanRequest(request);
+            PeerMessage.Builder message = PeerMessageBuilders.next()
+                    .setEpoch(epoch)
+                    .setPartition(partition)
+                    .setScanRequest(request);
             send(storeId, message, timeoutNanos, PeerMessage::getScanResponse, done);
         }
     }

@@ -1,5 +1,6 @@
 package io.kvcluster.node.feed;
 
+import io.kvcluster.node.feed.journal.ByteBudget;
 import io.kvcluster.node.seams.Loop;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -59,6 +60,10 @@ final class LoopFeeds {
     }
 
     private void tick() {
+        ByteBudget reports = services.memory().reports();
+        if (reports.used() > reports.limit() / 4 * 3) {
+            failPausedFeeds(); // the feeds of other loops share this memory
+        }
         long now = services.nanos();
         long lag = 0;
         for (Feed feed : List.copyOf(feeds)) {

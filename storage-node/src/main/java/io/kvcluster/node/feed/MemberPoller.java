@@ -28,6 +28,7 @@ final class MemberPoller {
 
     /** @param cursors in request order, each with its count of invalidations at that time */
     private record Poll(
+            long number,
             ChangesRequest request,
             long epoch,
             int round,
@@ -43,6 +44,7 @@ final class MemberPoller {
     private final List<ReplicaCursor> cursors = new ArrayList<>();
 
     private long journalId;
+    private long pollsSent;
     private @Nullable Poll outstanding;
 
     /** A cursor has changed since the outstanding poll was sent. */
@@ -76,6 +78,10 @@ final class MemberPoller {
 
     long journalId() {
         return journalId;
+    }
+
+    long pollsSent() {
+        return pollsSent;
     }
 
     /** The caller keeps the order. */
@@ -139,7 +145,8 @@ final class MemberPoller {
         int[] invalidations = new int[polled.size()];
         Arrays.setAll(invalidations, i -> polled.get(i).invalidations);
         long now = host.services().nanos();
-        Poll poll = new Poll(request(polled), feed.ring().epoch(), feed.rounds().current(), now, polled, invalidations);
+        Poll poll = new Poll(
+                ++pollsSent, request(polled), feed.ring().epoch(), feed.rounds().current(), now, polled, invalidations);
         outstanding = poll;
         changed = false;
         notBeforeNanos = now + PACE_NANOS;
@@ -282,9 +289,9 @@ final class MemberPoller {
             if (poll.request().getIncludeUnapplied() && poll.epoch() >= partition.changedEpoch) {
                 feed.rounds().onDelivered(cursor, poll.round(), changes.getLeader());
             }
-        }
-        if (partition.scan != null) {
-            partition.scan.onCursorAdvanced();
+            if (partition.scan != null) {
+                partition.scan.onDelivered(cursor, poll.number());
+            }
         }
     }
 

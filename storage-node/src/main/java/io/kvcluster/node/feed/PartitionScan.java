@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first scan of a feed lists all keys, or none if the feed starts now. A later scan finds the keys above the floor. If
  * another replica has a position, it takes part as the <em>witness</em>: a state that it also holds was already delivered or is
- * in its journal, so the scan skips that state and waits for the journal instead.
+ * in its journal, so the scan skips that state and waits for the journal instead. The witness also received every tombstone
+ * that another replica has collected, so only a scan without a witness can find that history is lost.
  */
 final class PartitionScan {
     private static final long NO_KEYS = Long.MAX_VALUE;
@@ -38,8 +39,8 @@ final class PartitionScan {
     private static final class Participant {
         final ReplicaCursor cursor;
 
-        /** The replica had no position, and has not collected tombstones that the feed may have missed. */
-        boolean getsPosition;
+        /** The replica had no position. */
+        final boolean getsPosition;
 
         /** The first response. */
         @Nullable ScanResponse first;
@@ -76,12 +77,13 @@ final class PartitionScan {
     private final long expiringFromMillis;
     private final @Nullable Participant witness;
     private final int witnessInvalidations;
-    private final long floor;
+    private final boolean findsChanges;
     private ByteString after = ByteString.EMPTY;
     private int pending;
     private boolean reportedKeys;
     private boolean expiredKeysFailed;
     private Loop.@Nullable Timer witnessTimeout;
+    private long witnessPolls;
     private boolean ended;
 
     PartitionScan(Feed feed, PartitionCursor partition) {
@@ -107,8 +109,7 @@ final class PartitionScan {
         if (chosen != null && !findsExpiries) {
             participants.removeIf(each -> !each.getsPosition && each != chosen);
         }
-        boolean findsChanges = initial ? listing : participants.stream().anyMatch(each -> each.getsPosition);
-        this.floor = findsChanges ? partition.floor() : NO_KEYS;
+        this.findsChanges = initial ? listing : participants.stream().anyMatch(each -> each.getsPosition);
     }
 
     long expiringFromMillis() {
@@ -123,13 +124,20 @@ final class PartitionScan {
 
     void start() {
         pending = participants.size() + 1;
+        // Under a newer ring, the witness may have left the partition and missed writes.
+        long epoch = witness == null ? 0 : feed.ring().epoch();
         for (Participant participant : participants) {
             feed.host()
                     .client()
-                    .scan(participant.cursor.member.storeId(), partition.number(), request(participant), page -> {
-                        participant.page = page;
-                        onResponse();
-                    });
+                    .scan(
+                            participant.cursor.member.storeId(),
+                            partition.number(),
+                            epoch,
+                            request(participant),
+                            page -> {
+                                participant.page = page;
+                                onResponse();
+                            });
         }
         onResponse();
     }
@@ -138,7 +146,10 @@ final class PartitionScan {
         ScanRequest.Builder request = ScanRequest.newBuilder()
                 .setRange(feed.encodedRange())
                 .setAfter(after)
-                .setFloor(participant.getsPosition || participant == witness ? floor : NO_KEYS)
+                .setFloor(
+                        findsChanges && (participant.getsPosition || participant == witness)
+                                ? partition.floor()
+                                : NO_KEYS)
                 .setExpiringFromMillis(expiringFromMillis)
                 .setMaxBytes(feed.pageBytes());
         ScanResponse first = participant.first;
@@ -181,12 +192,13 @@ final class PartitionScan {
             abort();
             return false;
         }
-        if (!initial && mayHaveMissedDeletes()) {
-            participants.forEach(each -> each.getsPosition = false);
-            if (witness == null && !hasFollowedReplica()) {
+        if (!initial && witness == null && mayHaveMissedDeletes()) {
+            if (hasFollowedReplica()) {
+                abort();
+            } else {
                 feed.fail(FeedConsumer.Failure.HISTORY_GONE);
-                return false;
             }
+            return false;
         }
         if (participants.stream().noneMatch(each -> each.getsPosition) && (witness == null || !findsExpiries())) {
             abort();
@@ -327,7 +339,7 @@ final class PartitionScan {
 
     // --- completion
 
-    /** <b>Must</b>: the skipped states count as delivered only once the witness's journal is, up to the end of the scan. */
+    /** <b>Must</b>: the skipped states count as delivered only with a poll of the witness that was sent after the scan. */
     private void awaitWitness() {
         if (witness == null) {
             commit();
@@ -336,21 +348,29 @@ final class PartitionScan {
         witnessTimeout = feed.host()
                 .loop()
                 .schedule(2 * feed.host().services().settings().requestTimeout().toNanos(), this::abort);
+        witnessPolls = witness.cursor.member.pollsSent();
         witness.cursor.urgent = true;
         witness.cursor.member.wake();
     }
 
-    /** A poll of one of the partition's replicas was delivered, or has invalidated its position. */
-    void onCursorAdvanced() {
-        if (witness == null || witnessTimeout == null) {
+    /** A complete response to a poll was delivered. */
+    void onDelivered(ReplicaCursor cursor, long pollNumber) {
+        if (witness == null || witnessTimeout == null || cursor != witness.cursor) {
             return;
         }
         if (hasLostWitness()) {
             abort();
-        } else if (witness.cursor.position >= witness.page().getPosition()) {
+        } else if (pollNumber > witnessPolls) {
             commit();
         } else {
-            witness.cursor.urgent = true;
+            cursor.urgent = true;
+        }
+    }
+
+    /** One of the partition's replicas has lost its position. */
+    void onPositionLost() {
+        if (witnessTimeout != null && hasLostWitness()) {
+            abort();
         }
     }
 

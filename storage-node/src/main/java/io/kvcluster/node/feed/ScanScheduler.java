@@ -34,7 +34,7 @@ final class ScanScheduler {
 
     void onPositionLost(PartitionCursor partition) {
         if (partition.scan != null) {
-            partition.scan.onCursorAdvanced();
+            partition.scan.onPositionLost();
         } else if (partition.scanAttempts == 0) {
             queue.add(partition);
             feed.host().loop().post(this::startScans);

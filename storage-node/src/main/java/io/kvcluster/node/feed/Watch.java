@@ -150,7 +150,7 @@ final class Watch implements FeedConsumer, KeyWatcher.Subscription {
 
     /** A client that is not reading needs no keep-alive, and gets a token once it has caught up. */
     private void sendProgress() {
-        if (!ended && sink.isReady()) {
+        if (feed != null && !feed.isClosed() && sink.isReady()) {
             sink.accept(new WatchEvent.Progress(token()));
         }
     }
@@ -168,7 +168,6 @@ final class Watch implements FeedConsumer, KeyWatcher.Subscription {
     public void onFailure(Failure failure) {
         switch (failure) {
             case HISTORY_GONE -> {
-                synced = false;
                 // Posted, because the closed feed's methods are still on the stack.
                 host.loop().post(() -> {
                     if (!ended) {

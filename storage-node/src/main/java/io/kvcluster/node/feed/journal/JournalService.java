@@ -97,7 +97,10 @@ public final class JournalService {
                 BodyCase.SCAN_REQUEST,
                 request -> respond(
                         request,
-                        scan(request.partition(), request.message().getScanRequest()),
+                        scan(
+                                request.partition(),
+                                request.epoch(),
+                                request.message().getScanRequest()),
                         PeerMessage.Builder::setScanResponse));
         table.registerPartitionService(
                 BodyCase.FEED_READ_REQUEST,
@@ -148,13 +151,16 @@ public final class JournalService {
     }
 
     /**
-     * Returns one page of a scan. Call on the partition's loop. The requester's ring does not matter, because a position is
-     * a statement about this replica alone.
+     * Returns one page of a scan. Call on the partition's loop.
+     *
+     * @param epoch the scan is refused if the partition has changed since this ring epoch; 0 if the ring does not matter
      */
-    public @Nullable ScanResponse scan(int partition, ScanRequest request) throws MalformedMessageException {
+    public @Nullable ScanResponse scan(int partition, long epoch, ScanRequest request)
+            throws MalformedMessageException {
         LoopJournal journal = journalOf(partition);
         journal.markUsed();
-        if (!canServe(partition, request.getJournalId(), request.getPosition())) {
+        if (!canServe(partition, request.getJournalId(), request.getPosition())
+                || (epoch != 0 && !journal.canReport(partition, epoch))) {
             return null;
         }
         FeedReplica replica = journal.replica(partition);
