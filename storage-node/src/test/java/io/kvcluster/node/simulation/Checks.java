@@ -61,6 +61,7 @@ final class Checks {
             case EVENTUAL -> List.of(historyCheck(VALUES), new VersionOrderCheck(damaged.isEmpty()));
             case ANY ->
                 List.of(historyCheck(VALUES), new VersionOrderCheck(damaged.isEmpty()), new OneDiskCheck(damaged));
+            case MIXED -> List.of(historyCheck(VALUES));
             case SIBLINGS -> List.of(new SiblingsCheck());
             case SET -> List.of(new SetCheck());
         };

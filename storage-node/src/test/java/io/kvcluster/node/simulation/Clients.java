@@ -137,7 +137,7 @@ final class Clients {
 
     private SimOperation.Request request(String client, String key, KeyKind kind) {
         Action action = action(kind);
-        boolean expires = kind == KeyKind.EXPIRING && action instanceof Action.Put && random.nextInt(3) > 0;
+        boolean expires = kind.hasTtls() && action instanceof Action.Put && random.nextInt(3) > 0;
         byte[] context = kind == KeyKind.SIBLINGS && random.nextInt(3) > 0
                 ? contexts.getOrDefault(client + key, NO_CONTEXT)
                 : NO_CONTEXT;

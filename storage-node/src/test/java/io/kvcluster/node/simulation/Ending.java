@@ -87,7 +87,7 @@ final class Ending {
                         .collect(Collectors.toSet())
                 : Set.of();
         values.forEach((key, living) -> {
-            if (KeyKind.of(key) != KeyKind.EXPIRING && found.contains(key) == living.isEmpty()) {
+            if (!KeyKind.of(key).hasTtls() && found.contains(key) == living.isEmpty()) {
                 cluster.reportViolation(
                         "key " + key + " has the values " + living + ", and a search answers " + answer[0]);
             }
@@ -100,7 +100,7 @@ final class Ending {
             return;
         }
         after.forEach((key, values) -> {
-            boolean expired = KeyKind.of(key) == KeyKind.EXPIRING && values.isEmpty();
+            boolean expired = KeyKind.of(key).hasTtls() && values.isEmpty();
             if (cluster.violation().isEmpty() && !expired && !values.equals(before.get(key))) {
                 cluster.reportViolation("key " + key + ": repair changed what is read: before " + before.get(key)
                         + ", after " + values);

@@ -23,6 +23,8 @@ enum KeyKind {
     STRONG("str"),
     /** As {@link #STRONG}, but every write is at strong, so the Raft log holds it whatever the durability is. */
     RAFT("raft"),
+    /** Every level, compare-and-set and TTLs. Only watches have guarantees to check here. */
+    MIXED("mix"),
     /** Eventual to all, with a resolver that returns the union: a grow-only set. */
     SET("set");
 
@@ -52,7 +54,20 @@ enum KeyKind {
     }
 
     boolean hasConditions() {
-        return this == STRONG || this == RAFT;
+        return this == STRONG || this == RAFT || this == MIXED;
+    }
+
+    boolean hasTtls() {
+        return this == EXPIRING || this == MIXED;
+    }
+
+    /** Whether every operation on such a key is linearizable. */
+    boolean isLinearizable() {
+        return this == REGISTER || this == EXPIRING || this == STRONG || this == RAFT;
+    }
+
+    String key(int number) {
+        return prefix + "-" + number;
     }
 
     /** Returns the candidate keys. A run uses a consecutive range of them, starting at a random position. */
@@ -81,6 +96,7 @@ enum KeyKind {
                     case 3, 4, 5, 6, 7, 8 -> ConsistencyLevel.QUORUM;
                     default -> ConsistencyLevel.ALL;
                 };
+            case MIXED -> ConsistencyLevel.values()[dice % ConsistencyLevel.values().length];
             case ANY ->
                 switch (dice) {
                     case 0, 1, 2, 3 -> ConsistencyLevel.LOCAL;

@@ -21,6 +21,13 @@ enum Mark {
     LEADERLESS_AGAIN,
     REFUSED_BY_FOLLOWER,
     COPIES_OF_A_WRITE_CHANGED,
+    // watches
+    WATCH_RESUMED,
+    WATCH_PAUSED,
+    WATCH_STALLED,
+    WATCH_LISTED_AGAIN,
+    WATCH_HISTORY_GONE,
+    WATCH_SAW_EXPIRY,
     // operations
     READ_WROTE_BACK,
     READ_WITH_DIGEST_FETCHED_VALUES,
@@ -151,6 +158,7 @@ enum Mark {
 
     private static final Set<Mark> MODES = EnumSet.range(LED_BY_ONE, COPIES_OF_A_WRITE_CHANGED);
 
+    private static final Set<Mark> FEED = EnumSet.range(WATCH_RESUMED, WATCH_SAW_EXPIRY);
     private static final Set<Mark> MOVES = EnumSet.range(COPIED, BRAKE_SO_MANY_AN_HOUR);
 
     private static final Set<Mark> RECOVERY = EnumSet.range(POWER_LOST_ON_MINORITY, RECOVERED_WITH_FACTOR_FIVE);
@@ -175,6 +183,7 @@ enum Mark {
         Set<Mark> still = EnumSet.complementOf(EnumSet.copyOf(MOVES));
         still.removeAll(GROUPS);
         still.removeAll(MODES);
+        still.removeAll(FEED);
         still.removeAll(RECOVERY);
         return still;
     }
@@ -192,6 +201,11 @@ enum Mark {
     /** Returns the additional marks for runs with moves. */
     static Set<Mark> moves() {
         return EnumSet.copyOf(MOVES);
+    }
+
+    /** Returns the additional marks for runs with watches. */
+    static Set<Mark> feed() {
+        return EnumSet.copyOf(FEED);
     }
 
     /** Returns the marks for runs with a disaster. */

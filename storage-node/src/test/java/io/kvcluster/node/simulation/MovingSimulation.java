@@ -31,9 +31,11 @@ final class MovingSimulation {
     private final Clients clients;
     private final MovingOperator operator;
     private final Faults faults;
+    private final SimExtension extension;
 
-    private MovingSimulation(SimPlan plan, MoveFault fault, boolean traced) {
-        this.cluster = new SimCluster(plan, fault.components(), traced);
+    private MovingSimulation(SimPlan plan, MoveFault fault, SimExtension extension, boolean traced) {
+        this.extension = extension;
+        this.cluster = new SimCluster(plan, fault.components(), extension.setup(), traced);
         cluster.replacesMembers = replacesMembers(plan.seed());
         cluster.machines.forEach(machine -> machine.receivesMoves = true);
         this.clients = new Clients(cluster);
@@ -46,7 +48,14 @@ final class MovingSimulation {
     }
 
     static Simulation.Result run(SimPlan plan, MoveFault fault, boolean traced) {
-        MovingSimulation simulation = new MovingSimulation(plan, fault, traced);
+        return resultOf(new MovingSimulation(plan, fault, SimExtension.NONE, traced));
+    }
+
+    static Simulation.Result run(SimPlan plan, SimExtension extension, boolean traced) {
+        return resultOf(new MovingSimulation(plan, MoveFault.NONE, extension, traced));
+    }
+
+    private static Simulation.Result resultOf(MovingSimulation simulation) {
         try {
             simulation.run();
         } catch (RuntimeException | AssertionError thrown) {
@@ -118,6 +127,7 @@ final class MovingSimulation {
                 LIVENESS_SECONDS,
                 () -> cluster.machines.stream().allMatch(machine -> machine.ring() != null));
         faults.start();
+        extension.start(cluster, clients);
         clients.start();
         await("every client is done", 5 * LIVENESS_SECONDS, clients::finished);
         faults.stop(Optional.empty());
@@ -132,6 +142,10 @@ final class MovingSimulation {
             new Checks(clients.operations, damaged(), clockSlackNanos())
                     .violation()
                     .ifPresent(cluster::reportViolation);
+        }
+        if (cluster.violation().isEmpty()) {
+            extension.finish(
+                    cluster.members(), history -> new Checks(history, damaged(), clockSlackNanos()).violation());
         }
         if (cluster.violation().isEmpty()) {
             new ServiceCheck(cluster, cluster.members(), Objects.requireNonNull(operator.ring()))

@@ -86,6 +86,13 @@ final class SimRuns {
             Simulation.Result run(long seed, boolean traced) {
                 return RecoverySimulation.run(seed, traced);
             }
+        },
+        /** Watches, in each of the simulations without disasters. */
+        FEED(Mark.feed()) {
+            @Override
+            Simulation.Result run(long seed, boolean traced) {
+                return FeedSimulation.run(seed, traced);
+            }
         };
 
         private final Set<Mark> marks;
@@ -251,7 +258,8 @@ final class SimRuns {
                 MoveFault.ofModes()
                         .forEach(fault -> faults.put(
                                 fault.name(), new Faulty(fault.planted, seed -> fault.runUnder(Policy.MODES, seed))));
-            case RECOVERY -> throw new IllegalArgumentException("RECOVERY has no planted faults; use SEEDS or SEED");
+            case RECOVERY, FEED ->
+                throw new IllegalArgumentException(kind + " has no planted faults; use SEEDS or SEED");
             case MOVING ->
                 Stream.of(MoveFault.values())
                         .filter(fault ->

@@ -17,6 +17,7 @@ final class Simulation {
     private final Clients clients;
     private final SimOperator operator;
     private final Faults faults;
+    private final SimExtension extension;
 
     /**
      * The outcome of one run.
@@ -25,6 +26,7 @@ final class Simulation {
      * @param violation the first violation; empty if the run passed
      * @param answered number of operations that succeeded
      * @param epochs number of rings created
+     * @param replay the variables of {@code make sim} that select the simulation
      */
     record Result(
             SimPlan plan,
@@ -36,7 +38,8 @@ final class Simulation {
             int unknown,
             long virtualMillis,
             long epochs,
-            List<String> trace) {
+            List<String> trace,
+            String replay) {
         static Result of(SimCluster cluster, Clients clients, boolean moves, long epochs) {
             int answered = 0;
             int unknown = 0;
@@ -54,25 +57,46 @@ final class Simulation {
                     unknown,
                     cluster.world.nanos() / 1_000_000,
                     epochs,
-                    cluster.trace.lines());
+                    cluster.trace.lines(),
+                    replayOf(cluster.plan.policy(), moves));
+        }
+
+        private static String replayOf(Policy policy, boolean moves) {
+            return switch (policy) {
+                case RECOVERY -> "RECOVERY=1";
+                case MODES -> "MODES=1";
+                default -> "MOVES=" + (moves ? 1 : 0) + " RAFT=" + (policy == Policy.GROUPS ? 1 : 0);
+            };
+        }
+
+        Result withReplay(String variables) {
+            return new Result(
+                    plan,
+                    moves,
+                    violation,
+                    marks,
+                    operations,
+                    answered,
+                    unknown,
+                    virtualMillis,
+                    epochs,
+                    trace,
+                    variables);
         }
 
         String describe() {
-            if (plan.policy() == Policy.RECOVERY) {
-                return "seed " + plan.seed() + " FAILED ("
-                        + RecoveryPlan.of(plan.seed()).summary() + ")\n  " + violation.orElse("")
-                        + "\n  replay: make sim RECOVERY=1 SEED=" + plan.seed();
-            }
-            return "seed " + plan.seed() + " FAILED (" + plan.summary() + ")\n  " + violation.orElse("")
-                    + "\n  replay: make sim MOVES=" + (moves ? 1 : 0)
-                    + (plan.policy() == Policy.GROUPS ? " RAFT=1" : plan.policy() == Policy.MODES ? " MODES=1" : "")
-                    + " SEED=" + plan.seed();
+            String summary = plan.policy() == Policy.RECOVERY
+                    ? RecoveryPlan.of(plan.seed()).summary()
+                    : plan.summary();
+            return "seed " + plan.seed() + " FAILED (" + summary + ")\n  " + violation.orElse("")
+                    + "\n  replay: make sim " + replay + " SEED=" + plan.seed();
         }
     }
 
-    private Simulation(SimPlan plan, NodeComponents rules, Sabotage sabotage, boolean traced) {
+    private Simulation(SimPlan plan, NodeComponents rules, Sabotage sabotage, SimExtension extension, boolean traced) {
         this.plan = plan;
-        this.cluster = new SimCluster(plan, rules, traced);
+        this.extension = extension;
+        this.cluster = new SimCluster(plan, rules, extension.setup(), traced);
         this.clients = new Clients(cluster);
         this.operator = new SimOperator(cluster);
         this.faults = new Faults(cluster, clients::watch);
@@ -100,7 +124,14 @@ final class Simulation {
     }
 
     static Result run(SimPlan plan, NodeComponents rules, Sabotage sabotage, boolean traced) {
-        Simulation simulation = new Simulation(plan, rules, sabotage, traced);
+        return resultOf(new Simulation(plan, rules, sabotage, SimExtension.NONE, traced));
+    }
+
+    static Result run(SimPlan plan, SimExtension extension, boolean traced) {
+        return resultOf(new Simulation(plan, NodeComponents.PRODUCTION, Sabotage.NOTHING, extension, traced));
+    }
+
+    private static Result resultOf(Simulation simulation) {
         try {
             simulation.run();
         } catch (RuntimeException | AssertionError thrown) {
@@ -114,6 +145,7 @@ final class Simulation {
         cluster.machines.forEach(SimMachine::boot);
         operator.start();
         faults.start();
+        extension.start(cluster, clients);
         clients.start();
         cluster.await("every client is done", clients::finished);
         cluster.loadEnds();
@@ -123,6 +155,10 @@ final class Simulation {
             new Checks(clients.operations, damaged(), clockSlackNanos())
                     .violation()
                     .ifPresent(cluster::reportViolation);
+        }
+        if (cluster.violation().isEmpty()) {
+            extension.finish(
+                    cluster.serving(), history -> new Checks(history, damaged(), clockSlackNanos()).violation());
         }
         if (cluster.violation().isEmpty()) {
             new ServiceCheck(cluster, cluster.serving(), operator.ring()).readAndWrite(clients.keys());

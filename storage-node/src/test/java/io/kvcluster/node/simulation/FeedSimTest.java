@@ -1,0 +1,32 @@
+package io.kvcluster.node.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Watches under all faults, with moves, mode changes and Raft groups. See {@link SimWatcher} for the checks. */
+@Tag("slow")
+class FeedSimTest {
+    private static final int SEEDS = 70;
+    private static final int MANY_SEEDS = 2_000;
+
+    @Test
+    void eventsAreLinearizableAndCachesEqualTheStore() {
+        check(SEEDS);
+    }
+
+    @Test
+    @Tag("lengthy")
+    void holdsForManySeeds() {
+        check(MANY_SEEDS);
+    }
+
+    private static void check(int seeds) {
+        SimRuns runs = SimRuns.of(
+                SimRuns.Kind.FEED, SimRuns.FIRST_SEED, seeds, seed -> SimRuns.Kind.FEED.run(seed, false), _ -> {});
+
+        assertThat(runs.failures().stream().map(Simulation.Result::describe)).isEmpty();
+        assertThat(runs.unreached()).as(runs.summary()).isEmpty();
+    }
+}
