@@ -8,20 +8,29 @@ import io.kvcluster.node.feed.journal.ByteBudget;
  * @param cursors the state of open feeds; at the limit, new watches are refused
  * @param reports keys that await a read; at the limit, watches of slow clients are ended
  * @param timers expiry timers; at the limit, expiring keys are found by scans instead
+ * @param fingerprints recently delivered states; at the limit, more reports cause a redundant read
  * @param parkingBytes polls that wait on this node
  * @param readBytes reads in flight
  */
-record FeedMemory(ByteBudget cursors, ByteBudget reports, ByteBudget timers, long parkingBytes, long readBytes) {
+record FeedMemory(
+        ByteBudget cursors,
+        ByteBudget reports,
+        ByteBudget timers,
+        ByteBudget fingerprints,
+        long parkingBytes,
+        long readBytes) {
     static FeedMemory of(long bytes) {
+        long share = bytes / 32;
         return new FeedMemory(
-                new ByteBudget(bytes / 2),
-                new ByteBudget(bytes / 10),
-                new ByteBudget(bytes / 10),
-                bytes / 5,
-                bytes / 10);
+                new ByteBudget(16 * share),
+                new ByteBudget(3 * share),
+                new ByteBudget(3 * share),
+                new ByteBudget(2 * share),
+                6 * share,
+                2 * share);
     }
 
     long used() {
-        return cursors.used() + reports.used() + timers.used();
+        return cursors.used() + reports.used() + timers.used() + fingerprints.used();
     }
 }

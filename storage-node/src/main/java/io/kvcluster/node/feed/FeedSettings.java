@@ -26,7 +26,7 @@ public record FeedSettings(
     public static FeedSettings forHeap(long heapBytes) {
         return new FeedSettings(
                 Math.min(16L << 20, heapBytes / 10),
-                heapBytes / 4,
+                heapBytes / 10 * 3,
                 128 << 10,
                 1_000,
                 Duration.ofSeconds(10),

@@ -90,7 +90,7 @@ final class KeyReads {
         this.feed = feed;
         this.host = feed.host();
         this.memory = host.services().memory().reports();
-        this.recent = new RecentFingerprints(host.services().memory().cursors());
+        this.recent = new RecentFingerprints(host.services().memory().fingerprints());
     }
 
     /** Whether keys are waiting for the consumer. */
@@ -308,6 +308,9 @@ final class KeyReads {
         } else {
             boolean listed = !state.delivered && state.served.getFirst().batch().isListed();
             state.delivered = true;
+            if (listed) {
+                feed.partitionOf(state.key).listedKeys = true;
+            }
             feed.consumer().deliver(state.key, read, listed, delivered);
         }
     }

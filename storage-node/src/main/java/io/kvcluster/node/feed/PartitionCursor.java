@@ -24,6 +24,9 @@ final class PartitionCursor {
     /** The first scan has ended. No round is complete before. */
     boolean started;
 
+    /** The initial list has delivered a key. */
+    boolean listedKeys;
+
     int completedRound;
 
     /** The scan in progress. */

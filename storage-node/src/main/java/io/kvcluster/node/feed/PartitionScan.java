@@ -398,7 +398,7 @@ final class PartitionScan {
 
     /** A list that has sent keys cannot be retried, because the retry would not report the keys that were deleted since. */
     private void abort() {
-        if (listing && reportedKeys) {
+        if (listing && partition.listedKeys) {
             feed.fail(FeedConsumer.Failure.HISTORY_GONE);
         } else if (!ended) {
             partition.requireExpiryScanFrom(expiringFromMillis);

@@ -61,10 +61,9 @@ final class RecentFingerprints {
         }
     }
 
-    /** Leaves half of the budget to new feeds. */
     private boolean tryGrow() {
         long bytes = 2L * Long.BYTES * current.length;
-        if (budget.used() + bytes > budget.limit() / 2 || !budget.tryReserve(bytes)) {
+        if (!budget.tryReserve(bytes)) {
             return false;
         }
         reservedBytes += bytes;

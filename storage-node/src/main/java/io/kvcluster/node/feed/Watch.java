@@ -17,6 +17,9 @@ final class Watch implements FeedConsumer, KeyWatcher.Subscription {
     /** The delay of a token after a batch of events, so that it covers the responses of all replicas. */
     private static final long PROGRESS_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** Keeps a list that fails repeatedly from occupying the loop. */
+    private static final long RELIST_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private static final int SHOWN_TOKEN_CHARACTERS = 24;
 
     private final Watches owner;
@@ -168,8 +171,7 @@ final class Watch implements FeedConsumer, KeyWatcher.Subscription {
     public void onFailure(Failure failure) {
         switch (failure) {
             case HISTORY_GONE -> {
-                // Posted, because the closed feed's methods are still on the stack.
-                host.loop().post(() -> {
+                host.loop().schedule(RELIST_DELAY_NANOS, () -> {
                     if (!ended) {
                         onHistoryGone(
                                 "the replicas no longer have the changes since its token, or the cluster had a forced recovery");

@@ -10,6 +10,7 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.WatchEvent;
 import io.kvcluster.node.feed.FeedReport;
 import io.kvcluster.node.feed.FeedSettings;
+import io.kvcluster.node.replica.RepairableReplica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -75,6 +76,20 @@ class WatchBehaviorTest {
         cluster.script.heal();
 
         assertThat(watch.awaitSynced()).doesNotContainKey(cluster.key);
+    }
+
+    @Test
+    void aListWhoseReadsAllFailStallsInsteadOfStartingOverRepeatedly() {
+        WatchScript cluster = new WatchScript();
+        cluster.put(cluster.key, "value");
+        cluster.replicas.forEach(cluster::separate);
+        cluster.runForMillis(2_000);
+
+        WatchProbe watch = cluster.list(WatchScript.PREFIX);
+        cluster.runForMillis(STALL_MILLIS + 5_000);
+
+        assertThat(watch.events(WatchEvent.Reset.class)).hasSize(1);
+        assertThat(watch.error()).isNotNull().returns(Reason.NOT_ENOUGH_REPLICAS, Outcome.NotApplied::reason);
     }
 
     // --- stalls and slow clients
@@ -159,6 +174,29 @@ class WatchBehaviorTest {
     }
 
     // --- restarts
+
+    /** Repair coverage cannot advance without the third replica, so the floor never reaches that watermark. */
+    @Test
+    void aRestartedReplicaWithAHigherWatermarkCatchesUpWhileAnotherIsDown() {
+        WatchScript cluster = new WatchScript();
+        KeyRange range = KeyRange.of(cluster.key);
+        String token = cluster.token(range);
+        long version = cluster.put(cluster.key, "value");
+        cluster.replicas.getLast().takeOffline();
+        SimMachine restarted = cluster.replicas.getFirst();
+
+        restarted.kill();
+        restarted.boot();
+        cluster.runForMillis(3_000);
+        RepairableReplica reopened = StrongScript.core(restarted)
+                .replicas()
+                .get(WatchScript.PARTITION)
+                .repair();
+        reopened.loop().post(() -> reopened.raiseRepairedUpTo(version, () -> {}));
+        cluster.runForMillis(100);
+
+        assertThat(cluster.resume(range, token).awaitSynced()).containsEntry(cluster.key, "value");
+    }
 
     /** The watch has not delivered the old keys, so only the witness can keep them from being sent. */
     @Test

@@ -28,6 +28,11 @@ public record HttpOrigins(Set<String> allowed) {
                 || allowed.contains(from);
     }
 
+    /** Only an origin that is listed by name may read responses. With {@code *}, every web page could read all values. */
+    boolean mayRead(String origin) {
+        return !origin.equals("*") && allowed.contains(origin.toLowerCase(Locale.ROOT));
+    }
+
     void requireAllowed(String origin, String host) {
         if (!allows(origin, host)) {
             throw new InvalidRequest(

@@ -102,11 +102,10 @@ final class HttpRequestHandler {
     }
 
     private HttpReply forEventSource(ServerRequest request, HttpReply reply) {
-        String host = request.headers().first(HeaderNames.HOST).orElse("");
         return HttpWatch.forEventSource(
                 reply,
                 String.join(",", request.headers().all(HeaderNames.ACCEPT, List::of)),
-                request.headers().first(HeaderNames.ORIGIN).filter(origin -> origins.allows(origin, host)));
+                request.headers().first(HeaderNames.ORIGIN).filter(origins::mayRead));
     }
 
     /** Probes and scrapes are not traced. */

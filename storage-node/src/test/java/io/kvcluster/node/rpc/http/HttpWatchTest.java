@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -155,6 +156,15 @@ class HttpWatchTest {
         }
         node.watcher.onOpen(sink -> sink.fail(new Outcome.NotApplied(Reason.HISTORY_GONE, false, "gone")));
         assertThat(request(EVENT_SOURCE).status()).isEqualTo(410);
+    }
+
+    @Test
+    void theWildcardLetsNoOriginReadTheStream() {
+        HttpOrigins origins = new HttpOrigins(Set.of("*", "https://shop.example"));
+
+        assertThat(origins.allows("https://other.example", "node")).isTrue();
+        assertThat(origins.mayRead("https://other.example")).isFalse();
+        assertThat(origins.mayRead("https://Shop.example")).isTrue();
     }
 
     @Test
