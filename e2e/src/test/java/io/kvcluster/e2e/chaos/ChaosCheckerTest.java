@@ -402,7 +402,7 @@ class ChaosCheckerTest {
                 Guarantee.WATCH_ENOUGH);
         assertThat(page(folder))
                 .contains("| " + Guarantee.WATCH_COMPLETE.sentence() + " | 1 |")
-                .contains("| broken | 1 | 1 | 0 | 0 | 0 | 0 |");
+                .contains("| broken | 1 | 1 | 0 | 1 | 0 | 0 | 0 | 0 |");
     }
 
     @Test

@@ -88,8 +88,8 @@ final class ChaosE2E {
         ClusterHealth health = new ClusterHealth(cluster);
         try (KvClient client = cluster.connect();
                 Probes probes = new Probes(client);
-                Populations clients = new Populations(cluster);
                 WatchWorkload watchers = WATCH ? new WatchWorkload(cluster, "") : null;
+                Populations clients = new Populations(cluster);
                 ProgressLine progress = new ProgressLine(clients, LENGTH)) {
             ChaosState state = new ChaosState(target, cluster, health, progress, kinds, LENGTH);
             List<String> flaws = new ArrayList<>();

@@ -49,11 +49,12 @@ final class ChaosPage {
             ### Watches
 
             Three Java clients list and watch all keys throughout the main run, and each builds a cache only from its events. Two watches stay open and reconnect
-            by themselves. The third is closed every 7 s, and resumed from its token 2 s later. Two more clients put and delete 2,000 further keys at `one`,
-            `eventual`, `quorum` and `strong`, with a TTL of 8 s. Only the watch checks cover those keys, and the operation counts exclude them.
+            by themselves. The third is closed 7 s after it has caught up, and resumed from its token 2 s later. Two more clients put and delete 2,000 further
+            keys at `one`, `eventual`, `quorum` and `strong`, with a TTL of 8 s. Only the watch checks cover those keys, and the operation counts exclude them.
 
-            After the replicas have converged and every TTL has passed, each cache must have exactly the keys, values and versions of the store. A reconnect is a
-            `synced` event after the first one. A reset is a list after the first one.
+            After the replicas have converged and every TTL has passed, each cache must have exactly the keys, values and versions of the store. A reconnect is one
+            automatic attempt after an error. A resume is a watch that caught up again without a list, and a reset is a list after the first one. An expiry is a
+            `delete` with the cached value's version. That count is a lower bound, because a key that a Raft group owns can expire with a higher version.
 
             ### Recovery
 

@@ -24,7 +24,8 @@ record Violation(Guarantee guarantee, String message) {
         FAULTS_OFTEN("every fault type was injected at least 5 times (runs of 30 minutes or more)"),
         CLIENTS_ENOUGH("at least 10 clients shared at least 50 hot keys, with unique values"),
         LOAD_ENOUGH("throughput between faults reaches the required minimum"),
-        WATCH_ENOUGH("every watcher saw deletes and expiries, and interrupted watches resumed without a list"),
+        WATCH_ENOUGH(
+                "every watcher saw deletes, expiries and most puts outside lists, and interrupted watches resumed without a list"),
         UNKNOWN_RARE("at most 1% of outcomes are unknown, and only during or just after a node fault");
 
         private final String sentence;

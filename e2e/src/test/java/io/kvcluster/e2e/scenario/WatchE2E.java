@@ -115,9 +115,7 @@ final class WatchE2E {
         try (Traffic traffic = Traffic.start(cluster, plan)) {
             traffic.awaitMore(OPERATIONS_PER_STAGE, target.patience());
             try (WatchWorkload workload = new WatchWorkload(cluster, "watched-")) {
-                await("every watcher has listed")
-                        .atMost(target.patience())
-                        .until(() -> workload.logs().stream().allMatch(log -> log.count(Received.Synced.class) > 0));
+
                 restartEveryPod(cluster);
                 traffic.awaitMore(OPERATIONS_PER_STAGE, target.patience());
 

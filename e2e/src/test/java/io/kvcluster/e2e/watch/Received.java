@@ -10,4 +10,7 @@ public sealed interface Received {
     record Reset() implements Received {}
 
     record Synced() implements Received {}
+
+    /** The Java client lost its stream, or failed to open one, and tries again. */
+    record Disconnected(String reason) implements Received {}
 }

@@ -43,7 +43,7 @@ public final class RecordingWatcher implements AutoCloseable {
         return intermittent(name, client, prefix, Duration.ofDays(1));
     }
 
-    /** Closes the watch after each interval, even within a batch or a list, and later resumes from its token. */
+    /** Closes the watch one interval after it has caught up, even within a batch, and later resumes from its token. */
     static RecordingWatcher intermittent(String name, KvClient client, String prefix, Duration interval) {
         RecordingWatcher watcher = new RecordingWatcher(name, client, prefix, interval);
         Thread.ofPlatform().daemon().name("watcher " + name).start(watcher::run);
@@ -71,6 +71,12 @@ public final class RecordingWatcher implements AutoCloseable {
     /** Returns the watch's last token. */
     private String record(String token) throws InterruptedException {
         try (Watch watch = client.watch(options.resuming(token))) {
+            watch.onReconnect(error -> events.add(new Received.Disconnected(error.reason())));
+            WatchEvent event;
+            do {
+                event = watch.next();
+                add(event);
+            } while (!(event instanceof WatchEvent.Synced));
             long endNanos = System.nanoTime() + openFor.toNanos();
             for (long left = openFor.toNanos(); left > 0; left = endNanos - System.nanoTime()) {
                 watch.next(Duration.ofNanos(left)).ifPresent(this::add);

@@ -27,6 +27,7 @@ public final class WatchCache {
                 unconfirmed.remove(key);
             }
             case Received.Delete delete -> entries.remove(delete.key());
+            case Received.Disconnected _ -> {}
             case Received.Reset _ -> unconfirmed.addAll(entries.keySet());
             case Received.Synced _ -> {
                 unconfirmed.forEach(entries::remove);

@@ -54,7 +54,7 @@ public final class WatchChecker {
                     case Received.Put put -> highest.merge(put.key(), put.version(), Math::max) - put.version();
                     case Received.Delete(String key, long version)
                     when version != 0 -> highest.merge(key, version, Math::max) - version;
-                    case Received.Delete _, Received.Reset _, Received.Synced _ -> 0;
+                    case Received.Delete _, Received.Reset _, Received.Synced _, Received.Disconnected _ -> 0;
                 };
                 if (shortfall > 0) {
                     decreases.add(event + " is " + shortfall + " below an earlier version");
@@ -93,6 +93,10 @@ public final class WatchChecker {
     public List<String> coverageGaps(boolean everyNodeRestarted) {
         List<String> gaps = new ArrayList<>(check("coverage gaps", log -> {
             List<String> missing = new ArrayList<>();
+            // A list repairs the cache, so a watcher that is mostly listing could hide lost events.
+            if (2 * log.putsDuringLists() > log.count(Received.Put.class)) {
+                missing.add("most put events arrived during a list");
+            }
             if (log.deletions() == 0) {
                 missing.add("no cached key was deleted");
             }

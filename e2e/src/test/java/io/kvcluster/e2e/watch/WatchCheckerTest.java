@@ -155,6 +155,12 @@ class WatchCheckerTest {
     }
 
     @Test
+    void rejectsAWatcherThatIsMostlyListing() {
+        events.addAll(List.of(RESET, put("kept", "d", 5), SYNCED));
+        assertReports(checker().coverageGaps(false), "most put events arrived during a list");
+    }
+
+    @Test
     void rejectsAWatcherThatAlwaysListsAgain() {
         events.add(events.lastIndexOf(SYNCED), RESET);
         assertReports(checker().coverageGaps(false), "never resumed without a list");
@@ -175,7 +181,7 @@ class WatchCheckerTest {
 
     @Test
     void theTableCountsEventsReconnectsAndResets() {
-        events.addAll(List.of(RESET, put("kept", "d", 5), SYNCED));
-        assertThat(run().table()).endsWith("| w | 5 | 2 | 1 | 2 | 1 | 1 |");
+        events.addAll(List.of(new Received.Disconnected("SHUTTING_DOWN"), RESET, put("kept", "d", 5), SYNCED));
+        assertThat(run().table()).endsWith("| w | 5 | 2 | 1 | 1 | 1 SHUTTING_DOWN | 1 | 1 | 1 |");
     }
 }

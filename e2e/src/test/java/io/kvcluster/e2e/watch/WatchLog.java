@@ -3,6 +3,7 @@ package io.kvcluster.e2e.watch;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * All events that one watcher received, in order.
@@ -19,9 +20,26 @@ public record WatchLog(String name, List<Received> events, int reopened, String 
         return events.stream().filter(type::isInstance).count();
     }
 
-    /** Returns the number of times that the watch was established again, with or without a list. */
-    public long reconnects() {
-        return Math.max(0, count(Received.Synced.class) - 1);
+    /** Returns the number of automatic attempts to reconnect, by the reason of the preceding error. */
+    public Map<String, Integer> reconnects() {
+        Map<String, Integer> reasons = new TreeMap<>();
+        for (Received event : events) {
+            if (event instanceof Received.Disconnected(String reason)) {
+                reasons.merge(reason, 1, Integer::sum);
+            }
+        }
+        return reasons;
+    }
+
+    /** Returns the number of put events between a reset and the next synced event. */
+    public long putsDuringLists() {
+        long puts = 0;
+        boolean listing = false;
+        for (Received event : events) {
+            listing = event instanceof Received.Reset || (listing && !(event instanceof Received.Synced));
+            puts += listing && event instanceof Received.Put ? 1 : 0;
+        }
+        return puts;
     }
 
     /** Returns the number of lists after the initial one. */
@@ -46,7 +64,7 @@ public record WatchLog(String name, List<Received> events, int reopened, String 
         return resumes;
     }
 
-    /** Returns the number of values that expired. The delete event of an expired value has that value's version. */
+    /** Counts the delete events that have the cached value's version. A key that a Raft group owns can expire with a higher version, which is not counted. */
     public long expiries() {
         Map<String, Long> versions = new HashMap<>();
         long expiries = 0;

@@ -21,19 +21,29 @@ public record WatchRun(List<WatchLog> logs, Map<String, Versioned> store, List<H
     /** Returns a Markdown table with one row for each watcher. */
     public String table() {
         return logs.stream()
-                .map(log -> "| %s | %d | %d | %d | %d | %d | %d |"
+                .map(log -> "| %s | %d | %d | %d | %d | %s | %d | %d | %d |"
                         .formatted(
                                 log.name(),
                                 log.count(Received.Put.class),
                                 log.count(Received.Delete.class),
                                 log.expiries(),
-                                log.reconnects(),
+                                log.reopened(),
+                                reconnects(log),
+                                log.resumes(),
                                 log.resets(),
                                 WatchCache.replay(log.events()).size()))
                 .collect(Collectors.joining(
                         "\n",
-                        "| watcher | put events | delete events | of which expiries | reconnects | resets | keys at the end |\n"
-                                + "|---|---|---|---|---|---|---|\n",
+                        "| watcher | put events | delete events | of which expiries | closed by the test | reconnects | resumes | resets | keys at the end |\n"
+                                + "|---|---|---|---|---|---|---|---|---|\n",
                         ""));
+    }
+
+    private static String reconnects(WatchLog log) {
+        return log.reconnects().isEmpty()
+                ? "0"
+                : log.reconnects().entrySet().stream()
+                        .map(reason -> reason.getValue() + " " + reason.getKey())
+                        .collect(Collectors.joining(", "));
     }
 }

@@ -1,5 +1,6 @@
 package io.kvcluster.e2e.watch;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvcluster.client.KvClient;
@@ -30,6 +31,7 @@ public final class WatchWorkload implements AutoCloseable {
     private final List<RecordingWatcher> watchers;
     private final Traffic expiring;
 
+    /** Returns when every watcher has listed the prefix. */
     public WatchWorkload(Cluster cluster, String prefix) {
         this.prefix = prefix;
         this.expiringPrefix = prefix + "expiring";
@@ -37,6 +39,16 @@ public final class WatchWorkload implements AutoCloseable {
                 RecordingWatcher.continuous("continuous 1", cluster.connect(), prefix),
                 RecordingWatcher.continuous("continuous 2", cluster.connect(), prefix),
                 RecordingWatcher.intermittent("intermittent", cluster.connect(), prefix, REOPEN_INTERVAL));
+        for (RecordingWatcher watcher : watchers) {
+            await().atMost(cluster.target().patience())
+                    .pollInterval(Cluster.POLL)
+                    .untilAsserted(() -> {
+                        WatchLog log = watcher.log();
+                        assertThat(log.count(Received.Synced.class))
+                                .as("synced events of %s (errors: %s %s)", log.name(), log.reconnects(), log.failure())
+                                .isPositive();
+                    });
+        }
         this.expiring = Traffic.start(
                 cluster,
                 new TrafficPlan(
@@ -52,7 +64,7 @@ public final class WatchWorkload implements AutoCloseable {
                         .withTtl(TTL));
     }
 
-    public List<WatchLog> logs() {
+    private List<WatchLog> logs() {
         return watchers.stream().map(RecordingWatcher::log).toList();
     }
 
