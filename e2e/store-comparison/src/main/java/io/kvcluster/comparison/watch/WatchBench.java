@@ -91,7 +91,8 @@ public final class WatchBench {
 
                 The stores and the load run on one machine. Each case has its own cluster of three nodes, because a node
                 keeps its journal for an hour after a watch. The load writes 1 KiB values to %,d keys at level `quorum`.
-                Each cluster is warmed up with %.0f s of full load while its watches are open.
+                Each cluster is warmed up with %.0f s of full load while its watches are open. Nodes have the JVM flags
+                of the image and a heap of 204 MiB, as in a container of 512 MiB.
 
                 Watches use gRPC, include values and are served by node 1. They do not reconnect: a failed watch fails the
                 run. After the measurements, each idle watch must deliver a write.
