@@ -36,8 +36,9 @@ final class ChangeNotifier {
             return;
         }
         List<SiblingMeta> previous = before == null ? List.of() : before.siblings();
-        boolean releasesTombstone = after.ownership() == KeyOwnership.RELEASED && !hasValue(previous);
-        if (!releasesTombstone && !after.siblings().equals(previous)) {
+        boolean staysDeleted =
+                (after.ownership() == KeyOwnership.RELEASED || after.siblings().isEmpty()) && !hasValue(previous);
+        if (!staysDeleted && !after.siblings().equals(previous)) {
             journal.changed(key, after);
         }
     }

@@ -71,7 +71,9 @@ final class LateWrites {
         return (meta, full) -> {
             boolean old = !store.isSuspect(partition) && incoming.greatestHlc() <= store.repairedUpTo(partition);
             boolean collected = old && OwnershipRules.isLeaderless(meta) && !isSeen(incoming, meta);
-            return collected ? Decision.Covered.COVERED : merge.decide(meta, full);
+            return collected || OwnershipRules.predatesRelease(incoming, meta)
+                    ? Decision.Covered.COVERED
+                    : merge.decide(meta, full);
         };
     }
 
@@ -83,7 +85,9 @@ final class LateWrites {
     Change ofGroupFromReplacedMember(KeyRecord incoming, Change merge) {
         return (meta, full) -> {
             boolean old = !store.isSuspect(partition) && incoming.greatestHlc() <= promises.upTo();
-            return old && !OwnershipRules.isWrittenByGroup(meta) ? Decision.Covered.COVERED : merge.decide(meta, full);
+            return (old && !OwnershipRules.isWrittenByGroup(meta)) || OwnershipRules.predatesRelease(incoming, meta)
+                    ? Decision.Covered.COVERED
+                    : merge.decide(meta, full);
         };
     }
 

@@ -7,6 +7,7 @@ import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +52,35 @@ final class OwnershipRules {
                     && meta.ownership() == KeyOwnership.OWNED
                     && incoming.ownership() == KeyOwnership.LEADERLESS;
             boolean nothing = meta == null && incoming.equals(KeyRecord.EMPTY);
-            return decided || nothing ? Decision.Covered.COVERED : merge.decide(meta, full);
+            return decided || nothing || predatesRelease(incoming, meta)
+                    ? Decision.Covered.COVERED
+                    : merge.decide(meta, full);
         };
+    }
+
+    /**
+     * Returns the record with a fence. The fence of a released key keeps only the context, which distinguishes it from the fence
+     * of a leaderless delete.
+     */
+    static KeyRecord fenced(KeyRecord record) {
+        return record.ownership() == KeyOwnership.RELEASED
+                ? new KeyRecord(KeyOwnership.FENCED, List.of(), record.context())
+                : record.withOwnership(KeyOwnership.FENCED);
+    }
+
+    /**
+     * Whether a Raft record is from before the release of a key that has been fenced again. A lagging replica still has it.
+     *
+     * <p><b>Must</b>: such a record does not replace the fence, although a Raft record replaces any other fenced one. A leader
+     * would take it for a completed promotion, and accept writes that quorum reads on the unfenced replicas miss.
+     */
+    static boolean predatesRelease(KeyRecord incoming, @Nullable RecordMeta meta) {
+        return meta != null
+                && meta.ownership() == KeyOwnership.FENCED
+                && meta.siblings().isEmpty()
+                && incoming.ownership() == KeyOwnership.OWNED
+                && incoming.greatestHlc() < meta.greatestHlc()
+                && meta.context().covers(incoming.context());
     }
 
     /** Applies a change as if the key were not fenced, and keeps the fence. */
@@ -65,7 +93,7 @@ final class OwnershipRules {
             Decision decision = change.decide(held, full == null ? null : full.withOwnership(KeyOwnership.LEADERLESS));
             if (decision instanceof Decision.Append(KeyRecord record, byte[] _)
                     && record.ownership() != KeyOwnership.OWNED) {
-                KeyRecord fenced = record.withOwnership(KeyOwnership.FENCED);
+                KeyRecord fenced = fenced(record);
                 return new Decision.Append(fenced, RecordCodec.encode(fenced));
             }
             return decision;

@@ -226,7 +226,7 @@ public final class RaftStateMachine {
         if (meta != null && full == null) {
             return Decision.NeedsValues.NEEDS_VALUES;
         }
-        KeyRecord fenced = (full == null ? KeyRecord.EMPTY : full).withOwnership(KeyOwnership.FENCED);
+        KeyRecord fenced = OwnershipRules.fenced(full == null ? KeyRecord.EMPTY : full);
         return new Decision.Append(fenced, RecordCodec.encode(fenced));
     }
 
