@@ -150,7 +150,11 @@ final class ExpiryTimers {
                 feed.consumer().onCursorAdvanced();
             }
         });
-        feed.reads().addExpired(batch, timer.key());
+        if (feed.host().hasRoomForReports()) {
+            feed.reads().addExpired(batch, timer.key());
+        } else {
+            batch.fail();
+        }
         batch.seal();
         feed.reads().startReads();
     }

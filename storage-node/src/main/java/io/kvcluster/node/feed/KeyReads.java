@@ -100,7 +100,7 @@ final class KeyReads {
 
     // --- reports
 
-    /** Adds a replica's report to its batch. Call {@link #startReads} after the last one. */
+    /** Adds a replica's report to its batch. Check {@link LoopFeeds#hasRoomForReports} before the first, and call {@link #startReads} after the last. */
     void add(ReportBatch batch, ChangedKey changed) {
         Key key;
         try {
@@ -108,8 +108,7 @@ final class KeyReads {
         } catch (MalformedMessageException bad) {
             host.client()
                     .reportMalformed(Objects.requireNonNull(batch.reporter()).storeId(), bad);
-            batch.onReportAdded();
-            batch.onReportEnded(false);
+            batch.fail();
             return;
         }
         long keyHash = hashOf(key);
@@ -126,10 +125,11 @@ final class KeyReads {
 
     private void add(Key key, long keyHash, Report report) {
         report.batch().onReportAdded();
-        if (!reserve(FeedMessages.reportBytes(key.bytes().length))) {
-            report.batch().onReportEnded(false);
+        if (feed.isClosed()) {
             return;
         }
+        memory.forceReserve(FeedMessages.reportBytes(key.bytes().length));
+        reservedBytes += FeedMessages.reportBytes(key.bytes().length);
         PendingKey state = pending.get(key);
         if (state == null) {
             state = new PendingKey(key, keyHash);
@@ -147,20 +147,6 @@ final class KeyReads {
             }
         }
         return false;
-    }
-
-    private boolean reserve(long bytes) {
-        if (feed.isClosed()) {
-            return false;
-        }
-        if (!memory.tryReserve(bytes)) {
-            host.failPausedFeeds();
-            if (feed.isClosed() || !memory.tryReserve(bytes)) {
-                return false;
-            }
-        }
-        reservedBytes += bytes;
-        return true;
     }
 
     private void end(PendingKey state, List<Report> reports, boolean delivered) {
@@ -308,9 +294,7 @@ final class KeyReads {
         } else {
             boolean listed = !state.delivered && state.served.getFirst().batch().isListed();
             state.delivered = true;
-            if (listed) {
-                feed.partitionOf(state.key).listedKeys = true;
-            }
+            feed.partitionOf(state.key).deliveredKeys = true;
             feed.consumer().deliver(state.key, read, listed, delivered);
         }
     }

@@ -12,6 +12,7 @@ final class LoopFeeds {
     private final Loop loop;
     private final FeedClient client;
     private final ReadPermits permits;
+    private final ScanQueue scanQueue;
     private final Set<Feed> feeds = new LinkedHashSet<>();
     private boolean ticking;
     private volatile long lagNanos;
@@ -20,6 +21,7 @@ final class LoopFeeds {
         this.services = services;
         this.loop = loop;
         this.client = new FeedClient(services, loop);
+        this.scanQueue = new ScanQueue(loop, this::hasRoomForReports);
         this.permits = new ReadPermits(
                 services.memory().readBytes() / services.node().loops().size());
     }
@@ -34,6 +36,10 @@ final class LoopFeeds {
 
     FeedClient client() {
         return client;
+    }
+
+    ScanQueue scanQueue() {
+        return scanQueue;
     }
 
     ReadPermits permits() {
@@ -62,7 +68,7 @@ final class LoopFeeds {
     private void tick() {
         ByteBudget reports = services.memory().reports();
         if (reports.used() > reports.limit() / 4 * 3) {
-            failPausedFeeds(); // the feeds of other loops share this memory
+            failPausedFeeds();
         }
         long now = services.nanos();
         long lag = 0;
@@ -77,8 +83,13 @@ final class LoopFeeds {
         }
     }
 
+    /** Whether a page of reports may be added. Otherwise the caller retries later. */
+    boolean hasRoomForReports() {
+        return services.memory().reports().hasRoom();
+    }
+
     /** Ends the feeds whose consumers are not ready, to free the memory of their reported keys. */
-    void failPausedFeeds() {
+    private void failPausedFeeds() {
         for (Feed feed : List.copyOf(feeds)) {
             if (feed.reads().isPaused()) {
                 feed.fail(FeedConsumer.Failure.OUT_OF_MEMORY);

@@ -263,7 +263,11 @@ final class MemberPoller {
             }
             onBatchEnded();
         });
-        changes.getKeysList().forEach(key -> feed.reads().add(batch, key));
+        if (host.hasRoomForReports()) {
+            changes.getKeysList().forEach(key -> feed.reads().add(batch, key));
+        } else {
+            batch.fail();
+        }
         batch.seal();
     }
 

@@ -24,8 +24,8 @@ final class PartitionCursor {
     /** The first scan has ended. No round is complete before. */
     boolean started;
 
-    /** The initial list has delivered a key. */
-    boolean listedKeys;
+    /** The feed has delivered a key of the partition. */
+    boolean deliveredKeys;
 
     int completedRound;
 

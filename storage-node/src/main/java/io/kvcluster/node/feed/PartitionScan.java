@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionScan {
     private static final long NO_KEYS = Long.MAX_VALUE;
+
+    /** A list repeats a page whose reads failed, because giving up means listing all partitions again. */
+    private static final int MAX_RETRIES = 5;
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** One replica's part in the scan. */
     private static final class Participant {
@@ -80,6 +86,10 @@ final class PartitionScan {
     private final boolean findsChanges;
     private ByteString after = ByteString.EMPTY;
     private int pending;
+
+    /** How often the current page was repeated. Its keys may have been sent already, so a repeated page must report deletes. */
+    private int retries;
+
     private boolean reportedKeys;
     private boolean expiredKeysFailed;
     private Loop.@Nullable Timer witnessTimeout;
@@ -123,6 +133,14 @@ final class PartitionScan {
     // --- pages
 
     void start() {
+        feed.host().scanQueue().add(this::requestPage);
+    }
+
+    private void requestPage() {
+        if (feed.isClosed()) {
+            feed.host().scanQueue().onPageReceived();
+            return;
+        }
         pending = participants.size() + 1;
         // Under a newer ring, the witness may have left the partition and missed writes.
         long epoch = witness == null ? 0 : feed.ring().epoch();
@@ -160,9 +178,15 @@ final class PartitionScan {
     }
 
     private void onResponse() {
-        if (--pending > 0 || feed.isClosed()) {
-            return;
+        if (--pending == 0) {
+            if (!feed.isClosed()) {
+                onPage();
+            }
+            feed.host().scanQueue().onPageReceived();
         }
+    }
+
+    private void onPage() {
         participants.removeIf(each -> each.page == null || !continuesScan(each.page()));
         for (Participant participant : participants) {
             if (participant.first == null) {
@@ -275,7 +299,7 @@ final class PartitionScan {
         ReportBatch.Reporter reporter = new ReportBatch.Reporter(
                 participant.cursor.member.storeId(), first.getJournalId(), first.getPosition());
         pending++;
-        ReportBatch batch = new ReportBatch(partition.number(), reporter, listing, delivered -> {
+        ReportBatch batch = new ReportBatch(partition.number(), reporter, listing && retries == 0, delivered -> {
             participant.page = delivered ? participant.page : null;
             onBatchEnded(upTo);
         });
@@ -323,6 +347,12 @@ final class PartitionScan {
         if (--pending > 0 || feed.isClosed()) {
             return;
         }
+        if (listing && retries < MAX_RETRIES && participants.stream().anyMatch(each -> each.page == null)) {
+            retries++;
+            feed.host().loop().schedule(RETRY_NANOS, this::start);
+            return;
+        }
+        retries = 0;
         participants.removeIf(each -> each.page == null);
         if (expiredKeysFailed) {
             abort();
@@ -398,7 +428,7 @@ final class PartitionScan {
 
     /** A list that has sent keys cannot be retried, because the retry would not report the keys that were deleted since. */
     private void abort() {
-        if (listing && partition.listedKeys) {
+        if (listing && partition.deliveredKeys) {
             feed.fail(FeedConsumer.Failure.HISTORY_GONE);
         } else if (!ended) {
             partition.requireExpiryScanFrom(expiringFromMillis);

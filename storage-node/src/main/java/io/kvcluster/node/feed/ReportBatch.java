@@ -54,6 +54,11 @@ final class ReportBatch {
         pending++;
     }
 
+    /** Records a report that cannot be served. */
+    void fail() {
+        failed = true;
+    }
+
     /** Call once, after adding the last report. */
     void seal() {
         onReportEnded(true);

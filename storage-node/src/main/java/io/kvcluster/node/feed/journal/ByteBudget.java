@@ -20,6 +20,15 @@ public final class ByteBudget {
         return true;
     }
 
+    /** Reserves bytes even above the limit. The caller has checked {@link #hasRoom} for a bounded amount. */
+    public void forceReserve(long bytes) {
+        used.addAndGet(bytes);
+    }
+
+    public boolean hasRoom() {
+        return used.get() < limit;
+    }
+
     public void release(long bytes) {
         used.addAndGet(-bytes);
     }
