@@ -54,7 +54,7 @@ final class ChaosPage {
 
             After the replicas have converged and every TTL has passed, each cache must have exactly the keys, values and versions of the store. A reconnect is one
             automatic attempt after an error. A resume is a watch that caught up again without a list, and a reset is a list after the first one. An expiry is a
-            `delete` with the cached value's version. That count is a lower bound, because a key that a Raft group owns can expire with a higher version.
+            `delete` that has the cached value's version, or whose key no client ever deleted. That count is a lower bound.
 
             ### Recovery
 

@@ -97,10 +97,11 @@ public final class WatchChecker {
             if (2 * log.putsDuringLists() > log.count(Received.Put.class)) {
                 missing.add("most put events arrived during a list");
             }
-            if (log.deletions() == 0) {
+            Removals removals = Removals.of(log, run.writes());
+            if (removals.deletions() == 0) {
                 missing.add("no cached key was deleted");
             }
-            if (log.expiries() == 0) {
+            if (removals.expiries() == 0) {
                 missing.add("no cached value expired");
             }
             if ((everyNodeRestarted || log.reopened() > 0) && log.resumes() == 0) {

@@ -38,6 +38,7 @@ class WatchCheckerTest {
         write("expired", "c", Outcome.applied());
         write("kept", "d", Outcome.unknown("timeout"));
         write("kept", "rejected", Outcome.notApplied("overloaded"));
+        writes.add(new Operation(6, "c6", "deleted", Action.delete(), Outcome.applied(), 6, 7));
     }
 
     private static Received put(String key, String value, long version) {
@@ -141,6 +142,15 @@ class WatchCheckerTest {
     }
 
     @Test
+    void anExpiryWithAHigherVersionCountsOnlyIfNoClientDeletedTheKey() {
+        events.set(events.indexOf(new Received.Delete("expired", 3)), new Received.Delete("expired", 4));
+        assertThat(checker().coverageGaps(true)).isEmpty();
+
+        writes.add(new Operation(7, "c7", "expired", Action.delete(), Outcome.applied(), 7, 8));
+        assertReports(checker().coverageGaps(true), "no cached value expired");
+    }
+
+    @Test
     void rejectsARunWithoutEvents() {
         events.clear();
         store.clear();
@@ -173,7 +183,7 @@ class WatchCheckerTest {
         WatchChecker checker = new WatchChecker(new WatchRun(
                 List.of(new WatchLog("w", events, 1, ""), new WatchLog("connected", connected, 0, "")),
                 store,
-                List.of()));
+                List.of(new History(writes))));
 
         assertThat(checker.coverageGaps(false)).isEmpty();
         assertReports(checker.coverageGaps(true), "connected has 1 coverage gaps");

@@ -1,6 +1,5 @@
 package io.kvcluster.e2e.watch;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,35 +61,5 @@ public record WatchLog(String name, List<Received> events, int reopened, String 
             }
         }
         return resumes;
-    }
-
-    /** Counts the delete events that have the cached value's version. A key that a Raft group owns can expire with a higher version, which is not counted. */
-    public long expiries() {
-        Map<String, Long> versions = new HashMap<>();
-        long expiries = 0;
-        for (Received event : events) {
-            if (event instanceof Received.Put put) {
-                versions.put(put.key(), put.version());
-            } else if (event instanceof Received.Delete delete
-                    && Long.valueOf(delete.version()).equals(versions.remove(delete.key()))) {
-                expiries++;
-            }
-        }
-        return expiries;
-    }
-
-    /** Returns the number of delete events that removed a cached value because of a later write. */
-    public long deletions() {
-        Map<String, Long> versions = new HashMap<>();
-        long deletions = 0;
-        for (Received event : events) {
-            if (event instanceof Received.Put put) {
-                versions.put(put.key(), put.version());
-            } else if (event instanceof Received.Delete delete) {
-                Long cached = versions.remove(delete.key());
-                deletions += cached != null && delete.version() > cached ? 1 : 0;
-            }
-        }
-        return deletions;
     }
 }

@@ -26,7 +26,7 @@ public record WatchRun(List<WatchLog> logs, Map<String, Versioned> store, List<H
                                 log.name(),
                                 log.count(Received.Put.class),
                                 log.count(Received.Delete.class),
-                                log.expiries(),
+                                Removals.of(log, writes).expiries(),
                                 log.reopened(),
                                 reconnects(log),
                                 log.resumes(),
