@@ -73,7 +73,10 @@ final class StoppingNode implements AutoCloseable {
                                 new Outcome.NotApplied(Reason.NOT_A_REPLICA, false, "no keys to list"))),
                         (_, done) -> done.accept(new KeyFinder.Result.Refused(
                                 new Outcome.NotApplied(Reason.NO_RING, true, "no keys to find"))),
-                        new NoRing(),
+                        (_, sink) -> {
+   sink.fail(new Outcome.NotApplied(Reason.NO_RING, true, "no keys to watch"));
+   return KeyWatcher.Subscription.ENDED;
+  }, new NoRing(),
                         () -> new HealthView.Health(NodeStatus.Phase.SERVING, ""),
                         _ -> new MetricsView.Page("text/plain", new byte[0])),
                 new NoRepair(),

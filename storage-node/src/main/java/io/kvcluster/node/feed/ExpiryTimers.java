@@ -90,7 +90,7 @@ final class ExpiryTimers {
     }
 
     private static long bytesOf(Timer timer) {
-        return TIMER_OVERHEAD_BYTES + timer.key().bytes().length;
+        return (long) TIMER_OVERHEAD_BYTES + timer.key().bytes().length;
     }
 
     /** Also call periodically, because the cluster time can jump. */

@@ -247,8 +247,7 @@ final class KeyReads {
                 .findFirst()
                 .orElseThrow();
         List<Report> local = waiting.stream()
-                .filter(report -> report.storeId() instanceof String store
-                        && host.client().isLocal(store))
+                .filter(report -> host.services().node().storeId().equals(report.storeId()))
                 .toList();
         return isIncluded(oldest, local) ? local.getFirst() : oldest;
     }

@@ -8,7 +8,7 @@ import io.kvcluster.node.feed.journal.JournalService;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ public final class Watches implements KeyWatcher {
     private final List<LoopFeeds> loops;
 
     /** The open watches of each loop. Each set is confined to its loop. */
-    private final Map<LoopFeeds, Set<Watch>> byLoop = new IdentityHashMap<>();
+    private final Map<LoopFeeds, Set<Watch>> byLoop = new HashMap<>();
 
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicInteger nextLoop = new AtomicInteger();

@@ -1,5 +1,6 @@
 package io.kvcluster.node.feed.journal;
 
+import org.jspecify.annotations.Nullable;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.proto.feed.ChangesRequest;
@@ -25,7 +26,7 @@ final class ChangesPoll {
     private final long epoch;
     private final ChangesRequest request;
     private final KeyRange range;
-    private final Consumer<ChangesResponse> done;
+    private final Consumer<@Nullable ChangesResponse> done;
     private final ByteBudget parkingMemory;
     private final List<LoopPoll> parts = new ArrayList<>();
     private final AtomicBoolean awake = new AtomicBoolean();
@@ -43,7 +44,7 @@ final class ChangesPoll {
             String from,
             long epoch,
             ChangesRequest request,
-            Consumer<ChangesResponse> done)
+            Consumer<@Nullable ChangesResponse> done)
             throws MalformedMessageException {
         validate(request, setup.replicas().size());
         this.setup = setup;

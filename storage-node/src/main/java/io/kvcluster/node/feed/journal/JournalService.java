@@ -141,7 +141,7 @@ public final class JournalService {
         } else if (isBusy()) {
             done.accept(null);
         } else {
-            new ChangesPoll(setup, parkingMemory, from, epoch, request, done::accept).start(journals);
+            new ChangesPoll(setup, parkingMemory, from, epoch, request, done).start(journals);
         }
     }
 
