@@ -86,6 +86,7 @@ final class ExpiryTimers {
             waiting.add(timer);
         } else {
             feed.partitionOf(timer.key()).requireExpiryScanFrom(timer.expiryMillis());
+            feed.scans().onGap();
         }
     }
 

@@ -208,6 +208,7 @@ final class Feed {
         partition.replicas = List.copyOf(replicas);
         partition.changedEpoch = ring.changedEpoch(partition.number());
         partition.scanAttempts = 0;
+        scans.onGap();
         if (rounds.isUrgent()) {
             rounds.hurry(partition);
         }

@@ -37,6 +37,9 @@ final class KeyReads {
     /** The heap that a read takes besides its values. */
     private static final int READ_OVERHEAD_BYTES = 2 << 10;
 
+    /** With this many keys pending, the local replica probably has the states that other replicas report. */
+    private static final int KEYS_FOR_LOCAL_ATTEMPT = 16;
+
     /** Stands for a state that has no digest. Such a report always causes a read. */
     private static final long NO_FINGERPRINT = 0;
 
@@ -63,6 +66,9 @@ final class KeyReads {
         List<Report> served = List.of();
 
         boolean delivered;
+
+        /** The local replica was read without having reported the key. */
+        boolean triedLocally;
 
         PendingKey(Key key, long keyHash) {
             this.key = key;
@@ -217,6 +223,20 @@ final class KeyReads {
         Report chosen = choose(state.waiting);
         ReportBatch.Reporter reporter = chosen.batch().reporter();
         int partition = chosen.batch().partition();
+        if (isWorthLocalAttempt(state, chosen)) {
+            state.triedLocally = true;
+            state.served = new ArrayList<>();
+            FeedReadRequest attempt = FeedReadRequest.newBuilder()
+                    .setKey(UnsafeByteOperations.unsafeWrap(state.key.bytes()))
+                    .build();
+            host.client()
+                    .read(
+                            host.services().node().storeId(),
+                            partition,
+                            attempt,
+                            read -> onRead(state, null, bytes, read));
+            return true;
+        }
         String storeId = reporter == null ? anyReplica(partition) : reporter.storeId();
         FeedReadRequest.Builder request =
                 FeedReadRequest.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(state.key.bytes()));
@@ -228,6 +248,20 @@ final class KeyReads {
         state.served.addAll(take(state, report -> isIncluded(report, direct)));
         host.client().read(storeId, partition, request.build(), read -> onRead(state, reporter, bytes, read));
         return true;
+    }
+
+    /**
+     * A local read saves a round trip that carries the value. It serves no report by itself, but usually returns exactly the
+     * reported state.
+     */
+    private boolean isWorthLocalAttempt(PendingKey state, Report chosen) {
+        String self = host.services().node().storeId();
+        return pending.size() >= KEYS_FOR_LOCAL_ATTEMPT
+                && !state.triedLocally
+                && !chosen.batch().isListed()
+                && chosen.fingerprint() != NO_FINGERPRINT
+                && !self.equals(chosen.storeId())
+                && feed.ring().isReplica(chosen.batch().partition(), self);
     }
 
     /** The replica must not have lost data between the report and the read, which it verifies by the position. */
@@ -242,6 +276,9 @@ final class KeyReads {
 
     /** The oldest report. If the local replica has reported the same state, its oldest report, which saves a round trip. */
     private Report choose(List<Report> waiting) {
+        if (waiting.size() == 1) {
+            return waiting.getFirst();
+        }
         Report oldest = waiting.stream()
                 .filter(report -> !report.batch().hasFailed())
                 .findFirst()
@@ -291,7 +328,9 @@ final class KeyReads {
         if (!absent && recent.contains(resultFingerprint)) {
             delivered.run();
         } else {
-            boolean listed = !state.delivered && state.served.getFirst().batch().isListed();
+            boolean listed = !state.delivered
+                    && !state.served.isEmpty()
+                    && state.served.getFirst().batch().isListed();
             state.delivered = true;
             feed.partitionOf(state.key).deliveredKeys = true;
             feed.consumer().deliver(state.key, read, listed, delivered);

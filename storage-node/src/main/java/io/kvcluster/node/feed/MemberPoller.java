@@ -17,6 +17,11 @@ final class MemberPoller {
     /** The minimum interval between polls. Under load, it makes changes arrive in batches. */
     private static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** Each reported key lengthens the interval, up to the maximum. Larger batches cost less per key. */
+    private static final long PACE_PER_KEY_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    private static final long MAX_PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     /** After this time, the next poll leaves out the partitions whose reads are still pending. */
     private static final long SLOW_READ_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -102,6 +107,7 @@ final class MemberPoller {
         if (id != journalId) {
             journalId = id;
             cursors.forEach(ReplicaCursor::invalidate);
+            feed.scans().onGap();
         }
     }
 
@@ -209,6 +215,7 @@ final class MemberPoller {
         }
         if (informative) {
             failures = 0;
+            notBeforeNanos = poll.sentNanos() + paceAfter(response);
         } else {
             backOff(); // the member cannot let polls wait at the moment
         }
@@ -218,6 +225,14 @@ final class MemberPoller {
             behindSinceNanos = OptionalLong.of(behindSinceNanos.orElse(now));
             pollAfter(SLOW_READ_NANOS);
         }
+    }
+
+    private long paceAfter(ChangesResponse response) {
+        long pace = PACE_NANOS;
+        for (int i = 0; i < response.getPartitionsCount() && !hasBacklog; i++) {
+            pace += PACE_PER_KEY_NANOS * response.getPartitions(i).getKeysCount();
+        }
+        return Math.min(pace, MAX_PACE_NANOS);
     }
 
     /** Returns true if the partition had something to report. */

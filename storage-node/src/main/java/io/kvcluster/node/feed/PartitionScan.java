@@ -241,6 +241,10 @@ final class PartitionScan {
     }
 
     private boolean hasQuorum() {
+        if (participants.size() == partition.replicas.size()
+                && participants.stream().allMatch(each -> partition.replicas.contains(each.cursor))) {
+            return true;
+        }
         ListingQuorum quorum = new ListingQuorum(feed.ring(), partition.number());
         participants.forEach(
                 each -> quorum.add(each.cursor.member.storeId(), each.page().getLeader()));

@@ -16,6 +16,9 @@ final class ScanScheduler {
     private int running;
     private boolean starting;
 
+    /** False while every replica has a position and every expiry a timer. It saves idle feeds a pass over all their cursors. */
+    private boolean hasGaps = true;
+
     ScanScheduler(Feed feed) {
         this.feed = feed;
         this.services = feed.host().services();
@@ -23,8 +26,13 @@ final class ScanScheduler {
 
     /** Queues the partitions that are due for a scan. */
     void tick(long now) {
+        if (!hasGaps) {
+            return;
+        }
+        hasGaps = false;
         long nowMillis = services.hlcMillis().getAsLong();
         for (PartitionCursor partition : feed.partitions()) {
+            hasGaps |= hasGap(partition);
             if (partition.scan == null && needsScan(partition, nowMillis) && isDue(partition, now)) {
                 queue.add(partition);
             }
@@ -32,7 +40,19 @@ final class ScanScheduler {
         startScans();
     }
 
+    /** Call after a cursor lost its position, a replica was added, or an expiry got no timer. */
+    void onGap() {
+        hasGaps = true;
+    }
+
+    private static boolean hasGap(PartitionCursor partition) {
+        return !partition.started
+                || partition.untimedExpiriesFromMillis() != PartitionCursor.NEVER
+                || partition.replicas.stream().anyMatch(cursor -> !cursor.hasPosition());
+    }
+
     void onPositionLost(PartitionCursor partition) {
+        onGap();
         if (partition.scan != null) {
             partition.scan.onPositionLost();
         } else if (partition.scanAttempts == 0) {

@@ -225,18 +225,22 @@ final class LoopPoll {
         finished = true;
         long oldest = checkPositions();
         long end = journal.entries().position();
-        PartitionChanges.Builder[] changes = new PartitionChanges.Builder[partitions.length];
-        Arrays.setAll(changes, _ -> PartitionChanges.newBuilder());
+        PartitionChanges.@Nullable Builder[] changes = new PartitionChanges.Builder[partitions.length];
+        PartitionChanges.Builder unchanged = PartitionChanges.newBuilder();
         long upTo = journal.entries().read(oldest, end, range(), entry -> add(entry, changes));
         for (int slot = 0; slot < partitions.length; slot++) {
             PartitionChanges rejection = rejections[slot];
+            PartitionChanges.Builder keys = changes[slot];
             poll.setResult(
-                    indexes[slot], rejection != null ? rejection : result(slot, changes[slot], upTo, upTo == end));
+                    indexes[slot],
+                    rejection != null
+                            ? rejection
+                            : result(slot, keys != null ? keys : unchanged.clear(), upTo, upTo == end));
         }
         poll.onPartFinished();
     }
 
-    private boolean add(ChangeJournal.Entry entry, PartitionChanges.Builder[] changes) {
+    private boolean add(ChangeJournal.Entry entry, PartitionChanges.@Nullable Builder[] changes) {
         int slot = slotOf(entry);
         if (slot < 0) {
             return true;
@@ -245,7 +249,8 @@ final class LoopPoll {
             return false;
         }
         bytes += FeedMessages.reportBytes(entry.keyBytes());
-        changes[slot].addKeys(entry.toReport());
+        PartitionChanges.Builder keys = changes[slot];
+        changes[slot] = (keys != null ? keys : PartitionChanges.newBuilder()).addKeys(entry.toReport());
         return true;
     }
 
