@@ -2,11 +2,15 @@ package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.Change.Decision;
+import io.kvcluster.node.version.Context;
 import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
+import io.kvcluster.node.version.Sibling;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -75,12 +79,36 @@ final class OwnershipRules {
      * would take it for a completed promotion, and accept writes that quorum reads on the unfenced replicas miss.
      */
     static boolean predatesRelease(KeyRecord incoming, @Nullable RecordMeta meta) {
-        return meta != null
-                && meta.ownership() == KeyOwnership.FENCED
-                && meta.siblings().isEmpty()
-                && incoming.ownership() == KeyOwnership.OWNED
-                && incoming.greatestHlc() < meta.greatestHlc()
-                && meta.context().covers(incoming.context());
+        return meta != null && meta.ownership() == KeyOwnership.FENCED && predatesRelease(incoming.meta(), meta);
+    }
+
+    private static boolean predatesRelease(RecordMeta owned, RecordMeta fence) {
+        return fence.siblings().isEmpty()
+                && owned.ownership() == KeyOwnership.OWNED
+                && owned.greatestHlc() < fence.greatestHlc()
+                && fence.context().covers(owned.context());
+    }
+
+    /**
+     * Guards a record from repair that may be the fence of a released key. A replica that still has the earlier Raft record
+     * stores the release instead. It may have no other source of it, and would block the next promotion.
+     */
+    static Change releaseIfFencedSince(KeyRecord incoming, Change change) {
+        if (incoming.ownership() != KeyOwnership.FENCED) {
+            return change;
+        }
+        return (meta, full) -> {
+            if (meta == null || !predatesRelease(meta, incoming.meta())) {
+                return change.decide(meta, full);
+            }
+            Context.Entry last =
+                    Collections.max(incoming.context().entries(), Comparator.comparingLong(Context.Entry::hlc));
+            KeyRecord released = new KeyRecord(
+                    KeyOwnership.RELEASED,
+                    List.of(Sibling.tombstone(new Dot(last.hlc(), last.actor()))),
+                    incoming.context());
+            return new Decision.Append(released, RecordCodec.encode(released));
+        };
     }
 
     /** Applies a change as if the key were not fenced, and keeps the fence. */

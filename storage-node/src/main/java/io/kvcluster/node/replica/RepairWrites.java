@@ -46,8 +46,8 @@ final class RepairWrites {
         KeyRecord incoming = OwnershipRules.withoutFence(record);
         byte[] encoded = incoming.equals(record) ? bytes : RecordCodec.encode(incoming);
         Change change = OwnershipRules.guardRepair(incoming, ofOthers(incoming, encoded));
-
-        changes.checkEpochAndChange(key, change, new EpochCheckedWrite(gate, epoch, listener));
+        changes.checkEpochAndChange(
+                key, OwnershipRules.releaseIfFencedSince(record, change), new EpochCheckedWrite(gate, epoch, listener));
     }
 
     /** Merges a read's result, which a quorum must hold before the read returns. */

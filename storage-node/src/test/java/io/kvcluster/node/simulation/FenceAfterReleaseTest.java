@@ -56,6 +56,20 @@ class FenceAfterReleaseTest {
                 .containsExactly("again");
     }
 
+    /** After a state transfer, the fenced records are the replica's only source of the release. */
+    @Test
+    void aReplicaThatMissedTheReleaseLearnsItFromAFencedRecord() {
+        KeyRecord released = releaseOf(ownedTombstone());
+        replica.merge(key, released);
+        replica.fence(key);
+        ReplicaProbe lagging =
+                new ReplicaProbe(cluster.script, cluster.followers().getFirst(), StrongScript.PARTITION);
+
+        lagging.merge(key, replica.record(key));
+
+        assertThat(lagging.record(key)).isEqualTo(released);
+    }
+
     private KeyRecord ownedTombstone() {
         StrongScript.applied(cluster.script.delete(cluster.leader(), key, ConsistencyLevel.STRONG));
         cluster.runForMillis(2_000);
