@@ -87,8 +87,11 @@ final class PartitionScan {
     private ByteString after = ByteString.EMPTY;
     private int pending;
 
-    /** How often the current page was repeated. Its keys may have been sent already, so a repeated page must report deletes. */
+    /** How often the current page was repeated. */
     private int retries;
+
+    /** Any later page may have a key that an earlier attempt has sent, so deletes must be reported from then on. */
+    private boolean repeatedPage;
 
     private boolean reportedKeys;
     private boolean expiredKeysFailed;
@@ -303,7 +306,7 @@ final class PartitionScan {
         ReportBatch.Reporter reporter = new ReportBatch.Reporter(
                 participant.cursor.member.storeId(), first.getJournalId(), first.getPosition());
         pending++;
-        ReportBatch batch = new ReportBatch(partition.number(), reporter, listing && retries == 0, delivered -> {
+        ReportBatch batch = new ReportBatch(partition.number(), reporter, listing && !repeatedPage, delivered -> {
             participant.page = delivered ? participant.page : null;
             onBatchEnded(upTo);
         });
@@ -353,6 +356,7 @@ final class PartitionScan {
         }
         if (listing && retries < MAX_RETRIES && participants.stream().anyMatch(each -> each.page == null)) {
             retries++;
+            repeatedPage = true;
             feed.host().loop().schedule(RETRY_NANOS, this::start);
             return;
         }

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -302,6 +303,27 @@ final class Clients {
                     machines,
                     written ->
                             retryUntilSuccess("probe", () -> quorum(key, Action.get()), machines, read -> left[0]--));
+        }
+        return () -> left[0];
+    }
+
+    /**
+     * Writes every key at quorum with the context of a read, which also resolves its siblings.
+     *
+     * @return a supplier of the number of keys that remain
+     */
+    IntSupplier overwrite(List<SimMachine> machines) {
+        int[] left = {keys.size()};
+        for (String key : keys) {
+            retryUntilSuccess("probe", () -> quorum(key, Action.get()), machines, read -> {
+                byte[] context = ((Outcome.Read) Objects.requireNonNull(read.outcome)).contextToken();
+                retryUntilSuccess(
+                        "probe",
+                        () -> new SimOperation.Request(
+                                key, Action.put("v" + values++), ConsistencyLevel.QUORUM, context, 0),
+                        machines,
+                        _ -> left[0]--);
+            });
         }
         return () -> left[0];
     }

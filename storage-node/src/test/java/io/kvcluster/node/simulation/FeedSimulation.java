@@ -94,7 +94,7 @@ final class FeedSimulation implements SimExtension {
                 () -> "");
         awaitCachesEqualStore(serving);
         // The watches are now idle and healthy, so their polls wait. A change must still wake them.
-        IntSupplier left = clients.probe(clients.keys(), serving);
+        IntSupplier left = clients.overwrite(serving);
         cluster.await("every key was written again", () -> left.getAsInt() == 0, clients::lastFailure);
         awaitCachesEqualStore(serving);
         watchers.forEach(SimWatcher::close);

@@ -92,6 +92,29 @@ class WatchBehaviorTest {
         assertThat(watch.error()).isNotNull().returns(Reason.NOT_ENOUGH_REPLICAS, Outcome.NotApplied::reason);
     }
 
+    /** The repeated page ends earlier than its first attempt, so a key that was already sent is on the following page. */
+    @Test
+    void aKeyThatIsDeletedWhileAPageIsRepeatedLeavesTheCache() {
+        WatchScript cluster = new WatchScript(WatchScript.settings(1 << 20, FeedSettings.DEFAULT.memoryBytes(), 500));
+        List<Key> keys = cluster.keys(5);
+        Key sent = keys.get(3);
+        SimMachine reporter = cluster.replicas.get(1);
+        cluster.put(sent, "listed");
+        cluster.store(keys.get(4), cluster.record("late"), List.of(reporter));
+        WatchProbe watch = cluster.list(WatchScript.PREFIX);
+        watch.pause();
+        cluster.runForMillis(500);
+        cluster.script.cut(cluster.observer, List.of(reporter));
+        watch.readOneChange();
+        assertThat(watch.cache()).containsOnlyKeys(sent);
+
+        keys.subList(0, 3).forEach(earlier -> cluster.put(earlier, "fills the first page"));
+        cluster.delete(sent);
+        watch.unpause();
+
+        assertThat(watch.awaitSynced()).doesNotContainKey(sent);
+    }
+
     // --- stalls and slow clients
 
     @Test
