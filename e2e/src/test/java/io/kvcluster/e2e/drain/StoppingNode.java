@@ -74,9 +74,10 @@ final class StoppingNode implements AutoCloseable {
                         (_, done) -> done.accept(new KeyFinder.Result.Refused(
                                 new Outcome.NotApplied(Reason.NO_RING, true, "no keys to find"))),
                         (_, sink) -> {
-   sink.fail(new Outcome.NotApplied(Reason.NO_RING, true, "no keys to watch"));
-   return KeyWatcher.Subscription.ENDED;
-  }, new NoRing(),
+                            sink.fail(new Outcome.NotApplied(Reason.NO_RING, true, "no keys to watch"));
+                            return KeyWatcher.Subscription.ENDED;
+                        },
+                        new NoRing(),
                         () -> new HealthView.Health(NodeStatus.Phase.SERVING, ""),
                         _ -> new MetricsView.Page("text/plain", new byte[0])),
                 new NoRepair(),

@@ -1,6 +1,5 @@
 package io.kvcluster.node.feed.journal;
 
-import org.jspecify.annotations.Nullable;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.proto.feed.ChangesRequest;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One {@link ChangesRequest}. Each loop with a requested partition has a {@link LoopPoll}. When one of them wakes, all read
