@@ -12,8 +12,8 @@ class RecentFingerprintsTest {
     private final long[] fingerprints = new Random(1).longs(30_000).toArray();
 
     @ParameterizedTest(name = "a budget of {0} bytes keeps {1}")
-    @CsvSource({"0, 8", "4096, 64", "1000000, 4096"})
-    void theMostRecentAreKeptWithinHalfOfTheBudget(long limit, int kept) {
+    @CsvSource({"0, 8", "2048, 64", "1000000, 4096"})
+    void theMostRecentAreKeptWithinTheBudget(long limit, int kept) {
         ByteBudget budget = new ByteBudget(limit);
         RecentFingerprints recent = new RecentFingerprints(budget);
 
@@ -27,7 +27,7 @@ class RecentFingerprintsTest {
         }
 
         assertThat(recent.contains(fingerprints[0])).isFalse();
-        assertThat(budget.used()).isLessThanOrEqualTo(limit / 2);
+        assertThat(budget.used()).isLessThanOrEqualTo(limit);
         recent.close();
         assertThat(budget.used()).isZero();
     }

@@ -170,10 +170,11 @@ class HandshakeTest {
 
     @Test
     void protocolsWithoutCommonVersionAreRefused() {
-        assertThat(handshakeResult(hello().setProtocolMin(9).setProtocolMax(10)))
-                .contains("x supports 9..10", "1..8");
+        assertThat(handshakeResult(hello().setProtocolMin(10).setProtocolMax(11)))
+                .contains("x supports 10..11", "1..9");
         assertThat(handshakeResult(hello().setProtocolMin(0).setProtocolMax(0))).contains("no common protocol version");
-        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(9))).isEqualTo("welcome");
+        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(10)))
+                .isEqualTo("welcome");
     }
 
     @Test

@@ -199,7 +199,8 @@ class RequestTableTest {
             if (kind != BodyCase.BODY_NOT_SET && kind != BodyCase.RING_UPDATE) {
                 assertThat(kind.getNumber() % 2 == 0)
                         .as("%s", kind)
-                        .isEqualTo(kind.name().endsWith("_ANSWER"));
+                        .isEqualTo(
+                                kind.name().endsWith("_ANSWER") || kind.name().endsWith("_RESPONSE"));
             }
         }
     }

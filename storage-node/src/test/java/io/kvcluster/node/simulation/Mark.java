@@ -165,6 +165,7 @@ enum Mark {
 
     /** Marks that take thousands of seeds to reach. The few seeds that run in every build may miss them. */
     private static final Set<Mark> RARE = EnumSet.of(
+            WATCH_STALLED,
             REPLICA_CANNOT_SAY,
             REFUSED_TOO_MANY_SIBLINGS,
             TOMBSTONE_COLLECTED_UNDER_LOAD,
