@@ -316,7 +316,10 @@ final class Clients {
         int[] left = {keys.size()};
         for (String key : keys) {
             retryUntilSuccess("probe", () -> quorum(key, Action.get()), machines, read -> {
-                byte[] context = ((Outcome.Read) Objects.requireNonNull(read.outcome)).contextToken();
+                // The context would remove the earlier elements of a set.
+                byte[] context = KeyKind.of(key) == KeyKind.SET
+                        ? NO_CONTEXT
+                        : ((Outcome.Read) Objects.requireNonNull(read.outcome)).contextToken();
                 retryUntilSuccess(
                         "probe",
                         () -> new SimOperation.Request(
