@@ -308,7 +308,7 @@ final class Clients {
     }
 
     /**
-     * Writes every key at quorum with the context of a read, which also resolves its siblings.
+     * Writes every key at quorum with the context of a read where that resolves its siblings.
      *
      * @return a supplier of the number of keys that remain
      */
@@ -316,8 +316,8 @@ final class Clients {
         int[] left = {keys.size()};
         for (String key : keys) {
             retryUntilSuccess("probe", () -> quorum(key, Action.get()), machines, read -> {
-                // The context would remove the earlier elements of a set.
-                byte[] context = KeyKind.of(key) == KeyKind.SET
+                // A context would remove the earlier elements of a set, and that of a deleted key can become invalid.
+                byte[] context = KeyKind.of(key) == KeyKind.SET || read.found().isEmpty()
                         ? NO_CONTEXT
                         : ((Outcome.Read) Objects.requireNonNull(read.outcome)).contextToken();
                 retryUntilSuccess(
