@@ -68,7 +68,7 @@ final class Discovery {
     void onRingEpoch(long ringEpoch) {
         if (ringEpoch > nodes.topology().epoch()) {
             refreshRequested = true;
-            refresh(nodes.chooseAny(Set.of()));
+            refresh(nodes.chooseAny(nodesToSkip()));
         }
     }
 

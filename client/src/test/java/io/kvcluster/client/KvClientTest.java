@@ -48,6 +48,25 @@ class KvClientTest {
         assertThat(client.get(bytes("k"), QUORUM)).isEqualTo(NOT_FOUND);
     }
 
+    /** A node's report of its own address is ignored, so the client must not ask the same node every time. */
+    @Test
+    void repeatedRefreshesFindTheNewAddressOfAnyMember() {
+        for (int node = 0; node < 3; node++) {
+            try (KvClient fresh = cluster.client()) {
+                await().until(() -> fresh.addresses().size() == 3 && fresh.awaitConnected(Duration.ZERO));
+                String original = cluster.address(node);
+                cluster.relocate(node, "elsewhere");
+                Address relocated = cluster.seed(node);
+
+                await().until(() -> {
+                    fresh.onRingEpoch(cluster.ring().epoch() + 1);
+                    return fresh.addresses().containsValue(relocated);
+                });
+                cluster.relocate(node, original);
+            }
+        }
+    }
+
     @Test
     void keysGoToTheirPrimary() {
         awaitConnected();
