@@ -1,8 +1,6 @@
 package io.kvcluster.client;
 
 import com.google.protobuf.ByteString;
-import java.time.Instant;
-import java.util.Optional;
 
 /** An event of a {@link Watch}. Events may repeat, and there is no order between keys. */
 public sealed interface WatchEvent {
@@ -12,29 +10,9 @@ public sealed interface WatchEvent {
      * @param reading the result of a linearizable read; its outcome is {@link GetOutcome.Found} with an empty {@link
      *     ServedBy}
      */
-    record Put(ByteString key, Reading reading) implements WatchEvent {
+    record Put(ByteString key, Reading reading) implements WatchEvent, KeyReading {
         public Put {
             reading.requireFound();
-        }
-
-        /** Returns the value with its version, context and siblings. */
-        public GetOutcome.Found found() {
-            return reading.requireFound();
-        }
-
-        /** Returns the value, which is empty with {@link WatchOptions#withoutValues}. */
-        public ByteString value() {
-            return found().value();
-        }
-
-        /** Returns the version, for use in a {@link Condition.Version}. */
-        public long version() {
-            return found().version();
-        }
-
-        /** Returns the expiry time by the cluster's clock, or empty if the value never expires. */
-        public Optional<Instant> expiresAt() {
-            return reading.expiresAt();
         }
     }
 
