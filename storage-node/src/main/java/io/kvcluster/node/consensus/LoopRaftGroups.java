@@ -411,14 +411,12 @@ final class LoopRaftGroups implements GroupRecovery.Host {
 
     /** False while the log is still being loaded, and if this replica has lost entries: an acknowledged write may be missing then. */
     void whenShown(int partition, Consumer<Boolean> then) {
-        applyNewRing();
+        boolean whole = hasWholeLog(partition);
         Hosted hosted = groups.get(partition);
-        if (hosted == null) {
-            then.accept(!recovery.isOpening(partition));
-        } else if (!hosted.replica().isComplete()) {
-            then.accept(false);
-        } else {
+        if (whole && hosted != null) {
             hosted.replica().whenStored(then);
+        } else {
+            then.accept(whole);
         }
     }
 
