@@ -94,6 +94,11 @@ public enum PlantedFault {
                     "coordinator.RecordReader",
                     "coordinator.readRecord(get, RecordRead.including(local, finished));",
                     "done.accept(new ReadRecord(local == null ? KeyRecord.EMPTY : local, 0, node.rings().current().recoveryEpoch()));")),
+    DELIVER_UNCOMMITTED_ENTRY(
+            patch(
+                    "coordinator.RecordReader",
+                    "RecordMeta visible =",
+                    "var entries = new java.util.HashMap<Key, RecordMeta>(); replica.feed().forEachUnapplied(entries::put); RecordMeta last = entries.get(key); if (last != null) { done.accept(new ReadRecord(new KeyRecord(KeyRecord.EMPTY.ownership(), List.of(io.kvcluster.node.version.Sibling.value(last.greatest().orElseThrow(), new byte[0])), last.context()), 0, ring.recoveryEpoch())); return; } RecordMeta visible =")),
     READ_WITHOUT_REPORTER(patch(
                     "feed.KeyReads",
                     "reporter == null ? anyReplica(partition) : reporter.storeId();",
@@ -133,6 +138,8 @@ public enum PlantedFault {
                     "cursor.confirmedRound == current);",
                     "false); if (++responses > partition.replicas.size() / 2) return true;")
             .and(patch("feed.Rounds", "ListingQuorum quorum =", "int responses = 0; ListingQuorum quorum ="))),
+    COMPLETE_ROUND_WITH_UNCONFIRMED_LEADER(
+            patch("feed.journal.LoopPoll", "confirmLeadership(slot);", "confirmedLeaders.set(slot);")),
     SCAN_OMITS_UNSTORED_ENTRIES(patch("feed.journal.ScanPage", "(row.inRaftLog() ||", "(!row.inRaftLog() &&")),
     SCAN_OMITS_ENTRIES_BELOW_FLOOR(patch("feed.journal.ScanPage", "(row.inRaftLog() ||", "(")),
     TAKE_POSITION_AFTER_SCAN(patch(

@@ -26,6 +26,10 @@ class FeedFaultsTest {
                         FeedRulesTest::aWeakWriteThatAPromotionDiscardsIsNotDelivered,
                         VALUES),
                 fault(
+                        PlantedFault.DELIVER_UNCOMMITTED_ENTRY,
+                        FeedRulesTest::aRaftEntryThatNeverCommitsIsNotDelivered,
+                        VALUES),
+                fault(
                         PlantedFault.READ_WITHOUT_REPORTER,
                         FeedRulesTest::aWriteThatOnlyItsReporterHoldsIsDelivered,
                         CACHE),
@@ -68,6 +72,10 @@ class FeedFaultsTest {
                 fault(
                         PlantedFault.COMPLETE_ROUND_WITHOUT_LEADER,
                         FeedRulesTest::followersDoNotCompleteARoundAtWriteQuorumOne,
+                        CACHE_AT_SYNCED),
+                fault(
+                        PlantedFault.COMPLETE_ROUND_WITH_UNCONFIRMED_LEADER,
+                        FeedRulesTest::aDeposedLeaderDoesNotCompleteARound,
                         CACHE_AT_SYNCED),
                 fault(
                         PlantedFault.SCAN_OMITS_UNSTORED_ENTRIES,

@@ -9,6 +9,7 @@ import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.WatchEvent;
+import io.kvcluster.node.feed.FeedSettings;
 import io.kvcluster.node.feed.journal.ScanPages;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.version.KeyRecord;
@@ -48,6 +49,28 @@ class FeedRulesTest {
         assertThat(cluster.script.get(separated, cluster.key, ConsistencyLevel.ALL))
                 .containsExactly("committed");
         assertThat(watch.values()).as(VALUES).containsExactly("committed");
+    }
+
+    @Test
+    void aRaftEntryThatNeverCommitsIsNotDelivered() {
+        WatchScript cluster = new WatchScript();
+        KeyRange range = KeyRange.of(cluster.key);
+        SimMachine leader = cluster.useSingleLeader(2);
+        String token = cluster.token(range);
+
+        cluster.separate(leader);
+        assertThat(cluster.script.put(leader, cluster.key, "uncommitted", ConsistencyLevel.QUORUM))
+                .isInstanceOf(Outcome.Unknown.class);
+        WatchProbe watch = cluster.resume(range, token);
+        cluster.runForMillis(5_000);
+        cluster.script.heal();
+        cluster.runForMillis(5_000);
+
+        assertThat(cluster.script.get(
+                        cluster.script.leader(WatchScript.PARTITION), cluster.key, ConsistencyLevel.QUORUM))
+                .isEmpty();
+        assertThat(watch.isSynced()).isTrue();
+        assertThat(watch.values()).as(VALUES).isEmpty();
     }
 
     @Test
@@ -231,6 +254,35 @@ class FeedRulesTest {
         cluster.separate(leader);
 
         cluster.put(leader, cluster.key, "acknowledged", ConsistencyLevel.QUORUM);
+
+        assertSyncedWithKey(cluster, resumeSlowly(cluster, range, token));
+    }
+
+    /** With three replicas, a majority includes a holder of every write of a new leader, so this script needs five. */
+    @Test
+    void aDeposedLeaderDoesNotCompleteARound() {
+        WatchScript cluster = new WatchScript(FeedSettings.DEFAULT, 5);
+        KeyRange range = KeyRange.of(cluster.key);
+        SimMachine deposed = cluster.useSingleLeader(2);
+        String token = cluster.token(range);
+        List<SimMachine> others = cluster.otherReplicas(deposed);
+
+        deposed.pause();
+        cluster.separate(deposed);
+        cluster.script.await(
+                "another replica leads", () -> others.stream().anyMatch(each -> each.leads(WatchScript.PARTITION)));
+        cluster.runForMillis(300);
+        SimMachine leader = others.stream()
+                .filter(each -> each.leads(WatchScript.PARTITION))
+                .findFirst()
+                .orElseThrow();
+        List<SimMachine> behind =
+                others.stream().filter(each -> each != leader).skip(1).toList();
+        cluster.script.cut(leader, behind);
+        cluster.put(leader, cluster.key, "acknowledged", ConsistencyLevel.QUORUM);
+        deposed.resume();
+        cluster.runForMillis(100); // its link to the observer recovers
+        assertThat(deposed.leads(WatchScript.PARTITION)).isTrue();
 
         assertSyncedWithKey(cluster, resumeSlowly(cluster, range, token));
     }

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A scripted cluster for watches: three replicas of one partition, and an observer that holds no replica of it. Watches run
+ * A scripted cluster for watches: the replicas of one partition, and an observer that holds no replica of it. Watches run
  * on the observer, so a script controls the feed's links separately from those between the replicas.
  */
 final class WatchScript {
@@ -51,11 +51,17 @@ final class WatchScript {
         this(FeedSettings.DEFAULT);
     }
 
-    /** Anti-entropy repair runs only on request, so it cannot hide a missed change. */
     WatchScript(FeedSettings settings) {
+        this(settings, 3);
+    }
+
+    /** Anti-entropy repair runs only on request, so it cannot hide a missed change. */
+    WatchScript(FeedSettings settings, int factor) {
+        int majority = factor / 2 + 1;
         SimPlan.RepairPlan repair =
                 new SimPlan.RepairPlan(SimPlan.RepairPlan.LONG_INTERVAL_MILLIS, COVER_LAG_MILLIS, 3 * 3_600_000, 100);
-        script = new MoveScript(4, 3, 2, 2, repair, MoveFault.NONE, NodeSetup.DEFAULT.with(settings));
+        script = new MoveScript(
+                factor + 1, factor, majority, majority, repair, MoveFault.NONE, NodeSetup.DEFAULT.with(settings));
         script.awaitSettled();
         script.await(
                 "all nodes are linked",
@@ -207,7 +213,7 @@ final class WatchScript {
         replicas.forEach(machine -> script.awaitStored(machine, gone, false));
     }
 
-    /** Cuts a replica off from the other two. The observer still reaches it. */
+    /** Cuts a replica off from the others. The observer still reaches it. */
     void separate(SimMachine replica) {
         script.cut(replica, otherReplicas(replica));
     }
