@@ -22,7 +22,7 @@ public interface KeyWatcher {
 
         void accept(WatchEvent event);
 
-        /** Ends the watch. No call follows. */
+        /** Ends the watch. No call follows. INVALID_PARAMETER concerns the token, and its message is only the cause. */
         void fail(Outcome.NotApplied error);
     }
 

@@ -20,8 +20,6 @@ final class Watch implements FeedConsumer, KeyWatcher.Subscription {
     /** Keeps a list that fails repeatedly from occupying the loop. */
     private static final long RELIST_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private static final int SHOWN_TOKEN_CHARACTERS = 24;
-
     private final Watches owner;
     private final LoopFeeds host;
     private final KeyWatcher.Query query;
@@ -61,19 +59,8 @@ final class Watch implements FeedConsumer, KeyWatcher.Subscription {
             case WatchTokens.Decoded.Gone(String why) -> onHistoryGone(why);
             case WatchTokens.Decoded.FromNewerRing _ ->
                 fail(Reason.WRONG_EPOCH, true, "this node has not received the ring of the latest forced recovery yet");
-            case WatchTokens.Decoded.Invalid(String why) ->
-                fail(
-                        Reason.INVALID_PARAMETER,
-                        false,
-                        "resume is \"" + shownToken()
-                                + "\", but must be a token from a watch on the same key or prefix: " + why);
+            case WatchTokens.Decoded.Invalid(String why) -> fail(Reason.INVALID_PARAMETER, false, why);
         }
-    }
-
-    private String shownToken() {
-        String token = query.resume();
-        String shown = token.substring(0, Math.min(token.length(), SHOWN_TOKEN_CHARACTERS));
-        return shown.replaceAll("[^\\x20-\\x7e]", "?") + (shown.length() < token.length() ? "..." : "");
     }
 
     private void open(Ring ring, FeedStart start) {

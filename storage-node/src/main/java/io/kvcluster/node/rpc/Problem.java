@@ -68,6 +68,21 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
         return new Problem(refused.reason(), Effect.NONE, refused.retryable(), refused.message(), details);
     }
 
+    /**
+     * The error that kept a watch from starting.
+     *
+     * @param tokenField the parameter or header that carried the resume token
+     */
+    public static Problem ofWatch(Outcome.NotApplied error, String tokenField, String token) {
+        if (error.reason() != Reason.INVALID_PARAMETER) {
+            return of(error);
+        }
+        String rule = "a token from a watch on the same key or prefix";
+        String message = tokenField + " is '" + InvalidRequest.shorten(token) + "', but must be " + rule + ": "
+                + error.message();
+        return of(new InvalidRequest(error.reason(), tokenField, token, rule, message));
+    }
+
     public static Problem of(Outcome.Unknown unknown, boolean write) {
         if (!write) {
             return new Problem(unknown.reason(), Effect.READ_INCOMPLETE, true, unknown.message(), Map.of());

@@ -68,7 +68,7 @@ class WatchResumeTest {
                     cluster.open(WatchScript.PREFIX, list, token).awaitError();
             assertThat(error.reason()).isEqualTo(Reason.INVALID_PARAMETER);
             assertThat(error.retryable()).isFalse();
-            assertThat(error.message()).startsWith("resume is ").endsWith(cause);
+            assertThat(error.message()).endsWith(cause);
         }
         assertThat(cluster.report(cluster.observer).watches()).isZero();
     }

@@ -23,6 +23,7 @@ final class GrpcWatch {
     /** The size of the events that gRPC may still be buffering. */
     private long transportBytes;
 
+    private String resume = "";
     private boolean ended;
 
     GrpcWatch(
@@ -42,6 +43,7 @@ final class GrpcWatch {
         client.setOnReadyHandler(this::flush);
         client.setOnCancelHandler(this::onCallClosed);
         client.setOnCloseHandler(this::onCallClosed);
+        resume = query.resume();
         buffer.subscribe(watcher, query);
     }
 
@@ -64,7 +66,7 @@ final class GrpcWatch {
             ended = true;
             sendBatch();
             buffer.close();
-            client.onError(GrpcProblems.exception(Problem.of(error)));
+            client.onError(GrpcProblems.exception(Problem.ofWatch(error, "resume", resume)));
         } else if (client.isReady()) {
             releaseSent();
             sendBatch();

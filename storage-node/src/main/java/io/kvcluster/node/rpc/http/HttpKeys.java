@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.ValuePageRead;
@@ -40,7 +41,8 @@ final class HttpKeys {
         HttpQuery.Parameters query = call.query().read(PARAMETERS);
         call.body().requireAbsent("GET");
         Optional<Key> after = query.raw(AFTER).map(encoded -> HttpParameters.keyInUrl(AFTER, encoded, true, query));
-        int limit = RequestRules.keysPerPage(LIMIT, query.text(LIMIT).isEmpty() ? 0 : number(LIMIT, query));
+        int limit = RequestRules.keysPerPage(
+                LIMIT, query.text(LIMIT).isEmpty() ? 0 : number(LIMIT, query, "1.." + Limits.KEYS_PER_PAGE));
         long deadline = HttpParameters.deadlineNanos(query, call.arrivedNanos());
         boolean values = HttpParameters.flag(query, VALUES, false);
         if (query.raw(PARTITION).isEmpty()) {
@@ -60,8 +62,8 @@ final class HttpKeys {
                         Reason.INVALID_PARAMETER, parameter, given, "omitted when partition is set");
             });
         }
-        KeyLister.Query request =
-                new KeyLister.Query(RequestRules.partition(PARTITION, number(PARTITION, query)), after, limit);
+        KeyLister.Query request = new KeyLister.Query(
+                RequestRules.partition(PARTITION, number(PARTITION, query, "a non-negative integer")), after, limit);
         return switch (operations.list(keys, request, deadline)) {
             case KeyLister.Result.Page page -> page(request.partition(), page);
             case KeyLister.Result.Refused refused -> HttpProblems.toResponse(Problem.of(refused.error()));
@@ -123,10 +125,10 @@ final class HttpKeys {
         return HttpReply.json(200, HttpJson.write(json));
     }
 
-    private static long number(String name, HttpQuery.Parameters query) {
+    private static long number(String name, HttpQuery.Parameters query, String rule) {
         String text = query.text(name).orElse("");
         if (!text.matches("[0-9]{1,10}")) {
-            throw HttpParameters.refusal(Reason.INVALID_PARAMETER, name, text, "a non-negative integer");
+            throw HttpParameters.refusal(Reason.INVALID_PARAMETER, name, text, rule);
         }
         return Long.parseLong(text);
     }

@@ -35,15 +35,14 @@ final class HttpWatch {
         HttpQuery.Parameters query = call.query().read(PARAMETERS);
         call.body().requireAbsent("GET");
         String _ = call.requestId();
-        String resume = call.header(LAST_EVENT_ID)
-                .filter(id -> !id.isEmpty())
-                .or(() -> query.text(RESUME))
-                .orElse("");
+        Optional<String> lastEventId = call.header(LAST_EVENT_ID).filter(id -> !id.isEmpty());
+        String resume = lastEventId.or(() -> query.text(RESUME)).orElse("");
+        String resumeField = lastEventId.isPresent() ? LAST_EVENT_ID : RESUME;
         KeyWatcher.Query request = new KeyWatcher.Query(range(query), HttpParameters.flag(query, LIST, false), resume);
         WatchStream stream =
                 new WatchStream(call.memory().client(), HttpParameters.flag(query, VALUES, true), operations);
         return stream.open(watcher, request)
-                .map(error -> HttpProblems.toResponse(Problem.of(error)))
+                .map(error -> HttpProblems.toResponse(Problem.ofWatch(error, resumeField, resume)))
                 .orElseGet(() -> eventStream(new byte[0], stream));
     }
 

@@ -1007,6 +1007,15 @@ class HttpBadInputTest {
                 "1..1000");
         bad(
                 table,
+                "page size that is no number",
+                "GET /keys?limit=abc",
+                400,
+                Reason.INVALID_PARAMETER,
+                "limit",
+                "'abc'",
+                "1..1000");
+        bad(
+                table,
                 "page after an empty key",
                 "GET /keys?partition=0&after=",
                 400,

@@ -2,6 +2,7 @@ package io.kvcluster.node.rpc.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.Outcome;
@@ -137,6 +138,21 @@ class HttpWatchTest {
             assertThat(response.status()).as(each.getKey()).isEqualTo(400);
             assertThat(response.json().get("field").textValue()).isEqualTo(each.getValue());
         }
+    }
+
+    @Test
+    void anInvalidTokenIsNamedAsTheClientSentIt() throws Exception {
+        node.watcher.onOpen(
+                sink -> sink.fail(new Outcome.NotApplied(Reason.INVALID_PARAMETER, false, "it is truncated")));
+
+        JsonNode parameter = request("GET /watch?key=a&resume=bad HTTP/1.1").json();
+        JsonNode header = request(WATCH + "\r\nLast-Event-ID: worse").json();
+
+        assertThat(parameter.get("field").textValue()).isEqualTo("resume");
+        assertThat(parameter.get("value").textValue()).isEqualTo("bad");
+        assertThat(header.get("detail").textValue())
+                .isEqualTo(
+                        "Last-Event-ID is 'worse', but must be a token from a watch on the same key or prefix: it is truncated");
     }
 
     @Test
