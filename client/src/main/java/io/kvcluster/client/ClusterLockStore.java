@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,10 +38,15 @@ final class ClusterLockStore implements LockStore {
         this.ttl = lock.ttl();
     }
 
-    static LockOutcome acquire(KvClient client, ClientContext engine, ByteString key, LockOptions options) {
+    static LockOutcome acquire(
+            KvClient client,
+            ClientContext engine,
+            ByteString key,
+            LockOptions options,
+            Consumer<LockOutcome.Failed> onError) {
         ClusterLockStore store = new ClusterLockStore(client, engine, key, options);
         try {
-            return switch (new LockAcquisition(store, options).run()) {
+            return switch (new LockAcquisition(store, options, onError).run()) {
                 case LockAcquisition.Result.Held(Lease lease) -> new LockOutcome.Acquired(new KvLock(lease));
                 case LockAcquisition.Result.NotHeld(LockOutcome outcome) -> outcome;
             };

@@ -290,7 +290,16 @@ public final class KvClient implements AutoCloseable {
      * lock before this client, or it blocks others until its lease expires.
      */
     public LockOutcome lock(ByteString name, LockOptions options) {
-        return ClusterLockStore.acquire(this, engine, name, options);
+        return lock(name, options, _ -> {});
+    }
+
+    /**
+     * Like {@link #lock(ByteString, LockOptions)}, and reports the errors that keep it waiting, such as full disks.
+     *
+     * @param onError called on this thread, once for each reason, when attempts have failed for 2 s
+     */
+    public LockOutcome lock(ByteString name, LockOptions options, Consumer<LockOutcome.Failed> onError) {
+        return ClusterLockStore.acquire(this, engine, name, options, onError);
     }
 
     /** Returns the newest known ring, or empty if the client has not received one yet. Does not block. */

@@ -2,6 +2,7 @@ package io.kvcluster.client;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -46,6 +47,11 @@ public final class KvLock implements AutoCloseable {
      */
     public CompletableFuture<String> lost() {
         return lease.lost().copy();
+    }
+
+    /** Returns a description of the error while renewals are failing, and empty otherwise. */
+    public Optional<String> renewalError() {
+        return lease.renewalError();
     }
 
     /**

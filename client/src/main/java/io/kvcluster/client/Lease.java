@@ -3,6 +3,7 @@ package io.kvcluster.client;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lease of an acquired lock. One thread runs {@link #keepAlive}; the other methods are thread-safe.
@@ -21,6 +22,9 @@ final class Lease {
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final AtomicBoolean released = new AtomicBoolean();
     private volatile long version;
+
+    /** The error of the latest renewal attempt; null if it succeeded. */
+    private volatile @Nullable String renewalError;
     /** Guarded by this. */
     private long deadlineNanos;
     /** Guarded by this. */
@@ -41,6 +45,10 @@ final class Lease {
 
     CompletableFuture<String> lost() {
         return lost;
+    }
+
+    Optional<String> renewalError() {
+        return Optional.ofNullable(renewalError);
     }
 
     synchronized long remainingNanos() {
@@ -84,7 +92,7 @@ final class Lease {
     private Optional<String> renew() throws InterruptedException {
         // Any attempt of this renewal may be the one that was applied, so the earliest send time is the safe one.
         long firstSentNanos = store.nanoTime();
-        String problem = "this process was paused";
+
         for (int failures = 1; remainingNanos() > 0; failures++) {
             long sentNanos = store.nanoTime();
             switch (store.put(version, timeoutNanos())) {
@@ -97,10 +105,10 @@ final class Lease {
                     if (refused.reason().equals(ClientReason.CLIENT_CLOSED.name())) {
                         return Optional.of("the client was closed");
                     }
-                    problem = describe(refused.reason(), refused.message());
+                    renewalError = describe(refused.reason(), refused.message());
                 }
                 case ConditionalOutcome.Ended(WriteOutcome.Unknown(String reason, String message)) ->
-                    problem = describe(reason, message);
+                    renewalError = describe(reason, message);
                 case ConditionalOutcome.Mismatch(long current) -> {
                     switch (current == 0 ? new LockStore.Owner.NotSelf() : store.owner(timeoutNanos())) {
                         case LockStore.Owner.Self(long renewed) -> {
@@ -112,13 +120,14 @@ final class Lease {
                             return Optional.of("the lock's key was deleted or overwritten");
                         }
                         case LockStore.Owner.Unknown(String reason, String message) ->
-                            problem = describe(reason, message);
+                            renewalError = describe(reason, message);
                     }
                 }
             }
             store.sleep(Math.min(LeaseTimes.backoffNanos(failures), remainingNanos()));
         }
-        return Optional.of("the lease was not renewed in time: " + problem);
+        return Optional.of(
+                "the lease was not renewed in time: " + renewalError().orElse("this process was paused"));
     }
 
     private long timeoutNanos() {
@@ -131,6 +140,7 @@ final class Lease {
             return false;
         }
         deadlineNanos = sentNanos + times.validityNanos();
+        renewalError = null;
         return true;
     }
 

@@ -2,8 +2,11 @@ package io.kvcluster.client;
 
 import io.kvcluster.proto.kv.Reason;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Acquires a lock by creating its key.
@@ -16,15 +19,20 @@ final class LockAcquisition {
     /** Transient errors are retried for this long even if the maximum wait is shorter. */
     private static final long MIN_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Errors that end sooner, such as those during an election, are not reported. */
+    private static final long REPORT_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final LockStore store;
+    private final Consumer<LockOutcome.Failed> onError;
     private final LeaseTimes times;
     private final long maxWaitNanos;
     private final long startNanos;
     /** Whether the key has, or may later have, this contender's value. */
     private boolean mayHaveWritten;
 
-    LockAcquisition(LockStore store, LockOptions options) {
+    LockAcquisition(LockStore store, LockOptions options, Consumer<LockOutcome.Failed> onError) {
         this.store = store;
+        this.onError = onError;
         this.times = new LeaseTimes(options.validity().toNanos());
         this.maxWaitNanos = options.maxWait().map(Duration::toNanos).orElse(Long.MAX_VALUE);
         this.startNanos = store.nanoTime();
@@ -54,6 +62,8 @@ final class LockAcquisition {
 
     private Result acquire() throws InterruptedException {
         long expected = 0;
+        long failingSinceNanos = 0;
+        Set<String> reportedReasons = new HashSet<>();
         for (int failures = 0; ; ) {
             long sentNanos = store.nanoTime();
             LockOutcome.Failed failure = null;
@@ -95,6 +105,7 @@ final class LockAcquisition {
                                 return new Result.NotHeld(ended.get());
                             }
                             failures = 0;
+                            reportedReasons.clear();
                         }
                     }
                 }
@@ -102,6 +113,11 @@ final class LockAcquisition {
             if (failure != null) {
                 if (elapsedNanos() >= Math.max(maxWaitNanos, MIN_RETRY_NANOS)) {
                     return new Result.NotHeld(failure);
+                }
+                failingSinceNanos = failures == 0 ? sentNanos : failingSinceNanos;
+                if (store.nanoTime() - failingSinceNanos >= REPORT_AFTER_NANOS
+                        && reportedReasons.add(failure.reason())) {
+                    onError.accept(failure);
                 }
                 store.sleep(LeaseTimes.backoffNanos(++failures));
             }

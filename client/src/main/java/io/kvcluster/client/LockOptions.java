@@ -1,6 +1,7 @@
 package io.kvcluster.client;
 
 import com.google.protobuf.ByteString;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -28,16 +29,25 @@ public record LockOptions(Duration ttl, Optional<Duration> maxWait, ByteString h
 
     public LockOptions {
         if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
-            throw new IllegalArgumentException("ttl is " + ttl + ", but a lock's TTL must be between 5 s and 24 h");
+            throw new IllegalArgumentException(
+                    "ttl is " + inSeconds(ttl) + ", but a lock's TTL must be between 5 s and 24 h");
         }
         if (maxWait.isPresent() && (maxWait.get().isNegative() || maxWait.get().compareTo(MAX_WAIT) > 0)) {
             throw new IllegalArgumentException(
-                    "the maximum wait is " + maxWait.get() + ", but must be between 0 and 365 days");
+                    "the maximum wait is " + inSeconds(maxWait.get()) + ", but must be between 0 and 365 days");
         }
         if (holder.size() > MAX_HOLDER_BYTES) {
             throw new IllegalArgumentException(
                     "holder has " + holder.size() + " bytes, but may have at most " + MAX_HOLDER_BYTES);
         }
+    }
+
+    private static String inSeconds(Duration duration) {
+        return BigDecimal.valueOf(duration.getSeconds())
+                        .add(BigDecimal.valueOf(duration.getNano(), 9))
+                        .stripTrailingZeros()
+                        .toPlainString()
+                + " s";
     }
 
     /** Returns options with this TTL, no limit on the wait and an empty holder description. */

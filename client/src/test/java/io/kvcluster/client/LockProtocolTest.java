@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.ScriptedLockStore.Fault;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -19,6 +22,7 @@ class LockProtocolTest {
     private static final long MARGIN = TimeUnit.SECONDS.toNanos(2);
 
     private final ScriptedLockStore store = new ScriptedLockStore();
+    private final List<LockOutcome.Failed> errors = new ArrayList<>();
 
     @Test
     void theDeadlineCountsFromBeforeTheRequest() {
@@ -163,6 +167,24 @@ class LockProtocolTest {
     }
 
     @Test
+    void aRenewalErrorIsVisibleUntilARenewalSucceeds() {
+        Lease lease = acquire();
+        List<Optional<String>> seen = new ArrayList<>();
+        store.script(Fault.NO_LEADER, Fault.NO_LEADER);
+        store.at(3.5, () -> seen.add(lease.renewalError()));
+        store.at(5, () -> seen.add(lease.renewalError()));
+        keepAliveFor30Seconds(lease);
+        assertThat(seen).containsExactly(Optional.of("refused [NO_LEADER]"), Optional.empty());
+    }
+
+    @Test
+    void aLastingErrorIsReportedOnceToAWaiter() {
+        store.script(Fault.NO_LEADER, Fault.NO_LEADER, Fault.NO_LEADER, Fault.NO_LEADER);
+        acquire();
+        assertThat(errors).containsExactly(new LockOutcome.Failed("NO_LEADER", "refused"));
+    }
+
+    @Test
     void aLateResponseDoesNotReviveTheLease() {
         Lease lease = acquire();
         store.script(Fault.NO_LEADER, Fault.NO_LEADER, Fault.PAUSED);
@@ -234,7 +256,8 @@ class LockProtocolTest {
 
     @Test
     void optionsAreValidated() {
-        assertThatThrownBy(() -> LockOptions.of(Duration.ofMillis(4999))).hasMessageContaining("between 5 s and 24 h");
+        assertThatThrownBy(() -> LockOptions.of(Duration.ofMillis(4999)))
+                .hasMessage("ttl is 4.999 s, but a lock's TTL must be between 5 s and 24 h");
         assertThatThrownBy(() -> OPTIONS.withMaxWait(Duration.ofMillis(-1))).hasMessageContaining("maximum wait");
         assertThatThrownBy(() -> OPTIONS.withHolder(ByteString.copyFrom(new byte[4097])))
                 .hasMessageContaining("4097 bytes");
@@ -249,7 +272,7 @@ class LockProtocolTest {
     }
 
     private Lease acquire() {
-        LockAcquisition.Result result = new LockAcquisition(store, OPTIONS).run();
+        LockAcquisition.Result result = new LockAcquisition(store, OPTIONS, errors::add).run();
         assertThat(result).isInstanceOf(LockAcquisition.Result.Held.class);
         Lease lease = ((LockAcquisition.Result.Held) result).lease();
         assertSafe(lease);
@@ -257,7 +280,7 @@ class LockProtocolTest {
     }
 
     private LockOutcome failToAcquire(Duration maxWait) {
-        LockAcquisition.Result result = new LockAcquisition(store, OPTIONS.withMaxWait(maxWait)).run();
+        LockAcquisition.Result result = new LockAcquisition(store, OPTIONS.withMaxWait(maxWait), errors::add).run();
         assertThat(result).isInstanceOf(LockAcquisition.Result.NotHeld.class);
         return ((LockAcquisition.Result.NotHeld) result).outcome();
     }

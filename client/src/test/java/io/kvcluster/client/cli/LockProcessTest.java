@@ -62,7 +62,12 @@ class LockProcessTest {
         assertThat(Kv.run("lock", server, "job", "--ttl=1s", "--", "true").code())
                 .isEqualTo(2);
         assertThat(Kv.run("lock", server, "job").code()).isEqualTo(2);
+        assertThat(Kv.run("lock", server, "", "--", "true").code()).isEqualTo(2);
+
         Kv.run("put", server, "job", "taken");
+        assertThat(Kv.run("lock", server, "job", "--wait=0s", "--", "no-such-command")
+                        .code())
+                .isEqualTo(127);
         assertThat(Kv.run("lock", server, "job", "--wait=0s", "--", "true").code())
                 .isEqualTo(124);
         cluster.kill(0);
@@ -87,7 +92,7 @@ class LockProcessTest {
         List<ProcessHandle> tree = awaitTree();
         cluster.kill(0);
         assertThat(kv.waitFor()).as(this::output).isEqualTo(123);
-        assertThat(output()).contains("lost lock job");
+        assertThat(output()).containsPattern("lost lock job: .*\\[[A-Z_]+]; the command was terminated");
         assertThat(directory.resolve("term")).exists();
         assertThat(tree).noneMatch(LockProcessTest::isRunning);
     }

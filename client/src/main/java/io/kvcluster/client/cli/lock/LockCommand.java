@@ -7,7 +7,10 @@ import io.kvcluster.client.LockOptions;
 import io.kvcluster.client.LockOutcome;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -39,6 +42,7 @@ public final class LockCommand implements Callable<Integer> {
     private static final int CANNOT_RUN = 126;
     private static final int NOT_FOUND = 127;
     private static final int SIGNAL_BASE = 128;
+    private static final int MAX_NAME_BYTES = 4096;
     /** The JDK reports ENOENT only in the exception's message. */
     private static final Pattern NO_SUCH_FILE = Pattern.compile("error[=:] ?2\\b");
 
@@ -81,13 +85,26 @@ public final class LockCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         LockOptions options = new LockOptions(ttl, Optional.ofNullable(maxWait), ByteString.copyFromUtf8(holder));
+        ByteString key = ByteString.copyFromUtf8(name);
+        if (key.isEmpty() || key.size() > MAX_NAME_BYTES) {
+            throw new IllegalArgumentException(
+                    "NAME has " + key.size() + " bytes, but must have 1 to " + MAX_NAME_BYTES);
+        }
+        if (!exists(command.getFirst())) {
+            return fail(
+                    NOT_FOUND, "command '" + command.getFirst() + "' was not found. Usage: kv lock NAME -- COMMAND");
+        }
         try (Signals signals = Signals.intercept();
                 KvClient client = connection.open()) {
             // Without this check, a wrong address would look like a busy lock.
             LockOutcome outcome = client.nodes(connection.timeout())
                             instanceof KvClient.Answer.Failed<?>(String reason, String message)
                     ? new LockOutcome.Failed(reason, message + ". Check --server or $KV_SERVER")
-                    : client.lock(ByteString.copyFromUtf8(name), options);
+                    : client.lock(
+                            key,
+                            options,
+                            error -> report("still trying to acquire lock " + name + ": " + error.message() + " ["
+                                    + error.reason() + "]"));
             Optional<Signals.Signal> signal = signals.stopInterrupting();
             if (signal.isPresent()) {
                 if (outcome instanceof LockOutcome.Acquired(KvLock lock)) {
@@ -102,6 +119,16 @@ public final class LockCommand implements Callable<Integer> {
                     fail(FAILED, "cannot acquire lock " + name + ": " + message + " [" + reason + "]");
             };
         }
+    }
+
+    /** Checked first, so that a typing error does not appear only after a long wait. */
+    private static boolean exists(String program) {
+        String path = System.getenv("PATH");
+        if (program.contains("/")) {
+            return Files.exists(Path.of(program));
+        }
+        return path == null
+                || Arrays.stream(path.split(":", -1)).anyMatch(directory -> Files.exists(Path.of(directory, program)));
     }
 
     private int run(KvLock lock, LockOptions options, Signals signals) {

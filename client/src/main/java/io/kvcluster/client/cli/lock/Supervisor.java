@@ -61,7 +61,7 @@ final class Supervisor {
         CompletableFuture<String> lost = lock.lost();
         var _ = lost.thenRun(events::release);
         if (!timeUntilTermination().isPositive()) {
-            onLoss.accept(lost.getNow("the lease was not renewed in time"));
+            onLoss.accept(causeOfLoss(lost));
             return OptionalInt.empty();
         }
         watchdog.killIn(lock.remaining());
@@ -73,10 +73,16 @@ final class Supervisor {
         if (exitCode.isEmpty()) {
             terminate(tree);
             // Writing to standard error can block, so it comes last.
-            onLoss.accept(lost.getNow("the lease was not renewed in time") + "; the command was terminated");
+            onLoss.accept(causeOfLoss(lost) + "; the command was terminated");
         }
         watchdog.disarm();
         return exitCode;
+    }
+
+    /** The command is terminated while the lease is still valid, so the lock may not have reported a loss yet. */
+    private String causeOfLoss(CompletableFuture<String> lost) {
+        return lost.getNow("the lease was not renewed in time"
+                + lock.renewalError().map(error -> ": " + error).orElse(""));
     }
 
     private Process start(List<String> command) throws StartFailure {
