@@ -206,6 +206,15 @@ public final class Cluster {
                 .until(() -> nodes().stream().allMatch(node -> node.isReady() && node.seesAllUp()));
     }
 
+    /** In single-leader mode. A settled status may not name the leader yet. */
+    public String awaitLeader() {
+        return await(name + ": the status names the leader")
+                .atMost(target.patience())
+                .pollInterval(POLL)
+                .until(() -> status().map(KvClusterStatus::leader), Optional::isPresent)
+                .orElseThrow();
+    }
+
     public void awaitStatus(String what, Predicate<KvClusterStatus> condition) {
         awaitStatus(what, target.patience(), condition);
     }

@@ -2,7 +2,6 @@ package io.kvcluster.e2e.experiments;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.Spec;
@@ -45,7 +44,7 @@ final class CapE2E {
         results.add(measure("strong", any, "level strong"));
         cluster.patchSpec("{\"mode\": \"SingleLeader\", \"quorums\": {\"write\": 2}}");
         cluster.awaitSettled();
-        String leader = cluster.status().map(KvClusterStatus::leader).orElseThrow();
+        String leader = cluster.awaitLeader();
         results.add(measure("quorum", leader, "single leader, write quorum 2"));
 
         ResultFolder folder = new ResultFolder();

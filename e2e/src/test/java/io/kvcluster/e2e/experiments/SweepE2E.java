@@ -110,7 +110,7 @@ final class SweepE2E {
             ConcurrentLinkedQueue<Double> latencies,
             AtomicInteger looks,
             AtomicInteger stale) {
-        String leader = cluster.status().map(KvClusterStatus::leader).orElseThrow();
+        String leader = cluster.awaitLeader();
         List<String> followers = members().stream()
                 .filter(member -> !member.name().equals(leader))
                 .map(MemberStatus::storeId)

@@ -81,7 +81,7 @@ final class MajorityLostE2E {
                         .with("replicationFactor", 2)
                         .with("mode", "SingleLeader")
                         .with("quorums", Map.of("read", 1, "write", 1)));
-        String leader = cluster.status().orElseThrow().leader();
+        String leader = cluster.awaitLeader();
         String store = cluster.storeOf(leader);
         long before = epoch(cluster);
 

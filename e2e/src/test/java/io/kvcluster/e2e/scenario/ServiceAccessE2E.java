@@ -11,7 +11,6 @@ import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.kvcluster.client.cli.KvMain;
-import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.Spec;
@@ -31,7 +30,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -59,10 +57,7 @@ final class ServiceAccessE2E {
                 .with("mode", "SingleLeader")
                 .with("quorums", Map.of("write", 3)));
         cluster.awaitSettled();
-        String leader = await("the status names the leader")
-                .atMost(target.patience())
-                .until(() -> cluster.status().map(KvClusterStatus::leader), Optional::isPresent)
-                .orElseThrow();
+        String leader = cluster.awaitLeader();
         NodeClient follower = cluster.nodes().stream()
                 .filter(node -> !node.name().equals(leader))
                 .findFirst()

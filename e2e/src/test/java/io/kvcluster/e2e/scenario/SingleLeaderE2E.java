@@ -8,7 +8,6 @@ import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
-import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.Spec;
@@ -29,7 +28,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -92,7 +90,7 @@ final class SingleLeaderE2E {
             long end = System.nanoTime() + Duration.ofSeconds(KILLING_SECONDS).toNanos();
             while (System.nanoTime() < end || faults.size() < KILLS) {
                 NodeFaults.sleep(QUIET);
-                FaultInterval kill = nodes.kill(leader(cluster));
+                FaultInterval kill = nodes.kill(cluster.awaitLeader());
                 faults.add(kill);
                 everyKey.add(putEveryKey(client).minusNanos(kill.toNanos()));
                 cluster.awaitSettled();
@@ -119,14 +117,6 @@ final class SingleLeaderE2E {
         cluster.delete();
     }
 
-    private String leader(Cluster cluster) {
-        return await("the status names the leader")
-                .atMost(target.patience())
-                .pollInterval(Cluster.POLL)
-                .until(() -> cluster.status().map(KvClusterStatus::leader), Optional::isPresent)
-                .orElseThrow();
-    }
-
     private void assertFollowersRejectWrites(Cluster cluster) {
         await("all nodes report the same leader")
                 .atMost(target.patience())
@@ -136,8 +126,8 @@ final class SingleLeaderE2E {
                                 .json()
                                 .path("leader")
                                 .asText()
-                                .equals(leader(cluster))));
-        String leader = leader(cluster);
+                                .equals(cluster.awaitLeader())));
+        String leader = cluster.awaitLeader();
         await("the leader accepts a write")
                 .atMost(target.patience())
                 .pollInterval(Cluster.POLL)

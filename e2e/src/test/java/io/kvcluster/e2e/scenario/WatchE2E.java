@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
-import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.testbed.Ability;
@@ -25,7 +24,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -119,7 +117,7 @@ final class WatchE2E {
                 restartEveryPod(cluster);
                 traffic.awaitMore(OPERATIONS_PER_STAGE, target.patience());
 
-                new NodeFaults(target).kill(leader(cluster));
+                new NodeFaults(target).kill(cluster.awaitLeader());
                 traffic.awaitMore(OPERATIONS_PER_STAGE, target.patience());
                 History history = traffic.stop().history();
                 workload.stopWriting();
@@ -147,13 +145,5 @@ final class WatchE2E {
                 .pollInterval(Cluster.POLL)
                 .until(() -> Collections.disjoint(cluster.incarnations().values(), before.values()));
         cluster.awaitSettled();
-    }
-
-    private String leader(Cluster cluster) {
-        return await("the status names the leader")
-                .atMost(target.patience())
-                .pollInterval(Cluster.POLL)
-                .until(() -> cluster.status().map(KvClusterStatus::leader), Optional::isPresent)
-                .orElseThrow();
     }
 }

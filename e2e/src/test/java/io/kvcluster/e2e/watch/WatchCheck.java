@@ -127,6 +127,7 @@ final class WatchCheck {
         Received[] changes;
         target.killNode(node.name());
         try {
+            keys.read("added", "updated", "deleted");
             changes = new Received[] {
                 keys.put("added", "while down"), keys.put("updated", "while down"), keys.delete("deleted")
             };

@@ -3,6 +3,7 @@ package io.kvcluster.e2e.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
@@ -57,6 +58,14 @@ public final class WatchedKeys {
         String key = prefix + name;
         entries.remove(key);
         return new Received.Delete(key, version(client.delete(ByteString.copyFromUtf8(key), QUORUM)));
+    }
+
+    /** Reads are retried, so they let the client find a failed node before a write gets an unknown outcome there. */
+    void read(String... names) {
+        for (String name : names) {
+            assertThat(client.get(ByteString.copyFromUtf8(prefix + name), QUORUM))
+                    .isNotInstanceOf(GetOutcome.Failed.class);
+        }
     }
 
     private static long version(WriteOutcome outcome) {
