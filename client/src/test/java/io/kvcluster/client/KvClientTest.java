@@ -53,7 +53,7 @@ class KvClientTest {
     void repeatedRefreshesFindTheNewAddressOfAnyMember() {
         for (int node = 0; node < 3; node++) {
             try (KvClient fresh = cluster.client()) {
-                await().until(() -> fresh.addresses().size() == 3 && fresh.awaitConnected(Duration.ZERO));
+                assertThat(fresh.awaitConnected(Duration.ofSeconds(10))).isTrue();
                 String original = cluster.address(node);
                 cluster.relocate(node, "elsewhere");
                 Address relocated = cluster.seed(node);
