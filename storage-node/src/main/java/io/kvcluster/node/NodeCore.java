@@ -1,6 +1,7 @@
 package io.kvcluster.node;
 
 import io.kvcluster.node.admin.MoveReport;
+import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.ConsistencyLevel;
@@ -86,8 +87,18 @@ public final class NodeCore {
             Environment environment,
             IndexFactory indexes,
             Transport<PeerFrame> peers,
-            Map<String, ConflictResolver> resolvers) {
-        /** Without custom resolvers. */
+            Map<String, ConflictResolver> resolvers,
+            Optional<Archiver.Target> backup) {
+        /** Without a backup archive. */
+        public Dependencies(
+                Environment environment,
+                IndexFactory indexes,
+                Transport<PeerFrame> peers,
+                Map<String, ConflictResolver> resolvers) {
+            this(environment, indexes, peers, resolvers, Optional.empty());
+        }
+
+        /** Without custom resolvers and a backup archive. */
         public Dependencies(Environment environment, IndexFactory indexes, Transport<PeerFrame> peers) {
             this(environment, indexes, peers, Map.of());
         }
@@ -172,6 +183,7 @@ public final class NodeCore {
     private final NodeRepair repair;
     private final RaftGroups groups;
     private final Watches watches;
+    private final Optional<Archiver> archiver;
     private final RequestTable requests;
 
     /**
@@ -218,6 +230,7 @@ public final class NodeCore {
         repair = components.repair(repairSetup(unlessExcluded), listeners.repair());
         coordination = new Coordination(coordinationSetup(node, world.resolvers()), listeners.operations());
         watches = newWatches(unlessExcluded);
+        archiver = world.backup().map(target -> newArchiver(target, unlessExcluded));
         clients = new ExclusionGate(settings.name(), keeper, coordination, watches);
 
         // 4. The handlers of peer requests.
@@ -323,6 +336,11 @@ public final class NodeCore {
                 () -> Hlc.millis(hlc.current()));
     }
 
+    private Archiver newArchiver(Archiver.Target target, NodeContext node) {
+        return new Archiver(
+                target, environment, node, replicas.size(), watches.recordFeeds(), hlc::current, repair::hold);
+    }
+
     private static JournalService.Groups journalGroups(RaftGroups groups) {
         return new JournalService.Groups() {
             @Override
@@ -420,6 +438,7 @@ public final class NodeCore {
         keeper.listenMembership(ringLoop, listeners.membership());
         addresses.open();
         keeper.open(mounted);
+        archiver.ifPresent(Archiver::start);
         repair.start();
         keeper.listen(ringLoop, ring -> repair.ringAdopted());
         groups.start();
@@ -439,6 +458,7 @@ public final class NodeCore {
     /** Refuses new client commands and closes the peer connections. Thread-safe. */
     public void stopServing() {
         coordination.close();
+        archiver.ifPresent(Archiver::stop);
         watches.close();
         groups.stop();
         repair.stop();

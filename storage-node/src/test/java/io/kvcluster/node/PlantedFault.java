@@ -157,6 +157,15 @@ public enum PlantedFault {
             "otherRecoveryEpoch = recoveryEpoch; if (false) {")),
     TOKEN_SURVIVES_FORCED_RECOVERY(patch("feed.WatchTokens", "body.getRecoveryEpoch() != recoveryEpoch", "false")),
 
+    // --- backup
+    CHAIN_SURVIVES_LOST_HISTORY(patch("feed.PartitionScan", "return watermark > partition.floor() ||", "return")),
+    CHAIN_IGNORES_COLLECTED_TOMBSTONE(patch("feed.KeyReads", "absent && feed.isRecordFeed() &&", "false &&")),
+    RESTORE_WHOLE_CHUNK(patch("backup.RecoveryPoint", "int limit = records;", "int limit = Integer.MAX_VALUE;")),
+    RESTORE_OLD_RECOVERY_POINT(
+            patch("backup.RecoveryPoint", "long earliest = millis - rpo.toMillis();", "long earliest = 0;")),
+    POLL_REPORTS_RELEASE(patch("feed.journal.LoopPoll", "record.ownership() != KeyOwnership.RELEASED", "true")),
+    WATERMARK_IGNORES_HOLD(patch("repair.WatermarkProgress", "Math.min(coveredWithAll(), hold)", "coveredWithAll()")),
+
     // --- reverts of earlier fixes
     MOVE_IGNORES_INCOMPLETE_REPLICA(patch(
             "consensus.RaftReplica",

@@ -13,7 +13,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /** Delivers the changes of a key range to one consumer. It connects the parts that the package description lists. */
 final class Feed {
@@ -31,6 +30,7 @@ final class Feed {
     private final LoopFeeds host;
     private final FeedServices services;
     private final long id;
+    private final FeedScope scope;
     private final FeedRange encodedRange;
     private final FeedStart start;
     private final FeedConsumer consumer;
@@ -48,36 +48,33 @@ final class Feed {
     private boolean closed;
 
     /** @param id unique among the feeds of this node */
-    Feed(LoopFeeds host, long id, Ring ring, KeyRange range, FeedStart start, FeedConsumer consumer) {
+    Feed(LoopFeeds host, long id, Ring ring, FeedScope scope, FeedStart start, FeedConsumer consumer) {
+        this.scope = scope;
         this.host = host;
         this.services = host.services();
         this.id = id;
-        this.encodedRange = FeedMessages.encode(range);
+        this.encodedRange = FeedMessages.encode(scope.range());
         this.start = start;
         this.consumer = consumer;
         this.ring = ring;
         this.recoveryEpoch = ring.recoveryEpoch();
-        this.partitions =
-                partitionsOf(ring, range).mapToObj(PartitionCursor::new).toList();
+        this.partitions = scope.partitions(ring).mapToObj(PartitionCursor::new).toList();
         this.reads = new KeyReads(this);
         this.expiries = new ExpiryTimers(this);
         this.rounds = new Rounds(this, partitions.size());
         this.scans = new ScanScheduler(this);
     }
 
-    private static IntStream partitionsOf(Ring ring, KeyRange range) {
-        return range.isExact() ? IntStream.of(ring.partitionOf(range.prefix())) : IntStream.range(0, ring.partitions());
-    }
-
     /** The heap that a feed of this range takes while it is idle. */
     static long idleBytes(Ring ring, KeyRange range) {
-        long replicas = partitionsOf(ring, range)
+        FeedScope scope = FeedScope.ofWatch(range);
+        long replicas = scope.partitions(ring)
                 .mapToLong(partition -> ring.holders(partition).size())
                 .sum();
         return BASE_BYTES
                 + range.prefix().length
                 + BYTES_PER_MEMBER * Math.min(replicas, ring.members().size())
-                + BYTES_PER_PARTITION * partitionsOf(ring, range).count()
+                + BYTES_PER_PARTITION * scope.partitions(ring).count()
                 + BYTES_PER_REPLICA * replicas;
     }
 
@@ -101,6 +98,7 @@ final class Feed {
         for (PartitionCursor partition : partitions) {
             partition.raiseFloor(cursor.floor());
             partition.requireExpiryScanFrom(cursor.expiriesFromMillis());
+            partition.started = isRecordFeed(); // it has no expiries to find
         }
         for (FeedCursor.MemberCursor saved : cursor.members()) {
             MemberPoller member = members.get(saved.storeId());
@@ -280,6 +278,10 @@ final class Feed {
 
     long id() {
         return id;
+    }
+
+    boolean isRecordFeed() {
+        return scope.isRecordFeed();
     }
 
     FeedRange encodedRange() {

@@ -314,13 +314,21 @@ final class KeyReads {
         long resultFingerprint = fingerprint(stateFingerprint, record.expiredBy(read.decidedMillis()));
         // A key can be absent repeatedly, but no other result recurs after a later one.
         boolean absent = record.siblings().isEmpty();
+        if (absent && feed.isRecordFeed() && state.served.stream().anyMatch(KeyReads::isStoredChange)) {
+            // Must: the reported state was collected before it was read, and the consumer may keep an older value.
+            feed.fail(FeedConsumer.Failure.HISTORY_GONE);
+            release(bytes);
+            return;
+        }
         Runnable delivered = () -> {
             if (!feed.isClosed()) {
                 if (!absent) {
                     recent.add(stateFingerprint);
                     recent.add(resultFingerprint);
                 }
-                feed.expiries().onDelivered(state.key, record.firstExpiryFrom(read.decidedMillis() + 1));
+                if (!feed.isRecordFeed()) {
+                    feed.expiries().onDelivered(state.key, record.firstExpiryFrom(read.decidedMillis() + 1));
+                }
                 onDelivered(state);
             }
             release(bytes);
@@ -335,6 +343,12 @@ final class KeyReads {
             feed.partitionOf(state.key).deliveredKeys = true;
             feed.consumer().deliver(state.key, read, listed, delivered);
         }
+    }
+
+    private static boolean isStoredChange(Report report) {
+        return report.fingerprint() != NO_FINGERPRINT
+                && !report.tentative()
+                && !report.batch().isListed();
     }
 
     private void onDelivered(PendingKey state) {

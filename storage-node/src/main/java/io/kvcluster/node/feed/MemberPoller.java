@@ -145,7 +145,10 @@ final class MemberPoller {
                 polled.add(cursor);
             }
         }
-        if (polled.isEmpty()) {
+        if (polled.isEmpty()
+                || (feed.isRecordFeed()
+                        && !feed.rounds().isUrgent()
+                        && polled.stream().noneMatch(cursor -> cursor.urgent))) {
             return;
         }
         int[] invalidations = new int[polled.size()];

@@ -94,8 +94,20 @@ final class Rounds {
         return quorum.isReached();
     }
 
+    /** Starts a round like the first, at whose end the consumer has caught up again. */
+    void startUrgent() {
+        current++;
+        incompletePartitions = feed.partitions().size();
+        urgent = true;
+        caughtUp = false;
+        startedNanos = services.nanos();
+        healthyNanos = startedNanos;
+        feed.partitions().forEach(this::hurry);
+    }
+
     private void startNextIfDue(long now) {
-        if (incompletePartitions == 0
+        if (!feed.isRecordFeed()
+                && incompletePartitions == 0
                 && now - startedNanos >= services.settings().pollWait().toNanos() / 2) {
             current++;
             incompletePartitions = feed.partitions().size();
@@ -106,7 +118,7 @@ final class Rounds {
 
     void tick(long now) {
         startNextIfDue(now);
-        if (feed.reads().isPaused()) {
+        if (feed.reads().isPaused() || (feed.isRecordFeed() && incompletePartitions == 0)) {
             excuseDelay();
         }
         long stallNanos = services.settings().stallAfter().toNanos();

@@ -67,7 +67,7 @@ final class Watch implements FeedConsumer, KeyWatcher.Subscription {
         tokens = new WatchTokens(ring, query.range());
         synced = false;
         lastTokenNanos = host.services().nanos();
-        Feed opened = new Feed(host, owner.nextFeedId(), ring, query.range(), start, this);
+        Feed opened = new Feed(host, owner.nextFeedId(), ring, FeedScope.ofWatch(query.range()), start, this);
         feed = opened;
         if (start instanceof FeedStart.Listing) {
             sink.accept(new WatchEvent.Reset(tokens.encode(start)));

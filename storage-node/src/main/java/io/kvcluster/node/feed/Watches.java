@@ -6,6 +6,7 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.coordinator.RecordReader;
 import io.kvcluster.node.feed.journal.JournalService;
 import io.kvcluster.node.peer.RequestTable;
+import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.util.HashMap;
@@ -137,6 +138,22 @@ public final class Watches implements KeyWatcher {
         for (LoopFeeds host : loops) {
             host.loop().post(() -> List.copyOf(watchesOf(host)).forEach(watch -> watch.fail(shuttingDown())));
         }
+    }
+
+    /** Record feeds share the memory and the limits of watches. */
+    public RecordFeed.Source recordFeeds() {
+        LoopFeeds host = loops.getFirst();
+        return new RecordFeed.Source() {
+            @Override
+            public Loop loop() {
+                return host.loop();
+            }
+
+            @Override
+            public RecordFeed open(Ring ring, int partition, String cursor, RecordFeed.Listener listener) {
+                return new RecordFeed(host, nextFeedId(), ring, partition, cursor, listener);
+            }
+        };
     }
 
     public FeedReport report() {

@@ -126,6 +126,11 @@ public final class NodeRepair {
         return Math.max(repair.watermark().coveredWithAll(), repair.replica().repairedUpTo());
     }
 
+    /** Keeps this replica from letting the partition's watermark rise above the HLC timestamp. Thread-safe. */
+    public void hold(int partition, long hlc) {
+        loopOf(partition).post(() -> partitions.get(partition).watermark().hold(hlc));
+    }
+
     /** Thread-safe. */
     public RepairReport report() {
         RepairReport sum = RepairReport.EMPTY;

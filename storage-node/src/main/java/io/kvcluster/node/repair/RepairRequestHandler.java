@@ -141,7 +141,7 @@ final class RepairRequestHandler {
         return ExchangeAnswer.newBuilder()
                 .setStatus(PeerStatus.OK)
                 .setSuspect(partition.replica().suspect())
-                .setCoveredWithAll(partition.watermark().coveredWithAll())
+                .setCoveredWithAll(partition.watermark().contributedCoverage())
                 .setRepairedUpTo(partition.replica().repairedUpTo())
                 .setApplied(setup.raftProgress().appliedIndex(partition.partition()))
                 .setLife(partition.replica().generation())
@@ -209,7 +209,7 @@ final class RepairRequestHandler {
         partition.onPeerSessionCompleted(from, request);
         return ExchangeDoneAnswer.newBuilder()
                 .setStatus(PeerStatus.OK)
-                .setCoveredWithAll(partition.watermark().coveredWithAll())
+                .setCoveredWithAll(partition.watermark().contributedCoverage())
                 .build();
     }
 }

@@ -153,7 +153,7 @@ final class RepairSession {
         ExchangeRequest.Builder request = ExchangeRequest.newBuilder()
                 .setSuspect(suspect)
                 .setCovered(promised)
-                .setCoveredWithAll(partition.watermark().coveredWithAll())
+                .setCoveredWithAll(partition.watermark().contributedCoverage())
                 .setRepairedUpTo(replica.repairedUpTo())
                 .setLeaves(replica.tree().leaves());
         client.sendRequest(
@@ -330,7 +330,7 @@ final class RepairSession {
                 .setCovered(covered)
                 .setLife(peerState.getLife())
                 .setRepairedUpTo(suspect ? 0 : replica.repairedUpTo())
-                .setCoveredWithAll(partition.watermark().coveredWithAll())
+                .setCoveredWithAll(partition.watermark().contributedCoverage())
                 .build();
         sendRequest(PeerMessage.newBuilder().setExchangeDone(request), message -> {
             if (replica.generation() != replicaIncarnation || replica.suspect() != suspect) {

@@ -49,7 +49,7 @@ final class TombstoneCollection {
         for (ReplicaPair pair : partition.pairs()) {
             ExchangeRequest.Builder probe = ExchangeRequest.newBuilder()
                     .setProbe(true)
-                    .setCoveredWithAll(partition.watermark().coveredWithAll())
+                    .setCoveredWithAll(partition.watermark().contributedCoverage())
                     .setRepairedUpTo(replica.repairedUpTo())
                     .setLeaves(replica.tree().leaves());
             client.sendRequest(

@@ -29,6 +29,9 @@ final class WatermarkProgress {
 
     private boolean raising;
 
+    /** A consumer of the change feed still needs the tombstones above this timestamp. */
+    private long hold = Long.MAX_VALUE;
+
     /** @param suspect whether the replica is suspect; the watermark is not raised while it is */
     WatermarkProgress(RepairableReplica replica, SessionSchedule schedule, BooleanSupplier suspect) {
         this.replica = replica;
@@ -94,6 +97,15 @@ final class WatermarkProgress {
         return schedule.pairs().stream().mapToLong(pair -> pair.covered).min().orElse(singleReplicaCovered);
     }
 
+    /** The coverage that counts for the watermark, here and on the peers. */
+    long contributedCoverage() {
+        return Math.min(coveredWithAll(), hold);
+    }
+
+    void hold(long upTo) {
+        hold = upTo;
+    }
+
     // --- reports from other replicas
 
     /** Records the lowest timestamp that a peer's sessions cover over all of its pairs. */
@@ -141,7 +153,7 @@ final class WatermarkProgress {
 
     /** Raises the watermark to the minimum over all pairs of replicas, using local results and the peers' reports. */
     void tryAdvance() {
-        long upTo = coveredWithAll();
+        long upTo = contributedCoverage();
         for (ReplicaPair pair : schedule.pairs()) {
             upTo = Math.min(upTo, pair.coveredWithAll);
         }

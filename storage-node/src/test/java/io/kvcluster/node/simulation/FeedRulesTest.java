@@ -9,7 +9,6 @@ import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.WatchEvent;
-import io.kvcluster.node.feed.FeedSettings;
 import io.kvcluster.node.feed.journal.ScanPages;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.version.KeyRecord;
@@ -261,7 +260,7 @@ class FeedRulesTest {
     /** With three replicas, a majority includes a holder of every write of a new leader, so this script needs five. */
     @Test
     void aDeposedLeaderDoesNotCompleteARound() {
-        WatchScript cluster = new WatchScript(FeedSettings.DEFAULT, 5);
+        WatchScript cluster = new WatchScript(NodeSetup.DEFAULT, 5);
         KeyRange range = KeyRange.of(cluster.key);
         SimMachine deposed = cluster.useSingleLeader(2);
         String token = cluster.token(range);

@@ -45,16 +45,19 @@ final class FeedSimulation implements SimExtension {
     }
 
     static Simulation.Result run(long seed, boolean traced) {
-        FeedSimulation feed = new FeedSimulation(seed);
+        return runWith(new FeedSimulation(seed), seed, traced).withReplay("FEED=1");
+    }
+
+    /** Runs the simulation that the seed selects. */
+    static Simulation.Result runWith(SimExtension feed, long seed, boolean traced) {
         // The plans derive their own choices from the seed modulo 2, 3 and 4.
-        Simulation.Result result = switch ((int) (seed % 7)) {
+        return switch ((int) (seed % 7)) {
             case 0, 1 -> Simulation.run(SimPlan.of(seed), feed, traced);
             case 2, 3 -> Simulation.run(SimPlan.of(seed).withPolicy(Policy.GROUPS), feed, traced);
             case 4 -> MovingSimulation.run(MovingSimulation.plan(seed), feed, traced);
             case 5 -> MovingSimulation.run(MovingSimulation.plan(seed).withPolicy(Policy.GROUPS), feed, traced);
             default -> MovingSimulation.run(MovingSimulation.plan(seed).withPolicy(Policy.MODES), feed, traced);
         };
-        return result.withReplay("FEED=1");
     }
 
     @Override

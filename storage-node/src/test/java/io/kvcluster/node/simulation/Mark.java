@@ -28,6 +28,9 @@ enum Mark {
     WATCH_LISTED_AGAIN,
     WATCH_HISTORY_GONE,
     WATCH_SAW_EXPIRY,
+    // backup
+    ARCHIVE_CHAIN_ENDED,
+    ARCHIVE_RESTORED_TO_A_TIME,
     // operations
     READ_WROTE_BACK,
     READ_WITH_DIGEST_FETCHED_VALUES,
@@ -185,6 +188,7 @@ enum Mark {
         still.removeAll(GROUPS);
         still.removeAll(MODES);
         still.removeAll(FEED);
+        still.removeAll(backup());
         still.removeAll(RECOVERY);
         return still;
     }
@@ -207,6 +211,11 @@ enum Mark {
     /** Returns the additional marks for runs with watches. */
     static Set<Mark> feed() {
         return EnumSet.copyOf(FEED);
+    }
+
+    /** Returns the additional marks for runs with an archive. */
+    static Set<Mark> backup() {
+        return EnumSet.of(ARCHIVE_CHAIN_ENDED, ARCHIVE_RESTORED_TO_A_TIME);
     }
 
     /** Returns the marks for runs with a disaster. */

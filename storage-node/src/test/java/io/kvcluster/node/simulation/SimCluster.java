@@ -98,7 +98,8 @@ final class SimCluster {
                 environment,
                 IndexFactory.heap(),
                 network.join(machine, door),
-                Map.of(UnionResolver.NAME, new UnionResolver(resolverRandom)));
+                Map.of(UnionResolver.NAME, new UnionResolver(resolverRandom)),
+                setup.backup());
     }
 
     /**

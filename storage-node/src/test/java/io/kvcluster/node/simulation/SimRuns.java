@@ -88,6 +88,13 @@ final class SimRuns {
             }
         },
         /** Watches, in each of the simulations without disasters. */
+        /** Archiving, in each of the simulations without disasters. */
+        BACKUP(Mark.backup()) {
+            @Override
+            Simulation.Result run(long seed, boolean traced) {
+                return BackupSimulation.run(seed, traced);
+            }
+        },
         FEED(Mark.feed()) {
             @Override
             Simulation.Result run(long seed, boolean traced) {
@@ -258,7 +265,7 @@ final class SimRuns {
                 MoveFault.ofModes()
                         .forEach(fault -> faults.put(
                                 fault.name(), new Faulty(fault.planted, seed -> fault.runUnder(Policy.MODES, seed))));
-            case RECOVERY, FEED ->
+            case RECOVERY, FEED, BACKUP ->
                 throw new IllegalArgumentException(kind + " has no planted faults; use SEEDS or SEED");
             case MOVING ->
                 Stream.of(MoveFault.values())

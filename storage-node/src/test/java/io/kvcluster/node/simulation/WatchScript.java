@@ -52,16 +52,15 @@ final class WatchScript {
     }
 
     WatchScript(FeedSettings settings) {
-        this(settings, 3);
+        this(NodeSetup.DEFAULT.with(settings), 3);
     }
 
     /** Anti-entropy repair runs only on request, so it cannot hide a missed change. */
-    WatchScript(FeedSettings settings, int factor) {
+    WatchScript(NodeSetup setup, int factor) {
         int majority = factor / 2 + 1;
         SimPlan.RepairPlan repair =
                 new SimPlan.RepairPlan(SimPlan.RepairPlan.LONG_INTERVAL_MILLIS, COVER_LAG_MILLIS, 3 * 3_600_000, 100);
-        script = new MoveScript(
-                factor + 1, factor, majority, majority, repair, MoveFault.NONE, NodeSetup.DEFAULT.with(settings));
+        script = new MoveScript(factor + 1, factor, majority, majority, repair, MoveFault.NONE, setup);
         script.awaitSettled();
         script.await(
                 "all nodes are linked",

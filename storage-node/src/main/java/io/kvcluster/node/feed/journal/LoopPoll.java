@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.proto.feed.PartitionChanges;
 import io.kvcluster.ring.Ring;
@@ -273,7 +274,8 @@ final class LoopPoll {
         Map<Key, RecordMeta> latest = new LinkedHashMap<>();
 
         journal.replica(partitions[slot]).forEachUnapplied((key, record) -> {
-            if (range().contains(key)) {
+            // A release is no write, and reading its key would promote it again.
+            if (range().contains(key) && record.ownership() != KeyOwnership.RELEASED) {
                 latest.put(key, record);
             }
         });

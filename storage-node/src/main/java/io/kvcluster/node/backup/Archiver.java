@@ -1,0 +1,301 @@
+package io.kvcluster.node.backup;
+
+import io.kvcluster.node.feed.RecordFeed;
+import io.kvcluster.node.peer.NodeContext;
+import io.kvcluster.node.seams.Archive;
+import io.kvcluster.node.seams.Environment;
+import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.version.Hlc;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.Ring;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Archives the partitions of which this node is the first live replica. Confined to the loop of its feeds. */
+public final class Archiver {
+    /** The memory that a queued chunk takes besides its records. */
+    private static final int CHUNK_OVERHEAD_BYTES = 1 << 10;
+
+    private static final int SEALS_PER_RPO = 3;
+    private static final long NO_HOLD = Long.MAX_VALUE;
+
+    /** The archive, and how to write to it. */
+    public record Target(Archive archive, BackupSettings settings, BackupEvents events) {}
+
+    /** Delays the collection of tombstones. */
+    public interface Holds {
+        /** Keeps the partition's watermark at or below the HLC timestamp. Thread-safe. */
+        void hold(int partition, long hlc);
+    }
+
+    /** One partition for which this node is responsible. */
+    private static final class Assignment {
+        /** False until the archive was searched for a chain to continue. */
+        boolean searched;
+
+        @Nullable Chain chain;
+
+        long uploadedFloor;
+    }
+
+    private final ArchiverContext context;
+    private final Holds holds;
+    private final Loop loop;
+    private final int partitions;
+    private final Map<Integer, Assignment> assignments = new TreeMap<>();
+    private @Nullable SnapshotWriter snapshot;
+
+    /** The partition of the running or the latest snapshot. */
+    private int snapshotPartition = -1;
+
+    private boolean searching;
+    private long sealedNanos;
+    private long unsealedBytes;
+    private boolean stopped;
+
+    /** @param hlc the cluster time as an HLC timestamp */
+    public Archiver(
+            Target target,
+            Environment environment,
+            NodeContext node,
+            int partitions,
+            RecordFeed.Source feeds,
+            LongSupplier hlc,
+            Holds holds) {
+        this.loop = feeds.loop();
+        ArchiveQueue queue = new ArchiveQueue(target, loop, environment.newWorker("archive", 1, 1));
+        this.context = new ArchiverContext(target, node, feeds, queue, hlc, environment.newRandom("archive"));
+        this.holds = holds;
+        this.partitions = partitions;
+        this.sealedNanos = node.clock().nanos();
+    }
+
+    /** Call once, before repair starts. Thread-safe. */
+    public void start() {
+        IntStream.range(0, partitions).forEach(partition -> holds.hold(partition, 0));
+        loop.post(this::tick);
+    }
+
+    /** Records that are not uploaded yet are read again by the next archiver. Thread-safe. */
+    public void stop() {
+        loop.post(() -> {
+            stopped = true;
+            context.queue().stop();
+            List.copyOf(assignments.keySet()).forEach(this::dropChain);
+        });
+    }
+
+    private void tick() {
+        if (stopped) {
+            return;
+        }
+        loop.schedule(context.settings().roundInterval().toNanos(), this::tick);
+        Ring ring = context.node().rings().get();
+        if (ring == null) {
+            return;
+        }
+        boolean anyChainEnds =
+                assignments.entrySet().stream().anyMatch(each -> endsChain(ring, each.getKey(), each.getValue()));
+        if (anyChainEnds
+                || context.node().clock().nanos() - sealedNanos
+                        >= context.settings().rpo().toNanos() / SEALS_PER_RPO) {
+            seal(ring);
+        }
+        IntStream.range(0, partitions).forEach(partition -> updateAssignment(ring, partition));
+        findHeads(ring);
+        startSnapshot(ring);
+        resume();
+        chains().forEach(chain -> chain.startRound(ring));
+    }
+
+    private List<Chain> chains() {
+        return assignments.values().stream()
+                .flatMap(each -> Stream.ofNullable(each.chain))
+                .toList();
+    }
+
+    private void resume() {
+        chains().forEach(Chain::resume);
+        if (snapshot != null) {
+            snapshot.resume();
+        }
+    }
+
+    // --- responsibility
+
+    /** Two nodes may both be responsible for a while. The chain then forks, and each branch is valid. */
+    private boolean isResponsible(Ring ring, int partition) {
+        String self = context.node().storeId();
+        return ring.replicas(partition).stream()
+                .map(Member::getStoreId)
+                .filter(store -> store.equals(self) || context.node().peers().isUp(store))
+                .findFirst()
+                .filter(self::equals)
+                .isPresent();
+    }
+
+    private boolean endsChain(Ring ring, int partition, Assignment assignment) {
+        return assignment.chain != null && (assignment.chain.isBroken() || !isResponsible(ring, partition));
+    }
+
+    private void updateAssignment(Ring ring, int partition) {
+        if (!isResponsible(ring, partition)) {
+            dropChain(partition);
+            assignments.remove(partition);
+            holds.hold(partition, NO_HOLD);
+            return;
+        }
+        Assignment assignment = assignments.computeIfAbsent(partition, _ -> new Assignment());
+        if (assignment.chain != null && assignment.chain.isBroken()) {
+            context.target().events().historyLost(partition);
+            dropChain(partition);
+        }
+        long oldestMillis =
+                Math.max(0, context.millis() - context.settings().maxHold().toMillis());
+        holds.hold(partition, Math.max(assignment.uploadedFloor, oldestMillis << Hlc.COUNTER_BITS));
+    }
+
+    private void dropChain(int partition) {
+        Assignment assignment = assignments.get(partition);
+        if (assignment != null && assignment.chain != null) {
+            assignment.chain.close();
+            assignment.chain = null;
+        }
+        if (snapshot != null && snapshotPartition == partition) {
+            snapshot.cancel();
+            snapshot = null;
+        }
+    }
+
+    private void findHeads(Ring ring) {
+        Map<Integer, Assignment> wanted = new TreeMap<>(assignments);
+        wanted.values().removeIf(assignment -> assignment.searched);
+        if (searching || wanted.isEmpty()) {
+            return;
+        }
+        searching = true;
+        ArchiveLayout layout = new ArchiveLayout(ring.clusterId());
+        long sinceMillis = context.millis() - context.settings().maxHold().toMillis();
+        context.queue().add(archive -> {
+            Map<Integer, Chain.Head> heads = ChainHeads.find(archive, layout, wanted.keySet(), sinceMillis);
+            return () -> {
+                searching = false;
+                wanted.values().forEach(assignment -> assignment.searched = true);
+                heads.forEach((partition, head) -> {
+                    Assignment assignment = Objects.requireNonNull(wanted.get(partition));
+                    assignment.uploadedFloor = head.position().floor();
+                    assignment.chain = new Chain(context, head, this::sealIfLarge);
+                });
+            };
+        });
+    }
+
+    // --- snapshots
+
+    /** Partitions take turns, so that one whose snapshots fail does not block the others. */
+    private void startSnapshot(Ring ring) {
+        for (int step = 1;
+                step <= partitions && snapshot == null && context.queue().hasRoom();
+                step++) {
+            int partition = (snapshotPartition + step) % partitions;
+            Assignment assignment = assignments.get(partition);
+            if (assignment != null
+                    && assignment.searched
+                    && (assignment.chain == null || assignment.chain.needsSnapshot(ring))) {
+                SnapshotResult result = new SnapshotResult(assignment);
+                snapshot = assignment.chain == null
+                        ? new SnapshotWriter(context, ring, partition, "", "", result)
+                        : assignment.chain.startSnapshot(ring, result);
+                snapshotPartition = partition;
+            }
+        }
+    }
+
+    private final class SnapshotResult implements SnapshotWriter.Listener {
+        private final Assignment assignment;
+
+        SnapshotResult(Assignment assignment) {
+            this.assignment = assignment;
+        }
+
+        @Override
+        public void onSnapshot(String name, Snapshot manifest, RecordFeed.Position position) {
+            snapshot = null;
+            if (assignment.chain == null) {
+                assignment.chain = new Chain(
+                        context,
+                        new Chain.Head("", name, manifest, 0, position, manifest.endMillis()),
+                        Archiver.this::sealIfLarge);
+            } else {
+                assignment.chain.useSnapshot(name, manifest);
+            }
+            Optional.ofNullable(context.node().rings().get()).ifPresent(Archiver.this::startSnapshot);
+        }
+
+        @Override
+        public void onSnapshotFailed() {
+            snapshot = null;
+        }
+    }
+
+    // --- log objects
+
+    private void sealIfLarge(long addedBytes) {
+        unsealedBytes += addedBytes;
+        Ring ring = context.node().rings().get();
+        if (ring != null && unsealedBytes >= context.settings().objectBytes()) {
+            seal(ring);
+        }
+    }
+
+    private void seal(Ring ring) {
+        sealedNanos = context.node().clock().nanos();
+        unsealedBytes = 0;
+        String name = new ArchiveLayout(ring.clusterId())
+                .log(
+                        context.millis(),
+                        context.node().storeId(),
+                        context.random().nextLong());
+        Map<Assignment, Chain.Sealed> sealed = new LinkedHashMap<>();
+        for (Assignment assignment : assignments.values()) {
+            if (assignment.chain != null) {
+                assignment.chain.seal(name).ifPresent(chunk -> sealed.put(assignment, chunk));
+            }
+        }
+        if (sealed.isEmpty()) {
+            return;
+        }
+        context.queue().reserve((long) CHUNK_OVERHEAD_BYTES * sealed.size());
+        context.queue().add(archive -> {
+            archive.put(name, encode(sealed.values()));
+            return () -> {
+                sealed.forEach((assignment, chunk) -> {
+                    assignment.uploadedFloor = chunk.floor();
+                    context.queue()
+                            .release(CHUNK_OVERHEAD_BYTES + chunk.records().bytes());
+                });
+                resume();
+            };
+        });
+    }
+
+    private static byte[] encode(Collection<Chain.Sealed> sealed) throws IOException {
+        ObjectFormat.Writer object = new ObjectFormat.Writer();
+        List<Chunk> chunks = new ArrayList<>();
+        for (Chain.Sealed chunk : sealed) {
+            chunks.add(chunk.header().apply(object.add(chunk.records())));
+        }
+        return object.finish(new Chunk.Header(chunks));
+    }
+}

@@ -1,0 +1,15 @@
+package io.kvcluster.node.backup;
+
+import java.io.IOException;
+
+/** Notifications about archiving. They run on a core loop and must be fast. */
+public interface BackupEvents {
+    default void roundStarted(int partition, long beginMillis) {}
+
+    default void roundCompleted(int partition, long endMillis) {}
+
+    /** The partition's chain cannot be continued, so a new one starts with a snapshot. */
+    default void historyLost(int partition) {}
+
+    default void archiveFailed(IOException cause) {}
+}

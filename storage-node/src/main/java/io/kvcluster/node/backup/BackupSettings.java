@@ -1,0 +1,28 @@
+package io.kvcluster.node.backup;
+
+import java.time.Duration;
+
+/**
+ * The settings of archiving on one node.
+ *
+ * @param rpo the recovery point objective; log objects are sealed three times as often
+ * @param roundInterval the distance between recovery points
+ * @param bufferBytes with this much data waiting for an upload, the feeds pause
+ * @param snapshotBytesPerSecond the limit for reading a snapshot
+ * @param snapshotInterval the maximum age of a partition's latest snapshot
+ * @param minLogBytes a smaller log does not cause a new snapshot, even if it is larger than the latest one
+ * @param maxHold how long an archive that is behind may delay the collection of tombstones
+ */
+public record BackupSettings(
+        Duration rpo,
+        Duration roundInterval,
+        long bufferBytes,
+        long snapshotBytesPerSecond,
+        Duration snapshotInterval,
+        long minLogBytes,
+        Duration maxHold) {
+    /** The size at which a snapshot part or a log object is sealed. */
+    long objectBytes() {
+        return bufferBytes / 4;
+    }
+}

@@ -1,0 +1,129 @@
+package io.kvcluster.node.feed;
+
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.coordinator.ReadRecord;
+import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.proto.kv.Failure;
+import io.kvcluster.ring.Ring;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the changed records of one partition, including tombstones and expired values, in rounds. The records can be
+ * merged in any order. The first round starts when the feed opens. Confined to {@link Source#loop}.
+ */
+public final class RecordFeed {
+    /** Opens record feeds. */
+    public interface Source {
+        /** The loop on which the feeds and their listeners run. */
+        Loop loop();
+
+        /** @param cursor of an earlier feed of the partition, on any node; empty to list all records first */
+        RecordFeed open(Ring ring, int partition, String cursor, Listener listener);
+    }
+
+    /** Receives the output. No method is called before {@link Source#open} returns, or after {@link #close}. */
+    public interface Listener {
+        /** While this is false, the feed starts no reads. It continues after {@link #resume}. */
+        boolean isReady();
+
+        void onRecord(Key key, KeyRecord record);
+
+        /** Every write that was acknowledged at quorum or above before the round started has been delivered. */
+        void onRoundCompleted();
+
+        /** @param historyLost no cursor of this feed is usable, because a delete may have been missed */
+        void onFailure(boolean historyLost);
+    }
+
+    /**
+     * @param cursor continues after the delivered records
+     * @param floor every change with an HLC timestamp up to this one was delivered
+     */
+    public record Position(String cursor, long floor) {}
+
+    private final WatchTokens tokens;
+    private final Listener listener;
+    private @Nullable Feed feed;
+    private boolean closed;
+
+    RecordFeed(LoopFeeds host, long id, Ring ring, int partition, String cursor, Listener listener) {
+        FeedScope scope = FeedScope.ofRecords(partition);
+        this.tokens = new WatchTokens(ring, scope.range());
+        this.listener = listener;
+        WatchTokens.Decoded decoded =
+                cursor.isEmpty() ? new WatchTokens.Decoded.Usable(new FeedStart.Listing()) : tokens.decode(cursor);
+        host.loop().post(() -> {
+            if (closed) {
+                return;
+            }
+            if (decoded instanceof WatchTokens.Decoded.Usable(FeedStart start)) {
+                feed = new Feed(host, id, ring, scope, start, new Output());
+                feed.open();
+            } else {
+                listener.onFailure(!(decoded instanceof WatchTokens.Decoded.FromNewerRing));
+            }
+        });
+    }
+
+    /** Call only after the previous round has completed. */
+    public void startRound() {
+        Objects.requireNonNull(feed).rounds().startUrgent();
+    }
+
+    /** Call only after the first round has completed. */
+    public Position position() {
+        FeedCursor cursor = Objects.requireNonNull(feed).cursor();
+        FeedCursor withoutExpiries = new FeedCursor(cursor.floor(), PartitionCursor.NEVER, cursor.members());
+        return new Position(tokens.encode(new FeedStart.After(withoutExpiries)), cursor.floor());
+    }
+
+    /** The listener may be ready again. */
+    public void resume() {
+        if (feed != null && !feed.isClosed()) {
+            feed.resume();
+        }
+    }
+
+    public void close() {
+        closed = true;
+        if (feed != null) {
+            feed.close();
+        }
+    }
+
+    private final class Output implements FeedConsumer {
+        @Override
+        public boolean isReady() {
+            return !closed && listener.isReady();
+        }
+
+        @Override
+        public void deliver(Key key, ReadRecord read, boolean listed, Runnable delivered) {
+            if (!closed && !read.record().siblings().isEmpty()) {
+                listener.onRecord(key, read.record());
+            }
+            delivered.run();
+        }
+
+        @Override
+        public void onCursorAdvanced() {}
+
+        @Override
+        public void onCaughtUp() {
+            if (!closed) {
+                listener.onRoundCompleted();
+            }
+        }
+
+        @Override
+        public void onTick() {}
+
+        @Override
+        public void onFailure(Failure failure) {
+            closed = true;
+            listener.onFailure(failure == Failure.HISTORY_GONE);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.kvcluster.node.seams;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** An archive in a directory, which several nodes may share. */
+public final class DirectoryArchive implements Archive {
+    private static final String TEMPORARY = ".tmp";
+
+    private final Path root;
+
+    /** @param root must exist, so that a volume that is not mounted causes an error */
+    public DirectoryArchive(Path root) {
+        this.root = root.toAbsolutePath().normalize();
+    }
+
+    @Override
+    public void put(String name, byte[] content) throws IOException {
+        Path file = resolve(name);
+        Path folder = Objects.requireNonNull(file.getParent());
+        createFolder(folder);
+        Path temporary = folder.resolve(file.getFileName() + "." + UUID.randomUUID() + TEMPORARY);
+        try {
+            Files.write(temporary, content);
+            force(temporary);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+        force(folder);
+    }
+
+    private void createFolder(Path folder) throws IOException {
+        if (!folder.equals(root) && !Files.isDirectory(folder)) {
+            Path parent = Objects.requireNonNull(folder.getParent());
+            createFolder(parent);
+            Files.createDirectories(folder);
+            force(parent);
+        }
+    }
+
+    private static void force(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
+    }
+
+    @Override
+    public byte[] get(String name, long offset, int length) throws IOException {
+        try (FileChannel channel = FileChannel.open(resolve(name))) {
+            return Channels.newInputStream(channel.position(offset)).readNBytes(length);
+        }
+    }
+
+    @Override
+    public List<String> list(String folder, String after) throws IOException {
+        try (Stream<Path> files = Files.list(resolve(folder))) {
+            return files.filter(Files::isRegularFile)
+                    .map(file -> folder + "/" + file.getFileName())
+                    .filter(name -> !name.endsWith(TEMPORARY) && name.compareTo(after) > 0)
+                    .sorted()
+                    .toList();
+        } catch (NoSuchFileException absent) {
+            return List.of();
+        } catch (UncheckedIOException failed) {
+            throw new IOException("cannot list " + folder, failed);
+        }
+    }
+
+    /** Names can come from the archive's own objects, so they are checked. */
+    private Path resolve(String name) throws IOException {
+        Path path = root.resolve(name).normalize();
+        if (!path.startsWith(root) || path.equals(root)) {
+            throw new IOException("the object name '" + name + "' is outside the archive");
+        }
+        if (!Files.isDirectory(root)) {
+            throw new IOException("the archive directory " + root + " does not exist");
+        }
+        return path;
+    }
+}

@@ -1,0 +1,67 @@
+package io.kvcluster.node.seams;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/** An archive in memory, which can be switched off. */
+public final class MemoryArchive implements Archive {
+    private final TreeMap<String, byte[]> objects = new TreeMap<>();
+    private boolean available = true;
+    private BooleanSupplier losesResponse = () -> false;
+
+    public void setAvailable(boolean now) {
+        available = now;
+    }
+
+    /** @param condition decides whether a put fails after it has stored the object */
+    public void loseResponsesIf(BooleanSupplier condition) {
+        losesResponse = condition;
+    }
+
+    /** The objects by name. Tests may modify them. */
+    public Map<String, byte[]> objects() {
+        return objects;
+    }
+
+    @Override
+    public void put(String name, byte[] content) throws IOException {
+        checkAvailable();
+        byte[] earlier = objects.put(name, content);
+        if (earlier != null && !Arrays.equals(earlier, content)) {
+            throw new AssertionError(name + " was overwritten");
+        }
+        if (losesResponse.getAsBoolean()) {
+            throw new IOException("the response was lost");
+        }
+    }
+
+    @Override
+    public byte[] get(String name, long offset, int length) throws IOException {
+        checkAvailable();
+        byte[] content = objects.get(name);
+        if (content == null) {
+            throw new NoSuchFileException(name);
+        }
+        return Arrays.copyOfRange(
+                content, (int) Math.min(offset, content.length), (int) Math.min(offset + length, content.length));
+    }
+
+    @Override
+    public List<String> list(String folder, String after) throws IOException {
+        checkAvailable();
+        return objects.tailMap(after, false).keySet().stream()
+                .filter(name -> name.startsWith(folder + "/") && name.lastIndexOf('/') == folder.length())
+                .toList();
+    }
+
+    private void checkAvailable() throws IOException {
+        if (!available) {
+            throw new IOException("the archive is unavailable");
+        }
+    }
+}
