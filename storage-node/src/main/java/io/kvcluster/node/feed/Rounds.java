@@ -96,11 +96,8 @@ final class Rounds {
 
     /** Starts a round like the first, at whose end the consumer has caught up again. */
     void startUrgent() {
-        current++;
-        incompletePartitions = feed.partitions().size();
-        urgent = true;
+        startNext(services.nanos(), true);
         caughtUp = false;
-        startedNanos = services.nanos();
         healthyNanos = startedNanos;
         feed.partitions().forEach(this::hurry);
     }
@@ -109,11 +106,15 @@ final class Rounds {
         if (!feed.isRecordFeed()
                 && incompletePartitions == 0
                 && now - startedNanos >= services.settings().pollWait().toNanos() / 2) {
-            current++;
-            incompletePartitions = feed.partitions().size();
-            urgent = false;
-            startedNanos = now;
+            startNext(now, false);
         }
+    }
+
+    private void startNext(long now, boolean isUrgent) {
+        current++;
+        incompletePartitions = feed.partitions().size();
+        urgent = isUrgent;
+        startedNanos = now;
     }
 
     void tick(long now) {
