@@ -10,6 +10,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -105,14 +106,20 @@ public final class Archiver {
         if (ring == null) {
             return;
         }
-        boolean anyChainEnds =
-                assignments.entrySet().stream().anyMatch(each -> endsChain(ring, each.getKey(), each.getValue()));
+        // Evaluated once, because a peer's state can change on another thread, and a chain must be sealed before it
+        // ends.
+        BitSet responsible = new BitSet(partitions);
+        IntStream.range(0, partitions)
+                .filter(partition -> isResponsible(ring, partition))
+                .forEach(responsible::set);
+        boolean anyChainEnds = assignments.entrySet().stream()
+                .anyMatch(each -> endsChain(each.getValue(), responsible.get(each.getKey())));
         if (anyChainEnds
                 || context.node().clock().nanos() - sealedNanos
                         >= context.settings().rpo().toNanos() / SEALS_PER_RPO) {
             seal(ring);
         }
-        IntStream.range(0, partitions).forEach(partition -> updateAssignment(ring, partition));
+        IntStream.range(0, partitions).forEach(partition -> updateAssignment(partition, responsible.get(partition)));
         findHeads(ring);
         startSnapshot(ring);
         resume();
@@ -145,12 +152,12 @@ public final class Archiver {
                 .isPresent();
     }
 
-    private boolean endsChain(Ring ring, int partition, Assignment assignment) {
-        return assignment.chain != null && (assignment.chain.isBroken() || !isResponsible(ring, partition));
+    private static boolean endsChain(Assignment assignment, boolean responsible) {
+        return assignment.chain != null && (assignment.chain.isBroken() || !responsible);
     }
 
-    private void updateAssignment(Ring ring, int partition) {
-        if (!isResponsible(ring, partition)) {
+    private void updateAssignment(int partition, boolean responsible) {
+        if (!responsible) {
             dropChain(partition);
             assignments.remove(partition);
             holds.hold(partition, NO_HOLD);
@@ -163,7 +170,7 @@ public final class Archiver {
         }
         long oldestMillis =
                 Math.max(0, context.millis() - context.settings().maxHold().toMillis());
-        holds.hold(partition, Math.max(assignment.uploadedFloor, oldestMillis << Hlc.COUNTER_BITS));
+        holds.hold(partition, Math.max(assignment.uploadedFloor, Hlc.of(oldestMillis, 0)));
     }
 
     private void dropChain(int partition) {
