@@ -21,8 +21,9 @@ final class ChainHeads {
             Archive archive, ArchiveLayout layout, Set<Integer> partitions, long sinceMillis) throws IOException {
         Map<Integer, Chain.Head> heads = new TreeMap<>();
         Set<Integer> wanted = new TreeSet<>(partitions);
-        for (String name :
+        for (Archive.Entry entry :
                 archive.list(layout.logFolder(), layout.logFrom(sinceMillis)).reversed()) {
+            String name = entry.name();
             if (wanted.isEmpty()) {
                 break;
             }

@@ -31,7 +31,8 @@ public record RecoveryPoint(int partition, String logObject, int records, long b
         ArchiveLayout layout = new ArchiveLayout(clusterId);
         long earliest = millis - rpo.toMillis();
         Map<Integer, RecoveryPoint> points = new TreeMap<>();
-        for (String name : archive.list(layout.logFolder(), layout.logFrom(earliest))) {
+        for (Archive.Entry entry : archive.list(layout.logFolder(), layout.logFrom(earliest))) {
+            String name = entry.name();
             if (name.compareTo(layout.logFrom(millis + rpo.toMillis())) > 0) {
                 break;
             }

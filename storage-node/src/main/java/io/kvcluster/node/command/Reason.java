@@ -42,6 +42,7 @@ public enum Reason {
     STORE_FAILED,
     NO_LEADER,
     NOT_LEADER,
+    LOADING,
     TIMEOUT,
     PEER_LOST,
     INTERNAL

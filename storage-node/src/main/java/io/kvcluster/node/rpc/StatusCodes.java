@@ -43,6 +43,7 @@ final class StatusCodes {
             case NOT_A_REPLICA, VERSION_MISMATCH, NEEDS_LAST_WRITER_WINS, NOT_LEADER -> Status.Code.FAILED_PRECONDITION;
             case OVERLOADED, DISK_FULL -> Status.Code.RESOURCE_EXHAUSTED;
             case NO_RING,
+                    LOADING,
                     NOT_ENOUGH_REPLICAS,
                     CLOCK_SKEW,
                     STARTING,
@@ -90,6 +91,7 @@ final class StatusCodes {
             case INTERNAL -> 500;
             case NOT_BUILT -> 501;
             case NO_RING,
+                    LOADING,
                     NOT_ENOUGH_REPLICAS,
                     OVERLOADED,
                     CLOCK_SKEW,

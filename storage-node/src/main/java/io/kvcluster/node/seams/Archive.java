@@ -5,9 +5,12 @@ import java.util.List;
 
 /**
  * The object store that holds backups. Names consist of segments separated by slashes. All methods block and are
- * thread-safe.
+ * thread-safe. They throw {@link ArchiveDeniedException} if access is refused.
  */
 public interface Archive {
+    /** An object with its full name. */
+    record Entry(String name, long bytes) {}
+
     /** Stores the object atomically and durably. A name is used again only to repeat a failed call with the same content. */
     void put(String name, byte[] content) throws IOException;
 
@@ -18,6 +21,12 @@ public interface Archive {
      */
     byte[] get(String name, long offset, int length) throws IOException;
 
-    /** Returns the names of the objects directly in the folder that sort after the given name, in ascending order. */
-    List<String> list(String folder, String after) throws IOException;
+    /** Returns the objects directly in the folder whose names sort after the given one, in ascending order. */
+    List<Entry> list(String folder, String after) throws IOException;
+
+    /** Returns the names of the top-level folders, in ascending order. */
+    List<String> folders() throws IOException;
+
+    /** Succeeds if the object does not exist. */
+    void delete(String name) throws IOException;
 }

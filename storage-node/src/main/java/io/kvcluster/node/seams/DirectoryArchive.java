@@ -1,5 +1,6 @@
 package io.kvcluster.node.seams;
 
+import io.kvcluster.raft.Entry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
@@ -8,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** An archive in a directory, which several nodes may share. */
@@ -63,11 +66,31 @@ public final class DirectoryArchive implements Archive {
     }
 
     @Override
-    public List<String> list(String folder, String after) throws IOException {
-        try (Stream<Path> files = Files.list(resolve(folder))) {
-            return files.filter(Files::isRegularFile)
-                    .map(file -> folder + "/" + file.getFileName())
-                    .filter(name -> !name.endsWith(TEMPORARY) && name.compareTo(after) > 0)
+    public List<Entry> list(String folder, String after) throws IOException {
+        List<Entry> entries = new ArrayList<>();
+        for (String file : children(resolve(folder), Files::isRegularFile)) {
+            String name = folder + "/" + file;
+            if (!name.endsWith(TEMPORARY) && name.compareTo(after) > 0) {
+                try {
+                    entries.add(new Entry(name, Files.size(resolve(name))));
+                } catch (NoSuchFileException _) {
+                    // It was deleted during the listing.
+                }
+            }
+        }
+        return entries;
+    }
+
+    @Override
+    public List<String> folders() throws IOException {
+        checkRoot();
+        return children(root, Files::isDirectory);
+    }
+
+    private static List<String> children(Path folder, Predicate<Path> kind) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(kind)
+                    .map(file -> String.valueOf(file.getFileName()))
                     .sorted()
                     .toList();
         } catch (NoSuchFileException absent) {
@@ -77,15 +100,27 @@ public final class DirectoryArchive implements Archive {
         }
     }
 
+    @Override
+    public void delete(String name) throws IOException {
+        Path file = resolve(name);
+        if (Files.deleteIfExists(file)) {
+            force(Objects.requireNonNull(file.getParent()));
+        }
+    }
+
     /** Names can come from the archive's own objects, so they are checked. */
     private Path resolve(String name) throws IOException {
         Path path = root.resolve(name).normalize();
         if (!path.startsWith(root) || path.equals(root)) {
             throw new IOException("the object name '" + name + "' is outside the archive");
         }
+        checkRoot();
+        return path;
+    }
+
+    private void checkRoot() throws IOException {
         if (!Files.isDirectory(root)) {
             throw new IOException("the archive directory " + root + " does not exist");
         }
-        return path;
     }
 }

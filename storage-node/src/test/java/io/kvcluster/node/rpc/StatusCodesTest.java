@@ -45,6 +45,7 @@ class StatusCodesTest {
             NEEDS_LAST_WRITER_WINS    FAILED_PRECONDITION 409
             HISTORY_GONE              OUT_OF_RANGE        410
             NO_RING                   UNAVAILABLE         503
+            LOADING                   UNAVAILABLE         503
             NOT_ENOUGH_REPLICAS       UNAVAILABLE         503
             NOT_A_REPLICA             FAILED_PRECONDITION 421
             OVERLOADED                RESOURCE_EXHAUSTED  503

@@ -25,7 +25,9 @@ class DirectoryArchiveTest {
         }
         Files.write(root.resolve("c/log/5.interrupted.tmp"), CONTENT);
 
-        assertThat(archive.list("c/log", "c/log/1")).containsExactly("c/log/2", "c/log/3");
+        assertThat(archive.list("c/log", "c/log/1"))
+                .extracting(Archive.Entry::name)
+                .containsExactly("c/log/2", "c/log/3");
         assertThat(archive.list("other", "")).isEmpty();
         assertThat(archive.get("c/log/1", 1, 1)).containsExactly(2);
         assertThat(archive.get("c/log/1", 1, 100)).containsExactly(2, 3);

@@ -1,5 +1,6 @@
 package io.kvcluster.node.seams;
 
+import io.kvcluster.raft.Entry;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
@@ -52,11 +53,27 @@ public final class MemoryArchive implements Archive {
     }
 
     @Override
-    public List<String> list(String folder, String after) throws IOException {
+    public List<Entry> list(String folder, String after) throws IOException {
         checkAvailable();
         return objects.tailMap(after, false).keySet().stream()
                 .filter(name -> name.startsWith(folder + "/") && name.lastIndexOf('/') == folder.length())
+                .map(name -> new Entry(name, objects.get(name).length))
                 .toList();
+    }
+
+    @Override
+    public List<String> folders() throws IOException {
+        checkAvailable();
+        return objects.keySet().stream()
+                .map(name -> name.substring(0, name.indexOf('/')))
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        checkAvailable();
+        objects.remove(name);
     }
 
     private void checkAvailable() throws IOException {
