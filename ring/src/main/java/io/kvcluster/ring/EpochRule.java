@@ -95,6 +95,10 @@ public final class EpochRule {
                         + " to " + candidate.changedEpoch(p));
             }
         }
+        if (candidate.isLoading()
+                && !candidate.table().getLoading().equals(current.table().getLoading())) {
+            return Optional.of("the ring starts to load another restore plan, but only the first ring may set loading");
+        }
         return recoveryIncompatibility(current, candidate);
     }
 

@@ -312,6 +312,11 @@ public final class Ring {
         return replicasByPartition.get(partition).size() / 2 + 1;
     }
 
+    /** Whether the cluster is importing its initial data, and so serves no clients. */
+    public boolean isLoading() {
+        return table.hasLoading();
+    }
+
     /** The epoch of the ring that applied the latest forced recovery; 0 if there was none. */
     public long recoveryEpoch() {
         return table.getRecovery().getEpoch();

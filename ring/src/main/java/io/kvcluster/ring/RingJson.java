@@ -54,6 +54,10 @@ public final class RingJson {
         if (table.hasRecovery()) {
             writeRecovery(out, table.getRecovery());
         }
+        if (table.hasLoading()) {
+            field(out.append("\"loading\": {"), "planSha256", table.getLoading().getPlanSha256())
+                    .append("},\n");
+        }
         out.append("\"members\": [");
         for (int i = 0; i < table.getMembersCount(); i++) {
             out.append(i == 0 ? "\n" : ",\n");

@@ -37,6 +37,7 @@ final class RingRules {
     private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
     private static final Pattern UUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
     private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
+    private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
     private static final Pattern STORE_ID = Pattern.compile("[0-9a-f]{16}");
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9]([-.:A-Za-z0-9_]{0,251}[A-Za-z0-9])?");
     private static final Pattern LABEL_VALUE = Pattern.compile("([A-Za-z0-9]([-._A-Za-z0-9]{0,61}[A-Za-z0-9])?)?");
@@ -59,6 +60,9 @@ final class RingRules {
         rules.checkPartitions();
         if (table.hasRecovery()) {
             rules.checkRecovery();
+        }
+        if (table.hasLoading()) {
+            rules.checkLoading();
         }
         if (rules.problems.isEmpty()) {
             rules.checkCanonicalForm();
@@ -339,6 +343,22 @@ final class RingRules {
                 field,
                 Integer.toUnsignedString(quorum),
                 "must be in 1.." + factor + ", the number of replicas");
+    }
+
+    /** A leader trusts its own replica, so it must not be elected before the data is complete. */
+    private void checkLoading() {
+        rejectUnknownFields("loading", table.getLoading());
+        String plan = table.getLoading().getPlanSha256();
+        require(
+                SHA_256.matcher(plan).matches(),
+                "loading.planSha256",
+                "'" + plan + "'",
+                "must be 64 lower-case hex digits");
+        require(
+                table.getMode() != Mode.SINGLE_LEADER,
+                "mode",
+                table.getMode().name(),
+                "must be LEADERLESS while the ring is loading");
     }
 
     private void checkRecovery() {

@@ -1,6 +1,7 @@
 package io.kvcluster.ring.change;
 
 import io.kvcluster.proto.ring.Defaults;
+import io.kvcluster.proto.ring.Loading;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.proto.ring.Partition;
@@ -87,6 +88,16 @@ public final class RingChange {
 
     /** Creates the ring of epoch 1. The result is deterministic and independent of the order of the members. */
     public static Result first(InitialRing first) {
+        return first(first, RingTable.newBuilder());
+    }
+
+    /** Like {@link #first(InitialRing)}, for a cluster that loads a restore plan. It must be leaderless. */
+    public static Result firstLoading(InitialRing first, String planSha256) {
+        return first(
+                first, RingTable.newBuilder().setLoading(Loading.newBuilder().setPlanSha256(planSha256)));
+    }
+
+    private static Result first(InitialRing first, RingTable.Builder table) {
         List<NewMember> members = first.members().stream()
                 .sorted(Comparator.comparing(NewMember::name).thenComparing(NewMember::storeId))
                 .toList();
@@ -97,13 +108,13 @@ public final class RingChange {
         }
         return switch (Placement.place(candidates, List.of(), first.replicationFactor(), first.partitions())) {
             case Placement.Unplaceable(String why) -> new Refused(List.of(why));
-            case Placement.Placed placed -> buildFirstRing(first, members, placed);
+            case Placement.Placed placed -> buildFirstRing(first, table, members, placed);
         };
     }
 
-    private static Result buildFirstRing(InitialRing first, List<NewMember> members, Placement.Placed placed) {
-        RingTable.Builder table = RingTable.newBuilder()
-                .setCluster(first.cluster())
+    private static Result buildFirstRing(
+            InitialRing first, RingTable.Builder table, List<NewMember> members, Placement.Placed placed) {
+        table.setCluster(first.cluster())
                 .setClusterId(first.clusterId())
                 .setEpoch(1)
                 .setDefaults(first.defaults());

@@ -8,12 +8,14 @@ public final class ClientRing {
     private ClientRing() {}
 
     /**
-     * Released clients reject a ring with a field that they do not know, and verify its hash. They need no recovery record to route
-     * requests, so it is omitted unless requested, and the hash covers the remaining fields.
+     * Released clients reject a ring with a field that they do not know, and verify its hash. Routing needs neither the loading state, which is always omitted,
+     * nor the recovery record, which is omitted unless requested. Then the hash covers the remaining fields.
      */
     public static RingTable of(RingTable ring, boolean includeRecovery) {
-        return includeRecovery || !ring.hasRecovery()
-                ? ring
-                : RingChange.withHash(ring.toBuilder().clearRecovery());
+        RingTable.Builder known = ring.toBuilder().clearLoading();
+        if (!includeRecovery) {
+            known.clearRecovery();
+        }
+        return known.build().equals(ring) ? ring : RingChange.withHash(known);
     }
 }
