@@ -3,6 +3,8 @@ package io.kvcluster.node;
 import io.kvcluster.node.admin.NodeAdminService;
 import io.kvcluster.node.admin.NodeStatusReport;
 import io.kvcluster.node.admin.RepairService;
+import io.kvcluster.node.backup.Archiver;
+import io.kvcluster.node.backup.BackupEvents;
 import io.kvcluster.node.consensus.GroupEvents;
 import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.coordinator.OperationSettings;
@@ -121,12 +123,15 @@ final class Node {
         EventLoops eventLoops = environment.network(config.loops());
         transport = new GrpcTransport(
                 new GrpcTransport.Config(config.bindAddress(), config.peerPort(), config.peerPort()), eventLoops);
+        Optional<Archiver.Target> backup =
+                config.backup().map(settings -> settings.target(heap, new BackupEvents() {}));
         core = new NodeCore(
                 new NodeCore.Dependencies(
                         environment,
                         IndexFactory.mapDb(seams.files(), indexBytes / config.loops(), config.loops()),
                         seams.network(transport),
-                        ResolverJars.load(config.resolverDir())),
+                        ResolverJars.load(config.resolverDir()),
+                        backup),
                 new NodeCore.Settings(
                         config.name(),
                         config.address(),

@@ -2,13 +2,10 @@ package io.kvcluster.node;
 
 import io.kvcluster.node.storage.log.Durability;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param leaderHttpPort the same for HTTP
  * @param allowedOrigins additional browser origins that may use the HTTP port, in lower case
  * @param experimentFile fault injection file for tests; null disables fault injection
+ * @param backup where and how the node archives its partitions
+ * @param restore the archive from which a new cluster is loaded
  */
 record NodeConfig(
         String cluster,
@@ -45,10 +44,9 @@ record NodeConfig(
         int httpPort,
         int leaderGrpcPort,
         int leaderHttpPort,
-        Set<String> allowedOrigins) {
-
-    private static final Pattern ORIGIN = Pattern.compile("https?://[^/\\s?#]+");
-    private static final Pattern DNS_NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]*[a-z0-9])?");
+        Set<String> allowedOrigins,
+        Optional<BackupConfig> backup,
+        Optional<ArchiveLocation> restore) {
 
     /** Lists every invalid setting, each with the variable, the value and the rule. */
     static final class Invalid extends Exception {
@@ -58,7 +56,7 @@ record NodeConfig(
     }
 
     static NodeConfig from(Map<String, String> environment) throws Invalid {
-        Reader read = new Reader(environment);
+        Variables read = new Variables(environment);
         NodeConfig config = new NodeConfig(
                 read.name("KV_CLUSTER"),
                 read.name("KV_NODE_NAME"),
@@ -80,9 +78,11 @@ record NodeConfig(
                 read.number("KV_HTTP_PORT", 8080, 0, 65_535),
                 read.number("KV_LEADER_GRPC_PORT", 0, 0, 65_535),
                 read.number("KV_LEADER_HTTP_PORT", 0, 0, 65_535),
-                read.origins());
-        if (!read.problems.isEmpty()) {
-            throw new Invalid(read.problems);
+                read.origins(),
+                BackupConfig.read(read),
+                ArchiveLocation.read(read, "KV_RESTORE"));
+        if (!read.problems().isEmpty()) {
+            throw new Invalid(read.problems());
         }
         return config;
     }
@@ -90,80 +90,5 @@ record NodeConfig(
     /** One loop per two CPUs leaves capacity for the log writer, the network and garbage collection. */
     private static int defaultLoops() {
         return Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
-    }
-
-    private static final class Reader {
-        private final Map<String, String> environment;
-        private final List<String> problems = new ArrayList<>();
-
-        Reader(Map<String, String> environment) {
-            this.environment = environment;
-        }
-
-        String text(String variable, String absent) {
-            String value = environment.get(variable);
-            return value == null || value.isBlank() ? absent : value.strip();
-        }
-
-        String name(String variable) {
-            String value = text(variable, "");
-            if (value.isEmpty()) {
-                problems.add(variable + " is not set: it is required");
-            } else if (value.length() > 253 || !DNS_NAME.matcher(value).matches()) {
-                problems.add(
-                        variable + " is \"" + value + "\": it must be a DNS name of at most 253 lower-case characters");
-            }
-            return value;
-        }
-
-        @Nullable Path path(String variable) {
-            String value = text(variable, "");
-            return value.isEmpty() ? null : Path.of(value);
-        }
-
-        int number(String variable, int absent, int min, int max) {
-            String value = text(variable, Integer.toString(absent));
-            try {
-                int number = Integer.parseInt(value);
-                if (number >= min && number <= max) {
-                    return number;
-                }
-            } catch (NumberFormatException e) {
-                // reported below, like a value that is out of range
-            }
-            problems.add(variable + " is \"" + value + "\": it must be a whole number from " + min + " to " + max);
-            return absent;
-        }
-
-        Set<String> origins() {
-            Set<String> origins = new LinkedHashSet<>();
-            for (String origin :
-                    text("KV_ALLOWED_ORIGINS", "").toLowerCase(Locale.ROOT).split("[,\\s]+")) {
-                if (origin.equals("*") || ORIGIN.matcher(origin).matches()) {
-                    origins.add(origin);
-                } else if (!origin.isEmpty()) {
-                    problems.add("KV_ALLOWED_ORIGINS contains \"" + origin
-                            + "\": it must be *, or origins such as https://shop.example:8443, separated by commas");
-                }
-            }
-            return origins;
-        }
-
-        int partitions() {
-            int partitions = number("KV_PARTITIONS", 64, 8, 1024);
-            if (Integer.bitCount(partitions) != 1) {
-                problems.add("KV_PARTITIONS is \"" + partitions + "\": it must be a power of two from 8 to 1024");
-            }
-            return partitions;
-        }
-
-        Durability durability() {
-            try {
-                return Durability.parse(text("KV_DURABILITY", "Fsync"));
-            } catch (IllegalArgumentException wrong) {
-                problems.add("KV_DURABILITY is invalid: " + wrong.getMessage());
-                return new Durability.Fsync();
-            }
-        }
     }
 }
