@@ -11,6 +11,12 @@
 - apiGroups: [kvcluster.io]
   resources: [kvclusters/finalizers] # needed for blockOwnerDeletion if the API server enforces owner reference permissions
   verbs: [update]
+- apiGroups: [kvcluster.io]
+  resources: [kvbackups] # schedules create them, and expired ones are deleted
+  verbs: [list, watch, create, delete]
+- apiGroups: [kvcluster.io]
+  resources: [kvbackups/status]
+  verbs: [update]
 - apiGroups: [""]
   resources: [configmaps] # the ring is written with PUT, never with server-side apply
   verbs: [list, watch, create, update]
@@ -46,7 +52,8 @@
 {{- if dig "upgrade" true (.Values.crd | default dict) -}}
 - apiGroups: [apiextensions.k8s.io]
   resources: [customresourcedefinitions]
-  resourceNames: [kvclusters.kvcluster.io]
+  # The operator creates a CRD with server-side apply. Unlike a POST, that request has a name, so resourceNames limits it.
+  resourceNames: [kvclusters.kvcluster.io, kvbackups.kvcluster.io]
   verbs: [get, create, patch, update]
 {{- end -}}
 {{- end -}}

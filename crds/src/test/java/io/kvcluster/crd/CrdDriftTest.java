@@ -2,31 +2,34 @@ package io.kvcluster.crd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that both committed copies of the CRD (the classpath resource and the chart's) match the CRD generated from
+ * Checks that both committed copies of each CRD (the classpath resource and the chart's) match the CRD generated from
  * the records. With {@code -Dkvcluster.crds.write=true} ({@code make crds}), an outdated copy is rewritten with the
  * next revision.
  */
 class CrdDriftTest {
-    private static final Path COMMITTED = Path.of("src/main/resources" + KvCluster.CRD_RESOURCE);
-    private static final Path CHART = Path.of("../helm/kvcluster/crds/kvclusters.yaml");
+    private static final String RESOURCES = "src/main/resources";
+    private static final Path CHART = Path.of("../helm/kvcluster/crds");
 
     @ParameterizedTest
     @MethodSource("committed")
-    void theCommittedCrdIsTheGeneratedOne(Path committed, @TempDir Path scratch) throws IOException {
+    void theCommittedCrdIsTheGeneratedOne(Class<? extends HasMetadata> type, Path committed, @TempDir Path scratch)
+            throws IOException {
         String before = Files.readString(committed);
         int revision = GeneratedCrd.revision(before);
-        String generated = GeneratedCrd.yaml(scratch, revision);
+        String generated = GeneratedCrd.yaml(type, scratch, revision);
         if (Boolean.getBoolean("kvcluster.crds.write") && !generated.equals(before)) {
-            generated = GeneratedCrd.yaml(scratch, revision + 1);
+            generated = GeneratedCrd.yaml(type, scratch, revision + 1);
             Files.writeString(committed, generated);
         }
         assertThat(Files.readString(committed))
@@ -36,7 +39,11 @@ class CrdDriftTest {
                 .isEqualTo(generated);
     }
 
-    static List<Path> committed() {
-        return List.of(COMMITTED, CHART);
+    static List<Arguments> committed() {
+        return List.of(
+                Arguments.of(KvCluster.class, Path.of(RESOURCES + KvCluster.CRD_RESOURCE)),
+                Arguments.of(KvCluster.class, CHART.resolve("kvclusters.yaml")),
+                Arguments.of(KvBackup.class, Path.of(RESOURCES + KvBackup.CRD_RESOURCE)),
+                Arguments.of(KvBackup.class, CHART.resolve("kvbackups.yaml")));
     }
 }

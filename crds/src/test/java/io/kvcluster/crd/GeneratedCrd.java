@@ -4,7 +4,6 @@ import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
 import io.fabric8.crdv2.generator.CRDGenerator;
 import io.fabric8.crdv2.generator.CRDPostProcessor;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceColumnDefinition;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinitionVersion;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.JSONSchemaProps;
@@ -18,12 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Generates the CRD from the records and adds the settings that annotations cannot express. */
+/** Generates a CRD from the records and adds the settings that annotations cannot express. */
 final class GeneratedCrd {
-    private static final List<String> COLUMNS = Stream.of(
-                    KvCluster.class.getAnnotationsByType(AdditionalPrinterColumn.class))
-            .map(AdditionalPrinterColumn::name)
-            .toList();
 
     private static final String REVISION = "kvcluster.io/revision: ";
 
@@ -47,38 +42,61 @@ final class GeneratedCrd {
     /**
      * @param revision increases with each change, so that an operator can detect an older CRD; see {@code make crds}
      */
-    static String yaml(Path scratch, int revision) throws IOException {
+    static String yaml(Class<? extends HasMetadata> type, Path scratch, int revision) throws IOException {
         new CRDGenerator()
                 .forCRDVersions("v1")
                 .withParallelGenerationEnabled(false)
                 .withMinQuotes(true)
-                .customResourceClasses(KvCluster.class)
-                .withPostProcessor(new Finish())
+                .customResourceClasses(type)
+                .withPostProcessor(new Finish(type))
                 .inOutputDir(scratch.toFile())
                 .detailedGenerate();
-        return Files.readString(scratch.resolve("kvclusters.kvcluster.io-v1.yml"))
-                .replaceFirst("# Generated.*", "# Generated from io.kvcluster.crd.KvCluster by make crds. Do not edit.")
+        return Files.readString(scratch.resolve(HasMetadata.getFullResourceName(type) + "-v1.yml"))
+                .replaceFirst("# Generated.*", "# Generated from " + type.getName() + " by make crds. Do not edit.")
                 .replaceFirst(
                         "\nmetadata:\n", "\nmetadata:\n  annotations:\n    " + REVISION + "\"" + revision + "\"\n");
     }
 
-    private static final class Finish implements CRDPostProcessor {
+    private record Finish(Class<? extends HasMetadata> type) implements CRDPostProcessor {
         @Override
         public HasMetadata process(HasMetadata resource, String crdVersion) {
-            return finish(resource);
+            return finish(type, resource);
         }
     }
 
-    private static HasMetadata finish(HasMetadata resource) {
+    private static HasMetadata finish(Class<? extends HasMetadata> type, HasMetadata resource) {
         CustomResourceDefinitionVersion version =
                 ((CustomResourceDefinition) resource).getSpec().getVersions().getFirst();
         JSONSchemaProps root = version.getSchema().getOpenAPIV3Schema();
-        version.getAdditionalPrinterColumns().sort(Comparator.comparing(GeneratedCrd::position));
+        List<String> columns = Stream.of(type.getAnnotationsByType(AdditionalPrinterColumn.class))
+                .map(AdditionalPrinterColumn::name)
+                .toList();
+        version.getAdditionalPrinterColumns().sort(Comparator.comparing(column -> columns.indexOf(column.getName())));
         // The API server does not store a priority of 0, so server-side apply would always see it as a change and
         // report a conflict.
         version.getAdditionalPrinterColumns().stream()
                 .filter(column -> Integer.valueOf(0).equals(column.getPriority()))
                 .forEach(column -> column.setPriority(null));
+        root.setRequired(List.of("spec"));
+        if (type == KvBackup.class) {
+            describeBackup(root);
+        } else {
+            finishCluster(root);
+        }
+        deduplicateRules(root);
+        return resource;
+    }
+
+    private static void describeBackup(JSONSchemaProps root) {
+        root.setDescription(
+                "A named recovery point of a KvCluster that is verified and protected from retention. Deleting a KvBackup deletes nothing in the archive.");
+        root.getProperties().get("spec").setDescription("The cluster to back up, and how long to keep the backup.");
+        root.getProperties()
+                .get("status")
+                .setDescription("The progress and the result of the backup, written by the operator.");
+    }
+
+    private static void finishCluster(JSONSchemaProps root) {
         JSONSchemaProps conditions =
                 root.getProperties().get("status").getProperties().get("conditions");
         conditions.setXKubernetesListType("map");
@@ -92,7 +110,6 @@ final class GeneratedCrd {
         root.getProperties()
                 .get("status")
                 .setDescription("The observed state of the cluster, written by the operator.");
-        root.setRequired(List.of("spec"));
         // A free-form object: the generator's additionalProperties would refuse strings.
         root.getProperties().get("spec").getProperties().get("podTemplate").setAdditionalProperties(null);
         JSONSchemaProps size = root.getProperties()
@@ -103,12 +120,6 @@ final class GeneratedCrd {
                 .get("size");
         size.setType(null);
         size.setXKubernetesIntOrString(true);
-        deduplicateRules(root);
-        return resource;
-    }
-
-    private static int position(CustomResourceColumnDefinition column) {
-        return COLUMNS.indexOf(column.getName());
     }
 
     /**

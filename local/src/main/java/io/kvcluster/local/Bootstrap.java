@@ -1,6 +1,8 @@
 package io.kvcluster.local;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvcluster.crd.KvBackup;
+import io.kvcluster.crd.KvCluster;
 import io.kvcluster.kubeapi.builtin.BuiltInKinds;
 import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.kind.ResourceKind;
@@ -13,9 +15,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 
-/** Creates the initial objects of a cluster: namespaces, Kubernetes nodes, a storage class and the KvCluster CRD. */
+/** Creates the initial objects of a cluster: namespaces, Kubernetes nodes, a storage class and the CRDs. */
 final class Bootstrap {
-    private static final String DEFINITION = "/io/kvcluster/crd/kvclusters.kvcluster.io-v1.yml";
+    private static final List<String> DEFINITIONS = List.of(KvCluster.CRD_RESOURCE, KvBackup.CRD_RESOURCE);
     private static final WriteOptions OPTIONS =
             new WriteOptions(false, "kv-local", true, WriteOptions.UnknownFields.IGNORE).withoutWebhooks();
 
@@ -32,7 +34,9 @@ final class Bootstrap {
         Json.child(Json.metadata(storage), "annotations").put("storageclass.kubernetes.io/is-default-class", "true");
         storage.put("provisioner", "kvcluster.io/local-folder").put("allowVolumeExpansion", true);
         apply(resources, BuiltInKinds.STORAGE_CLASS, "", storage);
-        apply(resources, BuiltInKinds.CUSTOM_RESOURCE_DEFINITION, "", definition());
+        for (String path : DEFINITIONS) {
+            apply(resources, BuiltInKinds.CUSTOM_RESOURCE_DEFINITION, "", definition(path));
+        }
     }
 
     private static ObjectNode named(String name) {
@@ -46,10 +50,10 @@ final class Bootstrap {
         resources.patch(kind, namespace, Json.text(object, "metadata", "name"), "", PatchType.APPLY, object, OPTIONS);
     }
 
-    private static ObjectNode definition() throws IOException {
-        try (InputStream in = Bootstrap.class.getResourceAsStream(DEFINITION)) {
+    private static ObjectNode definition(String path) throws IOException {
+        try (InputStream in = Bootstrap.class.getResourceAsStream(path)) {
             if (in == null) {
-                throw new IOException("the KvCluster CRD is missing from the class path: " + DEFINITION);
+                throw new IOException("a CRD is missing from the class path: " + path);
             }
             return Json.parseYamlDocuments(new String(in.readAllBytes(), StandardCharsets.UTF_8))
                     .getFirst();

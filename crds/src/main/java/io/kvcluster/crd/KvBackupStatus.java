@@ -1,0 +1,35 @@
+package io.kvcluster.crd;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import org.jspecify.annotations.Nullable;
+
+/** The progress and the result of a backup. */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record KvBackupStatus(
+        @JsonPropertyDescription(
+                "Pending: the backup cannot proceed yet. Running: it waits for a recovery point of every partition. Verifying: its data is being read back. Completed: it can be restored. Failed: it was not created. Damaged: it was completed, but the archive has since lost some of its data.")
+        @Nullable BackupState state,
+
+        @JsonPropertyDescription("Details of the state. For a problem, the cause and the remedy.") @Nullable String message,
+
+        @JsonPropertyDescription(
+                "The backup contains every write that was acknowledged at quorum or above before this time, in RFC 3339 format.")
+        @Nullable String time,
+
+        @JsonPropertyDescription("The value of bytes in readable form, such as 1.5Gi.") @Nullable String size,
+
+        @JsonPropertyDescription(
+                "Compressed size of the data that a restore reads. Backups share data, so their sizes do not add up to the size of the archive.")
+        @Nullable Long bytes,
+
+        @JsonPropertyDescription("Number of records that a restore reads, including tombstones and older versions.")
+        @Nullable Long records,
+
+        @JsonPropertyDescription("Percentage of the data that has been verified.") @Nullable Integer percent,
+
+        @JsonPropertyDescription("ID of the cluster, which names its directory in the archive.") @Nullable String clusterId,
+
+        @JsonPropertyDescription("Time after which retention may delete the backup, in RFC 3339 format.") @Nullable String expires) {}
