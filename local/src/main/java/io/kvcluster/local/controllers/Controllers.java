@@ -28,7 +28,7 @@ public final class Controllers implements AutoCloseable {
                 new CrdController(),
                 new GarbageCollector(),
                 new StatefulSetController(events, clock),
-                new VolumeController(volumes),
+                new VolumeController(volumes, events),
                 new Scheduler(events, clock),
                 new EndpointsController(),
                 new DisruptionController(),

@@ -12,14 +12,17 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Binds each PVC to a directory and deletes the directory after the PVC is deleted. A PVC is kept while a pod uses it.
- * Sizes are recorded but not enforced.
+ * Binds each PVC to a pre-bound hostPath volume or to a new directory. Only a new directory is deleted with its PVC. A
+ * PVC is kept while a pod uses it. Sizes and access modes are recorded but not enforced.
  */
 final class VolumeController implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeController.class);
@@ -29,13 +32,20 @@ final class VolumeController implements Controller {
 
     private final Path folder;
 
-    VolumeController(Path folder) {
+    private final EventRecorder events;
+    /** The last reported obstacle of each unbound PVC, by UID. Every event triggers another reconciliation. */
+    private final Map<String, String> obstacles = new HashMap<>();
+
+    VolumeController(Path folder, EventRecorder events) {
         this.folder = folder.toAbsolutePath();
+        this.events = events;
     }
 
     @Override
     public void reconcile(Resources resources) {
-        for (ObjectNode claim : resources.list(BuiltInKinds.PERSISTENT_VOLUME_CLAIM, "")) {
+        List<ObjectNode> claims = resources.list(BuiltInKinds.PERSISTENT_VOLUME_CLAIM, "");
+        obstacles.keySet().retainAll(claims.stream().map(KubeObject::uid).toList());
+        for (ObjectNode claim : claims) {
             if (KubeObject.isDeleting(claim)) {
                 release(resources, claim);
             } else if (!Json.text(claim, "status", "phase").equals("Bound")) {
@@ -50,20 +60,52 @@ final class VolumeController implements Controller {
     }
 
     private void bind(Resources resources, ObjectNode claim) {
-        String volumeName = "pvc-" + KubeObject.uid(claim);
-        if (resources.find(BuiltInKinds.PERSISTENT_VOLUME, "", volumeName).isEmpty()) {
-            Path path = folder.resolve(KubeObject.namespace(claim) + "." + KubeObject.name(claim) + "."
-                    + KubeObject.uid(claim).substring(0, 8));
-            try {
-                Files.createDirectories(path);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            resources.create(BuiltInKinds.PERSISTENT_VOLUME, "", volume(claim, volumeName, path), OPTIONS);
+        Optional<String> preBound = PreBoundVolumes.nameFor(claim, resources.list(BuiltInKinds.PERSISTENT_VOLUME, ""));
+        if (preBound.isEmpty()) {
+            markBound(resources, claim, provision(resources, claim));
+            return;
         }
+        String name = preBound.get();
+        Optional<ObjectNode> volume = resources.find(BuiltInKinds.PERSISTENT_VOLUME, "", name);
+        Optional<String> obstacle =
+                volume.isEmpty() ? Optional.of("it does not exist") : PreBoundVolumes.obstacle(volume.get(), claim);
+        if (obstacle.isEmpty()) {
+            resources.edit(
+                    BuiltInKinds.PERSISTENT_VOLUME,
+                    "",
+                    name,
+                    "",
+                    OPTIONS,
+                    object -> Json.child(object, "spec").set("claimRef", reference(claim)));
+            markBound(resources, claim, name);
+        } else if (!obstacle.get().equals(obstacles.put(KubeObject.uid(claim), obstacle.get()))) {
+            events.warning(claim, "FailedBinding", "cannot bind PersistentVolume " + name + ": " + obstacle.get());
+        }
+    }
+
+    /** Creates a directory and its volume, and returns the volume's name. */
+    private String provision(Resources resources, ObjectNode claim) {
+        String name = "pvc-" + KubeObject.uid(claim);
+        Path path = folder.resolve(KubeObject.namespace(claim) + "." + KubeObject.name(claim) + "."
+                + KubeObject.uid(claim).substring(0, 8));
+        try {
+            Files.createDirectories(path);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        resources.create(BuiltInKinds.PERSISTENT_VOLUME, "", volume(claim, name, path), OPTIONS);
+        return name;
+    }
+
+    private static void markBound(Resources resources, ObjectNode claim, String volumeName) {
         edit(resources, claim, "", object -> {
-            Json.child(object, "spec").put("volumeName", volumeName).put("storageClassName", storageClass(claim));
-            Json.childArray(Json.metadata(object), "finalizers").add(PVC_PROTECTION_FINALIZER);
+            ObjectNode spec = Json.child(object, "spec").put("volumeName", volumeName);
+            if (volumeName.equals("pvc-" + KubeObject.uid(claim))) {
+                spec.put("storageClassName", storageClass(claim));
+            }
+            if (!KubeObject.hasFinalizer(object, PVC_PROTECTION_FINALIZER)) {
+                Json.childArray(Json.metadata(object), "finalizers").add(PVC_PROTECTION_FINALIZER);
+            }
         });
         edit(resources, claim, "status", object -> {
             ObjectNode status = Json.child(object, "status");
@@ -81,13 +123,17 @@ final class VolumeController implements Controller {
         spec.set("accessModes", Json.at(claim, "spec", "accessModes"));
         spec.put("persistentVolumeReclaimPolicy", "Delete").put("storageClassName", storageClass(claim));
         spec.putObject("hostPath").put("path", path.toString());
-        spec.putObject("claimRef")
+        spec.set("claimRef", reference(claim));
+        return volume;
+    }
+
+    private static ObjectNode reference(ObjectNode claim) {
+        return Json.object()
                 .put("apiVersion", "v1")
                 .put("kind", "PersistentVolumeClaim")
                 .put("namespace", KubeObject.namespace(claim))
                 .put("name", KubeObject.name(claim))
                 .put("uid", KubeObject.uid(claim));
-        return volume;
     }
 
     private static String storageClass(JsonNode claim) {
@@ -146,7 +192,8 @@ final class VolumeController implements Controller {
                 .find(BuiltInKinds.PERSISTENT_VOLUME_CLAIM, Json.text(ref, "namespace"), Json.text(ref, "name"))
                 .filter(claim -> KubeObject.uid(claim).equals(Json.text(ref, "uid")))
                 .isPresent();
-        String phase = claimed ? "Bound" : "Released";
+        boolean released = !claimed && !Json.text(ref, "uid").isEmpty();
+        String phase = claimed ? "Bound" : released ? "Released" : "Available";
         if (!phase.equals(Json.text(volume, "status", "phase"))) {
             resources.edit(
                     BuiltInKinds.PERSISTENT_VOLUME,
@@ -156,7 +203,7 @@ final class VolumeController implements Controller {
                     OPTIONS,
                     object -> Json.child(object, "status").put("phase", phase));
         }
-        if (!claimed
+        if (released
                 && Json.text(volume, "spec", "persistentVolumeReclaimPolicy").equals("Delete")) {
             remove(Path.of(Json.text(volume, "spec", "hostPath", "path")));
             resources.delete(
