@@ -57,6 +57,7 @@
     <eclipse-collections.version>10.4.0</eclipse-collections.version>
     <helidon.version>4.5.0</helidon.version>
     <prometheus.version>1.10.0</prometheus.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-agent.version>2.34.0</opentelemetry-agent.version>
     <picocli.version>4.7.7</picocli.version>
@@ -136,6 +137,7 @@
       <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json-schema-validator.version}</version></dependency>
       <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId><version>${xchart.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
+      <dependency><groupId>com.cronutils</groupId><artifactId>cron-utils</artifactId><version>${cron-utils.version}</version></dependency>
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><version>${lincheck.version}</version></dependency>

@@ -3,6 +3,7 @@ package io.kvcluster.operator.definition;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -55,6 +56,10 @@ final class SchemaFields {
             return kept;
         }
         return value;
+    }
+
+    static ObjectNode tree(Object value) {
+        return Serialization.unmarshal(Serialization.asJson(value), ObjectNode.class);
     }
 
     private static boolean preservesUnknownFields(JsonNode schema) {

@@ -1,6 +1,6 @@
 /**
- * Installs and upgrades the KvCluster CRD, because Helm never upgrades CRDs. If the operator lacks that permission, it
- * detects the fields that the installed CRD lacks and omits them from the status.
+ * Installs and upgrades the CRDs, because {@code helm upgrade} does neither. If the operator lacks that permission, it
+ * detects the fields that the installed KvCluster CRD lacks and omits them from the status.
  */
 @NullMarked
 package io.kvcluster.operator.definition;

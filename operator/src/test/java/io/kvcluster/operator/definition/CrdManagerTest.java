@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 class CrdManagerTest {
     private static final String PATH = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/" + InstalledCrd.NAME;
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(InstalledCrd.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(CrdInstaller.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private KubernetesClient client;
     private KubernetesMockServer server;
@@ -73,7 +73,8 @@ class CrdManagerTest {
 
         new InstalledCrd(client, InstantSource.system()).installOrUpgrade();
 
-        assertThat(log.list.getFirst().getFormattedMessage()).matches("event=crd-updated revision=[1-9][0-9]* was=0");
+        assertThat(log.list.getFirst().getFormattedMessage())
+                .matches("event=crd-updated revision=[1-9][0-9]* was=0 crd=kvclusters.kvcluster.io");
     }
 
     private CustomResourceDefinition serveOlderDefinition() {
