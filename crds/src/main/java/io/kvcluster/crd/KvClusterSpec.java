@@ -12,6 +12,7 @@ import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.model.annotation.SpecReplicas;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -202,6 +203,14 @@ public record KvClusterSpec(
         @Nullable FaultInjection faultInjection,
 
         @JsonPropertyDescription(
+                "Continuously archives snapshots and changes, for backups and point-in-time recovery. Adding, removing or changing it restarts the pods one at a time, except for changes to retention and schedule.")
+        @Nullable Backup backup,
+
+        @JsonPropertyDescription(
+                "Initial data of a new cluster. It is used only when the first ring is created, and never changes an existing cluster.")
+        @Nullable Bootstrap bootstrap,
+
+        @JsonPropertyDescription(
                 "If true, the operator keeps updating the status but makes no other changes. The cluster can still be deleted.")
         @Default("false")
         Boolean paused,
@@ -252,6 +261,11 @@ public record KvClusterSpec(
     /** Returns the Raft election timeout in milliseconds, or the nodes' default if it is not set. */
     public int electionTimeoutOrDefault() {
         return electionTimeoutMillis == null ? DEFAULT_ELECTION_TIMEOUT_MILLIS : electionTimeoutMillis;
+    }
+
+    /** Returns {@code bootstrap.restore}. */
+    public Optional<Restore> restoreSource() {
+        return Optional.ofNullable(bootstrap).map(Bootstrap::restore);
     }
 
     private int majority() {

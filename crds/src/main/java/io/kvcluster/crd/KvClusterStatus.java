@@ -47,10 +47,15 @@ public record KvClusterStatus(
                 "The change of members, replication factor, quorums or mode that is in progress. Omitted if there is none.")
         @Nullable Operation operation,
 
+        @JsonPropertyDescription("Progress or result of spec.bootstrap.restore.") @Nullable RestoreStatus restore,
+
+        @JsonPropertyDescription("The recovery window and the latest backup. Omitted without spec.backup.") @Nullable BackupStatus backup,
+
         @JsonPropertyDescription("The members of the ring, and the pods that have yet to join it.")
         List<MemberStatus> members,
 
-        @JsonPropertyDescription("Standard Kubernetes conditions: Ready, Available, Progressing, Degraded and Warning.")
+        @JsonPropertyDescription(
+                "Standard Kubernetes conditions: Ready, Available, Progressing, Degraded and Warning; Recoverable with spec.backup; Restored with spec.bootstrap.restore.")
         List<Condition> conditions,
 
         @JsonPropertyDescription("Problems that block the operator's progress, each with a remedy.")
@@ -61,5 +66,25 @@ public record KvClusterStatus(
         members = members == null ? List.of() : List.copyOf(members);
         conditions = conditions == null ? List.of() : List.copyOf(conditions);
         blockedBy = blockedBy == null ? List.of() : List.copyOf(blockedBy);
+    }
+
+    public KvClusterStatus withBackup(@Nullable BackupStatus value) {
+        return new KvClusterStatus(
+                observedGeneration,
+                phase,
+                replicas,
+                readyReplicas,
+                ready,
+                quorums,
+                leader,
+                selector,
+                version,
+                ring,
+                operation,
+                restore,
+                value,
+                members,
+                conditions,
+                blockedBy);
     }
 }

@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "7"
+    kvcluster.io/revision: "8"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -62,6 +62,303 @@ spec:
           spec:
             description: The desired state of the cluster.
             properties:
+              backup:
+                description: Continuously archives snapshots and changes, for backups
+                  and point-in-time recovery. Adding, removing or changing it restarts
+                  the pods one at a time, except for changes to retention and schedule.
+                properties:
+                  bytesPerSecond:
+                    default: 20Mi
+                    description: Maximum rate at which each node reads data for snapshots,
+                      as a quantity such as 20Mi or a number of bytes. At least 64Ki.
+                    maxLength: 16
+                    minLength: 1
+                    pattern: ^[0-9]{1,9}(Ki|Mi|Gi|k|M|G)?$
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: spec.backup.bytesPerSecond must be at least 64Ki
+                      messageExpression: '''spec.backup.bytesPerSecond is '' + string(self)
+                        + '' but must be at least 64Ki'''
+                      reason: FieldValueInvalid
+                      rule: quantity(string(self)).compareTo(quantity('64Ki')) >=
+                        0
+                  retention:
+                    default: 168h
+                    description: How far back point-in-time recovery reaches. KvBackups
+                      are kept independently of it. A duration from 1h to 87600h,
+                      in s, m or h.
+                    maxLength: 12
+                    minLength: 2
+                    pattern: ^[1-9][0-9]{0,5}(s|m|h)$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: spec.backup.retention must be from 1h to 87600h
+                      messageExpression: '''spec.backup.retention is '' + self + ''
+                        but must be from 1h to 87600h'''
+                      reason: FieldValueInvalid
+                      rule: duration(self) >= duration('1h') && duration(self) <=
+                        duration('87600h')
+                  rpo:
+                    default: 30s
+                    description: 'Recovery point objective: the target for the age
+                      of the newest archived recovery point. Changes are uploaded
+                      three times as often. A duration from 10s to 1h, in s, m or
+                      h.'
+                    maxLength: 12
+                    minLength: 2
+                    pattern: ^[1-9][0-9]{0,5}(s|m|h)$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: spec.backup.rpo must be from 10s to 1h
+                      messageExpression: '''spec.backup.rpo is '' + self + '' but
+                        must be from 10s to 1h'''
+                      reason: FieldValueInvalid
+                      rule: duration(self) >= duration('10s') && duration(self) <=
+                        duration('1h')
+                  s3:
+                    description: Stores the archive in an S3-compatible bucket. Set
+                      either s3 or volume.
+                    properties:
+                      bucket:
+                        description: Name of the bucket. It must exist.
+                        maxLength: 63
+                        minLength: 3
+                        pattern: ^[a-z0-9][-a-z0-9.]*[a-z0-9]$
+                        type: string
+                      endpoint:
+                        description: URL of an S3-compatible server, such as https://minio.example.com:9000.
+                          Defaults to Amazon S3. With an http URL, the operator sets
+                          the Warning condition.
+                        maxLength: 512
+                        minLength: 1
+                        pattern: ^https?://[^\s/@?#$]+(/[^\s?#$]*)?$
+                        type: string
+                      pathStyle:
+                        description: If true, the bucket name is part of the URL's
+                          path instead of its host name. Most self-hosted servers
+                          require this. Defaults to true if endpoint is set, and to
+                          false otherwise.
+                        type: boolean
+                      prefix:
+                        description: Key prefix of the archive, such as prod or backups/prod.
+                          Several clusters can share a prefix. Defaults to the root
+                          of the bucket.
+                        maxLength: 512
+                        minLength: 1
+                        pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.=]*(/[A-Za-z0-9_][-A-Za-z0-9_.=]*)*/?$
+                        type: string
+                      region:
+                        description: Region of the bucket, such as eu-central-1.
+                        maxLength: 63
+                        minLength: 1
+                        pattern: ^[A-Za-z0-9][-A-Za-z0-9_]*$
+                        type: string
+                      secretName:
+                        description: Name of a Secret in the cluster's namespace with
+                          the keys accessKeyId and secretAccessKey, and optionally
+                          ca.crt. The nodes reload it when it changes. If omitted,
+                          the nodes use workload identity.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                      serviceAccountAnnotations:
+                        additionalProperties:
+                          type: string
+                        description: Annotations for the ServiceAccount of the storage
+                          pods that configure workload identity, such as eks.amazonaws.com/role-arn.
+                        type: object
+                    required:
+                    - bucket
+                    type: object
+                  schedule:
+                    description: Creates KvBackups on a schedule. A run is skipped
+                      while the previous one is in progress.
+                    properties:
+                      cron:
+                        description: 'Cron expression with five fields: minute, hour,
+                          day of month, month and day of week. For example, 0 3 *
+                          * * is every day at 03:00.'
+                        maxLength: 128
+                        minLength: 1
+                        type: string
+                      keepFor:
+                        default: 720h
+                        description: How long each scheduled backup is kept. A duration
+                          from 1h to 87600h, in s, m or h.
+                        maxLength: 12
+                        minLength: 2
+                        pattern: ^[1-9][0-9]{0,5}(s|m|h)$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: spec.backup.schedule.keepFor must be from 1h to
+                            87600h
+                          messageExpression: '''spec.backup.schedule.keepFor is ''
+                            + self + '' but must be from 1h to 87600h'''
+                          reason: FieldValueInvalid
+                          rule: duration(self) >= duration('1h') && duration(self)
+                            <= duration('87600h')
+                      timeZone:
+                        default: UTC
+                        description: IANA time zone of the cron expression, such as
+                          Europe/Berlin.
+                        maxLength: 64
+                        minLength: 1
+                        type: string
+                    required:
+                    - cron
+                    type: object
+                  volume:
+                    description: Stores the archive on a shared volume. Set either
+                      s3 or volume.
+                    properties:
+                      claimName:
+                        description: Name of a PersistentVolumeClaim in the cluster's
+                          namespace. All storage pods mount it, so it needs the access
+                          mode ReadWriteMany unless they run on one Kubernetes node.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - claimName
+                    type: object
+                type: object
+                x-kubernetes-validations:
+                - message: spec.backup must have exactly one of s3 and volume
+                  reason: FieldValueInvalid
+                  rule: has(self.s3) != has(self.volume)
+              bootstrap:
+                description: Initial data of a new cluster. It is used only when the
+                  first ring is created, and never changes an existing cluster.
+                properties:
+                  restore:
+                    description: Restores the data of another cluster from its archive.
+                      The clusters may differ in name, replicas, replicationFactor,
+                      partitions and mode, but must have the same conflictResolution
+                      and resolver.
+                    properties:
+                      backup:
+                        description: Name of the KvBackup to restore. The object need
+                          not exist any more. If neither backup nor time is set, the
+                          latest recovery point is restored.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                      cluster:
+                        description: Name of the KvCluster that wrote the archive.
+                          It need not exist any more. Required unless clusterId is
+                          set.
+                        maxLength: 30
+                        minLength: 1
+                        pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      clusterId:
+                        description: The source's status.ring.clusterId. Needed if
+                          several clusters in the archive have the same name; status.restore.message
+                          then lists their IDs. Takes precedence over cluster.
+                        maxLength: 64
+                        minLength: 1
+                        pattern: ^[A-Za-z0-9][-A-Za-z0-9]*$
+                        type: string
+                      s3:
+                        description: Reads the archive from an S3-compatible bucket.
+                          Set either s3 or volume.
+                        properties:
+                          bucket:
+                            description: Name of the bucket. It must exist.
+                            maxLength: 63
+                            minLength: 3
+                            pattern: ^[a-z0-9][-a-z0-9.]*[a-z0-9]$
+                            type: string
+                          endpoint:
+                            description: URL of an S3-compatible server, such as https://minio.example.com:9000.
+                              Defaults to Amazon S3. With an http URL, the operator
+                              sets the Warning condition.
+                            maxLength: 512
+                            minLength: 1
+                            pattern: ^https?://[^\s/@?#$]+(/[^\s?#$]*)?$
+                            type: string
+                          pathStyle:
+                            description: If true, the bucket name is part of the URL's
+                              path instead of its host name. Most self-hosted servers
+                              require this. Defaults to true if endpoint is set, and
+                              to false otherwise.
+                            type: boolean
+                          prefix:
+                            description: Key prefix of the archive, such as prod or
+                              backups/prod. Several clusters can share a prefix. Defaults
+                              to the root of the bucket.
+                            maxLength: 512
+                            minLength: 1
+                            pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.=]*(/[A-Za-z0-9_][-A-Za-z0-9_.=]*)*/?$
+                            type: string
+                          region:
+                            description: Region of the bucket, such as eu-central-1.
+                            maxLength: 63
+                            minLength: 1
+                            pattern: ^[A-Za-z0-9][-A-Za-z0-9_]*$
+                            type: string
+                          secretName:
+                            description: Name of a Secret in the cluster's namespace
+                              with the keys accessKeyId and secretAccessKey, and optionally
+                              ca.crt. The nodes reload it when it changes. If omitted,
+                              the nodes use workload identity.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                          serviceAccountAnnotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations for the ServiceAccount of the
+                              storage pods that configure workload identity, such
+                              as eks.amazonaws.com/role-arn.
+                            type: object
+                        required:
+                        - bucket
+                        type: object
+                      time:
+                        description: Point in time to restore, in RFC 3339 format,
+                          such as 2026-05-01T10:00:00Z. Not allowed together with
+                          backup.
+                        maxLength: 40
+                        pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]{1,9})?(Z|[-+][0-9]{2}:[0-9]{2})$
+                        type: string
+                      volume:
+                        description: Reads the archive from a shared volume, which
+                          is mounted read-only. Set either s3 or volume.
+                        properties:
+                          claimName:
+                            description: Name of a PersistentVolumeClaim in the cluster's
+                              namespace. All storage pods mount it, so it needs the
+                              access mode ReadWriteMany unless they run on one Kubernetes
+                              node.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - claimName
+                        type: object
+                    type: object
+                    x-kubernetes-validations:
+                    - message: spec.bootstrap.restore must have exactly one of s3
+                        and volume
+                      reason: FieldValueInvalid
+                      rule: has(self.s3) != has(self.volume)
+                    - fieldPath: .cluster
+                      message: spec.bootstrap.restore.cluster must name the source
+                        cluster, unless clusterId is set
+                      reason: FieldValueRequired
+                      rule: has(self.cluster) || has(self.clusterId)
+                    - fieldPath: .time
+                      message: spec.bootstrap.restore.time and spec.bootstrap.restore.backup
+                        cannot both be set
+                      reason: FieldValueInvalid
+                      rule: '!has(self.backup) || !has(self.time)'
+                type: object
               conflictResolution:
                 default: LastWriterWins
                 description: How concurrent writes to a key are resolved. LastWriterWins
@@ -568,6 +865,26 @@ spec:
           status:
             description: The observed state of the cluster, written by the operator.
             properties:
+              backup:
+                description: The recovery window and the latest backup. Omitted without
+                  spec.backup.
+                properties:
+                  earliestRecoveryTime:
+                    description: Earliest time to which the cluster can be restored,
+                      apart from named backups, in RFC 3339 format. Updated when retention
+                      runs.
+                    type: string
+                  lastBackup:
+                    description: Name of the newest completed KvBackup.
+                    type: string
+                  lastBackupTime:
+                    description: Recovery point of the newest completed KvBackup,
+                      in RFC 3339 format.
+                    type: string
+                  lastRetentionTime:
+                    description: Time when retention last ran, in RFC 3339 format.
+                    type: string
+                type: object
               blockedBy:
                 description: Problems that block the operator's progress, each with
                   a remedy.
@@ -598,7 +915,8 @@ spec:
                 type: array
               conditions:
                 description: 'Standard Kubernetes conditions: Ready, Available, Progressing,
-                  Degraded and Warning.'
+                  Degraded and Warning; Recoverable with spec.backup; Restored with
+                  spec.bootstrap.restore.'
                 items:
                   properties:
                     lastTransitionTime:
@@ -751,6 +1069,36 @@ spec:
               replicas:
                 description: Number of storage pods, excluding those being deleted.
                 type: integer
+              restore:
+                description: Progress or result of spec.bootstrap.restore.
+                properties:
+                  completeUntil:
+                    description: The restored data contains every write that the source
+                      acknowledged at level Quorum or above before this time, in RFC
+                      3339 format.
+                    type: string
+                  loadedPartitions:
+                    description: Number of source partitions that have been imported.
+                    type: integer
+                  message:
+                    description: Human-readable details. After a failure, the cause
+                      and the remedy.
+                    type: string
+                  partitions:
+                    description: Number of partitions of the source cluster.
+                    type: integer
+                  percent:
+                    description: Estimated progress, from 0 to 100.
+                    type: integer
+                  phase:
+                    description: Planning, Loading, Completed, Failed or Skipped.
+                      After Failed, the operator keeps retrying, and continues once
+                      the cause is corrected.
+                    type: string
+                  sourceClusterId:
+                    description: ID of the cluster whose archive is restored.
+                    type: string
+                type: object
               ring:
                 description: Summary of the ring, the table that assigns partitions
                   to members, as stored in its ConfigMap.

@@ -426,3 +426,143 @@ cases:
   spec: {}
   verdict: refused
   message: ["metadata.name must start with a letter"]
+- title: "a backup to a volume gets the defaults"
+  spec: {backup: {volume: {claimName: backups}, schedule: {cron: "0 3 * * *"}}}
+  verdict: accepted
+  defaulted: {"backup.rpo": "30s", "backup.retention": "168h", "backup.bytesPerSecond": "20Mi", "backup.schedule.timeZone": "UTC", "backup.schedule.keepFor": "720h"}
+- title: "a backup to S3 with every field"
+  spec: {backup: {s3: {bucket: kv-backups, prefix: eu/prod, region: eu-central-1, secretName: s3-keys, endpoint: "https://minio.example.com:9000", pathStyle: true, serviceAccountAnnotations: {eks.amazonaws.com/role-arn: role}}, rpo: 10s, retention: 1h, bytesPerSecond: 1000000, schedule: {cron: "0 3 * * *", timeZone: Europe/Berlin, keepFor: 87600h}}}
+  verdict: accepted
+- title: "a restore to the latest recovery point"
+  spec: {bootstrap: {restore: {volume: {claimName: backups}, cluster: demo}}}
+  verdict: accepted
+- title: "a restore of a backup by cluster ID"
+  spec: {bootstrap: {restore: {s3: {bucket: kv-backups}, clusterId: 0a1b2c3d, backup: nightly-7}}}
+  verdict: accepted
+- title: "a restore to a time"
+  spec: {bootstrap: {restore: {volume: {claimName: backups}, cluster: demo, time: "2026-05-01T12:00:00.250+02:00"}}}
+  verdict: accepted
+- title: "a backup without a location"
+  spec: {backup: {}}
+  verdict: refused
+  message: ["spec.backup must have exactly one of s3 and volume"]
+- title: "a backup with two locations"
+  spec: {backup: {volume: {claimName: backups}, s3: {bucket: kv-backups}}}
+  verdict: refused
+  message: ["spec.backup must have exactly one of s3 and volume"]
+- title: "a backup without a bucket"
+  spec: {backup: {s3: {prefix: prod}}}
+  verdict: refused
+  message: ["spec.backup.s3.bucket", "Required"]
+- title: "a backup with a URL as its bucket"
+  spec: {backup: {s3: {bucket: "s3://kv"}}}
+  verdict: refused
+  message: ["spec.backup.s3.bucket", "s3://kv", "should match"]
+- title: "a backup with an invalid prefix"
+  spec: {backup: {s3: {bucket: kv-backups, prefix: "../prod"}}}
+  verdict: refused
+  message: ["spec.backup.s3.prefix", "../prod", "should match"]
+- title: "a backup with an invalid region"
+  spec: {backup: {s3: {bucket: kv-backups, region: "eu central"}}}
+  verdict: refused
+  message: ["spec.backup.s3.region", "eu central", "should match"]
+- title: "a backup with an invalid secretName"
+  spec: {backup: {s3: {bucket: kv-backups, secretName: "S3_Keys"}}}
+  verdict: refused
+  message: ["spec.backup.s3.secretName", "S3_Keys", "should match"]
+- title: "a backup with an invalid endpoint"
+  spec: {backup: {s3: {bucket: kv-backups, endpoint: "minio:9000"}}}
+  verdict: refused
+  message: ["spec.backup.s3.endpoint", "minio:9000", "should match"]
+- title: "a backup with a path as its claimName"
+  spec: {backup: {volume: {claimName: /backups}}}
+  verdict: refused
+  message: ["spec.backup.volume.claimName", "/backups", "should match"]
+- title: "a restore without a location"
+  spec: {bootstrap: {restore: {cluster: demo}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore must have exactly one of s3 and volume"]
+- title: "a restore with two locations"
+  spec: {bootstrap: {restore: {cluster: demo, volume: {claimName: backups}, s3: {bucket: kv-backups}}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore must have exactly one of s3 and volume"]
+- title: "a restore without a bucket"
+  spec: {bootstrap: {restore: {cluster: demo, s3: {prefix: prod}}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore.s3.bucket", "Required"]
+- title: "a restore with a URL as its bucket"
+  spec: {bootstrap: {restore: {cluster: demo, s3: {bucket: "s3://kv"}}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore.s3.bucket", "s3://kv", "should match"]
+- title: "a restore with an invalid prefix"
+  spec: {bootstrap: {restore: {cluster: demo, s3: {bucket: kv-backups, prefix: "../prod"}}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore.s3.prefix", "../prod", "should match"]
+- title: "a restore with an invalid region"
+  spec: {bootstrap: {restore: {cluster: demo, s3: {bucket: kv-backups, region: "eu central"}}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore.s3.region", "eu central", "should match"]
+- title: "a restore with an invalid secretName"
+  spec: {bootstrap: {restore: {cluster: demo, s3: {bucket: kv-backups, secretName: "S3_Keys"}}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore.s3.secretName", "S3_Keys", "should match"]
+- title: "a restore with an invalid endpoint"
+  spec: {bootstrap: {restore: {cluster: demo, s3: {bucket: kv-backups, endpoint: "minio:9000"}}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore.s3.endpoint", "minio:9000", "should match"]
+- title: "a restore with a path as its claimName"
+  spec: {bootstrap: {restore: {cluster: demo, volume: {claimName: /backups}}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore.volume.claimName", "/backups", "should match"]
+- title: "an rpo that is too short"
+  spec: {backup: {volume: {claimName: backups}, rpo: 9s}}
+  verdict: refused
+  message: ["spec.backup.rpo is 9s but must be from 10s to 1h"]
+- title: "an rpo that is too long"
+  spec: {backup: {volume: {claimName: backups}, rpo: 61m}}
+  verdict: refused
+  message: ["spec.backup.rpo is 61m but must be from 10s to 1h"]
+- title: "a retention in days"
+  spec: {backup: {volume: {claimName: backups}, retention: 7d}}
+  verdict: refused
+  message: ["spec.backup.retention", "7d", "should match"]
+- title: "a retention that is too short"
+  spec: {backup: {volume: {claimName: backups}, retention: 59m}}
+  verdict: refused
+  message: ["spec.backup.retention is 59m but must be from 1h to 87600h"]
+- title: "a snapshot rate without its unit"
+  spec: {backup: {volume: {claimName: backups}, bytesPerSecond: 20}}
+  verdict: refused
+  message: ["spec.backup.bytesPerSecond is 20 but must be at least 64Ki"]
+- title: "a schedule without a cron expression"
+  spec: {backup: {volume: {claimName: backups}, schedule: {keepFor: 24h}}}
+  verdict: refused
+  message: ["spec.backup.schedule.cron", "Required"]
+- title: "an empty time zone"
+  spec: {backup: {volume: {claimName: backups}, schedule: {cron: "0 3 * * *", timeZone: ""}}}
+  verdict: refused
+  message: ["spec.backup.schedule.timeZone", "at least 1"]
+- title: "a keepFor that is too short"
+  spec: {backup: {volume: {claimName: backups}, schedule: {cron: "0 3 * * *", keepFor: 5m}}}
+  verdict: refused
+  message: ["spec.backup.schedule.keepFor is 5m but must be from 1h to 87600h"]
+- title: "a restore without a source cluster"
+  spec: {bootstrap: {restore: {volume: {claimName: backups}}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore.cluster must name the source cluster"]
+- title: "a restore with an invalid cluster ID"
+  spec: {bootstrap: {restore: {volume: {claimName: backups}, clusterId: a/b}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore.clusterId", "a/b", "should match"]
+- title: "a restore with an invalid backup name"
+  spec: {bootstrap: {restore: {volume: {claimName: backups}, cluster: demo, backup: Nightly_7}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore.backup", "Nightly_7", "should match"]
+- title: "a restore time without a zone"
+  spec: {bootstrap: {restore: {volume: {claimName: backups}, cluster: demo, time: "2026-05-01T10:00:00"}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore.time", "2026-05-01T10:00:00", "should match"]
+- title: "a restore of both a backup and a time"
+  spec: {bootstrap: {restore: {volume: {claimName: backups}, cluster: demo, backup: nightly-7, time: "2026-05-01T10:00:00Z"}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore.time and spec.bootstrap.restore.backup cannot both be set"]

@@ -112,14 +112,13 @@ final class GeneratedCrd {
                 .setDescription("The observed state of the cluster, written by the operator.");
         // A free-form object: the generator's additionalProperties would refuse strings.
         root.getProperties().get("spec").getProperties().get("podTemplate").setAdditionalProperties(null);
-        JSONSchemaProps size = root.getProperties()
-                .get("spec")
-                .getProperties()
-                .get("storage")
-                .getProperties()
-                .get("size");
-        size.setType(null);
-        size.setXKubernetesIntOrString(true);
+        Map<String, JSONSchemaProps> spec = root.getProperties().get("spec").getProperties();
+        for (JSONSchemaProps quantity : List.of(
+                spec.get("storage").getProperties().get("size"),
+                spec.get("backup").getProperties().get("bytesPerSecond"))) {
+            quantity.setType(null);
+            quantity.setXKubernetesIntOrString(true);
+        }
     }
 
     /**

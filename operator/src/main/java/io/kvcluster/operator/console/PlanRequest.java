@@ -58,6 +58,8 @@ final class PlanRequest {
                 now.electionTimeoutMillis(),
                 now.healing(),
                 now.faultInjection(),
+                now.backup(),
+                now.bootstrap(),
                 now.paused(),
                 now.stopped());
     }

@@ -67,7 +67,9 @@ final class AdminMessages {
                         status.getCopiesList().stream().map(AdminMessages::copy).toList(),
                         drain(status),
                         groups(status)),
-                health(status));
+                health(status),
+                status.hasArchive() ? Optional.of(status.getArchive()) : Optional.empty(),
+                status.hasRestore() ? Optional.of(status.getRestore()) : Optional.empty());
     }
 
     private static Optional<PartitionHealth> health(NodeStatus status) {

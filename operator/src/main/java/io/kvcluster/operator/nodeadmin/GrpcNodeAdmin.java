@@ -152,6 +152,11 @@ public final class GrpcNodeAdmin implements NodeAdmin {
     }
 
     @Override
+    public BackupCalls backupService(NodeTarget node) {
+        return new GrpcBackupCalls(() -> channels.apply(node));
+    }
+
+    @Override
     public void close() {
         timer.execute(() -> watches.values().forEach(nodes -> nodes.values().forEach(NodeWatch::close)));
         timer.shutdown();

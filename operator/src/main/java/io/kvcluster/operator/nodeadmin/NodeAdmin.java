@@ -40,6 +40,9 @@ public interface NodeAdmin extends AutoCloseable {
     /** Sends a ring to a node. Blocks until the node has stored it durably or the call fails. */
     PushOutcome push(ClusterKey cluster, NodeTarget node, Publication publication);
 
+    /** Returns the BackupService of a node. The node need not be watched. */
+    BackupCalls backupService(NodeTarget node);
+
     @Override
     void close();
 }

@@ -1,5 +1,7 @@
 package io.kvcluster.operator.nodeadmin;
 
+import io.kvcluster.proto.backup.ArchiveStatus;
+import io.kvcluster.proto.backup.RestoreStatus;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.change.CopyProof;
 import io.kvcluster.ring.change.DrainProof;
@@ -25,6 +27,8 @@ import java.util.Set;
  * @param load frequently changing values, which do not trigger a reconciliation
  * @param moves the node's progress in partition moves
  * @param health the partitions that cannot serve; empty before the first ring and for releases that do not report it
+ * @param archive the partitions that the node archives; empty without an archive, without a ring and during a restore
+ * @param restore the node's share of a restore; empty until it has an assignment
  */
 public record NodeReport(
         String name,
@@ -44,7 +48,9 @@ public record NodeReport(
         String version,
         Load load,
         Moves moves,
-        Optional<PartitionHealth> health) {
+        Optional<PartitionHealth> health,
+        Optional<ArchiveStatus> archive,
+        Optional<RestoreStatus> restore) {
     public NodeReport {
         peers = Map.copyOf(peers);
     }
@@ -229,6 +235,26 @@ public record NodeReport(
                 version,
                 Load.NONE,
                 moves.withoutLoad(),
-                health);
+                health,
+                archive.map(NodeReport::withoutDetails),
+                restore.map(NodeReport::withoutDetails));
+    }
+
+    /** The message of a problem can name a different object after each attempt. */
+    private static ArchiveStatus withoutDetails(ArchiveStatus status) {
+        ArchiveStatus.Builder stable = status.toBuilder();
+        if (status.hasProblem()) {
+            stable.getProblemBuilder().clearMessage();
+        }
+        return stable.build();
+    }
+
+    private static RestoreStatus withoutDetails(RestoreStatus status) {
+        RestoreStatus.Builder stable =
+                status.toBuilder().clearRecords().clearLoadedBytes().clearTotalBytes();
+        if (status.hasProblem()) {
+            stable.getProblemBuilder().clearMessage();
+        }
+        return stable.build();
     }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * because a schema cannot express them.
  */
 public final class SpecRules {
-    private static final Pattern NAME = Pattern.compile("[a-z]([-a-z0-9]*[a-z0-9])?");
+    static final Pattern NAME = Pattern.compile("[a-z]([-a-z0-9]*[a-z0-9])?");
     private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?");
     private static final Pattern RESOLVER = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
     private static final Pattern LABEL_KEY =
@@ -87,6 +87,7 @@ public final class SpecRules {
         rules.storage(spec);
         rules.resources(spec);
         rules.timing(spec);
+        new ArchiveRules(rules).check(spec);
         rules.require(
                 spec.faultInjection() == null || spec.ledByOne(),
                 "spec.faultInjection requires spec.mode SingleLeader, because it delays replication from the leader");
@@ -246,7 +247,7 @@ public final class SpecRules {
                         + " but must be at least spec.healing.downAfter, " + healing.downAfter());
     }
 
-    private static boolean isInRange(Optional<Duration> duration, Duration least, Duration most) {
+    static boolean isInRange(Optional<Duration> duration, Duration least, Duration most) {
         return duration.filter(value -> value.compareTo(least) >= 0 && value.compareTo(most) <= 0)
                 .isPresent();
     }
@@ -275,11 +276,11 @@ public final class SpecRules {
                 "spec.storage.storageClassName is immutable");
     }
 
-    private static BigDecimal bytes(String quantity) {
+    static BigDecimal bytes(String quantity) {
         return Quantity.getAmountInBytes(Quantity.parse(quantity));
     }
 
-    private void text(String field, @Nullable String value, Pattern pattern, int most, String rule) {
+    void text(String field, @Nullable String value, Pattern pattern, int most, String rule) {
         require(
                 value == null
                         || value.length() <= most && pattern.matcher(value).matches(),
@@ -290,7 +291,7 @@ public final class SpecRules {
         require(value >= least && value <= most, field + " is " + value + " but must be from " + least + " to " + most);
     }
 
-    private void require(boolean holds, String problem) {
+    void require(boolean holds, String problem) {
         if (!holds) {
             problems.add(problem);
         }

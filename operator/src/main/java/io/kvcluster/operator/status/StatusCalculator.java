@@ -87,6 +87,8 @@ public final class StatusCalculator {
                                         : health.map(Health::underReplicated).orElse(0)))
                         .orElse(null),
                 operation.orElse(null),
+                null,
+                before == null ? null : before.backup(),
                 members,
                 all,
                 blockers(before, waits, observation.now()));
@@ -113,6 +115,8 @@ public final class StatusCalculator {
                 null,
                 null,
                 null,
+                null,
+                before == null ? null : before.backup(),
                 List.of(),
                 List.of(
                         conditions.ready(false, false, available, degraded, progressing),

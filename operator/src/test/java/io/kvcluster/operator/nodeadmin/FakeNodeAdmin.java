@@ -1,5 +1,6 @@
 package io.kvcluster.operator.nodeadmin;
 
+import com.google.protobuf.Message;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.resources.ClusterKey;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 
 /** A {@link NodeAdmin} whose node reports are set by the test. */
 public final class FakeNodeAdmin implements NodeAdmin {
@@ -26,6 +28,8 @@ public final class FakeNodeAdmin implements NodeAdmin {
     private final Map<String, Instant> steadySince = new HashMap<>();
     private final List<NodeTarget> pushedTo = new ArrayList<>();
     private Set<NodeTarget> watched = Set.of();
+    private BiFunction<NodeTarget, Message, CallResult<? extends Message>> backupService =
+            (_, _) -> new CallResult.Failed<>("the node is unreachable");
     private boolean watchesHidden;
     private Instant watchedSince = LONG_AGO;
 
@@ -137,6 +141,16 @@ public final class FakeNodeAdmin implements NodeAdmin {
         }
         return pushOutcomes.getOrDefault(
                 node.pod(), new PushOutcome.Acknowledged(publication.ring().epoch()));
+    }
+
+    /** Sets the function that responds to BackupService requests. By default, every call fails. */
+    public void onBackupCall(BiFunction<NodeTarget, Message, CallResult<? extends Message>> responder) {
+        backupService = responder;
+    }
+
+    @Override
+    public BackupCalls backupService(NodeTarget node) {
+        return new FakeBackupCalls(request -> backupService.apply(node, request));
     }
 
     @Override

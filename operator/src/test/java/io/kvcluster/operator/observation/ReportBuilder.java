@@ -5,6 +5,8 @@ import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.Moves;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
+import io.kvcluster.proto.backup.ArchiveStatus;
+import io.kvcluster.proto.backup.RestoreStatus;
 import io.kvcluster.ring.change.CopyProof;
 import io.kvcluster.ring.change.DrainProof;
 import io.kvcluster.ring.change.GroupReport;
@@ -38,6 +40,8 @@ public final class ReportBuilder {
     public Optional<PartitionHealth> health = Optional.empty();
 
     public boolean diskFull;
+    public Optional<ArchiveStatus> archive = Optional.empty();
+    public Optional<RestoreStatus> restore = Optional.empty();
 
     ReportBuilder(String name, String storeId) {
         this.name = name;
@@ -68,6 +72,8 @@ public final class ReportBuilder {
                 "1.0",
                 load,
                 new Moves(supportsMoves, copies, drain, groups),
-                health);
+                health,
+                archive,
+                restore);
     }
 }

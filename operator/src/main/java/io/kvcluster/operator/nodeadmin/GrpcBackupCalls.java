@@ -1,0 +1,74 @@
+package io.kvcluster.operator.nodeadmin;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.kvcluster.proto.backup.ApplyRetentionRequest;
+import io.kvcluster.proto.backup.ApplyRetentionResponse;
+import io.kvcluster.proto.backup.BackupServiceGrpc;
+import io.kvcluster.proto.backup.BackupServiceGrpc.BackupServiceBlockingStub;
+import io.kvcluster.proto.backup.CompleteBackupRequest;
+import io.kvcluster.proto.backup.CompleteBackupResponse;
+import io.kvcluster.proto.backup.PlanRestoreRequest;
+import io.kvcluster.proto.backup.PlanRestoreResponse;
+import io.kvcluster.proto.backup.RenewSnapshotsRequest;
+import io.kvcluster.proto.backup.RenewSnapshotsResponse;
+import io.kvcluster.proto.backup.RestorePartitionsRequest;
+import io.kvcluster.proto.backup.RestorePartitionsResponse;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** {@link BackupCalls} over gRPC. Calls are rare, so each uses a connection of its own. */
+final class GrpcBackupCalls implements BackupCalls {
+    private static final long DEADLINE_SECONDS = 5;
+
+    private final Supplier<ManagedChannel> channels;
+
+    GrpcBackupCalls(Supplier<ManagedChannel> channels) {
+        this.channels = channels;
+    }
+
+    @Override
+    public CallResult<PlanRestoreResponse> planRestore(PlanRestoreRequest request) {
+        return call(stub -> stub.planRestore(request));
+    }
+
+    @Override
+    public CallResult<RestorePartitionsResponse> restorePartitions(RestorePartitionsRequest request) {
+        return call(stub -> stub.restorePartitions(request));
+    }
+
+    @Override
+    public CallResult<CompleteBackupResponse> completeBackup(CompleteBackupRequest request) {
+        return call(stub -> stub.completeBackup(request));
+    }
+
+    @Override
+    public CallResult<ApplyRetentionResponse> applyRetention(ApplyRetentionRequest request) {
+        return call(stub -> stub.applyRetention(request));
+    }
+
+    @Override
+    public CallResult<RenewSnapshotsResponse> renewSnapshots(RenewSnapshotsRequest request) {
+        return call(stub -> stub.renewSnapshots(request));
+    }
+
+    private <T> CallResult<T> call(Function<BackupServiceBlockingStub, T> method) {
+        ManagedChannel channel = channels.get();
+        try {
+            return new CallResult.Responded<>(method.apply(
+                    BackupServiceGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)));
+        } catch (StatusRuntimeException e) {
+            // The description is omitted. It contains timings, so a status that quoted it would change with every
+            // attempt.
+            Status.Code code = e.getStatus().getCode();
+            return new CallResult.Failed<>(
+                    code == Status.Code.UNIMPLEMENTED
+                            ? "the node's release does not support backups; upgrade the node image"
+                            : "the call to the node failed with " + code);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+}

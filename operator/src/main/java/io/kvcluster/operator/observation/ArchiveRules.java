@@ -1,0 +1,136 @@
+package io.kvcluster.operator.observation;
+
+import io.kvcluster.crd.ArchiveLocation;
+import io.kvcluster.crd.Backup;
+import io.kvcluster.crd.BackupSchedule;
+import io.kvcluster.crd.KvClusterSpec;
+import io.kvcluster.crd.Restore;
+import io.kvcluster.crd.S3Location;
+import io.kvcluster.crd.VolumeLocation;
+import io.kvcluster.operator.resources.Durations;
+import java.math.BigDecimal;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Validates {@code spec.backup} and {@code spec.bootstrap} for {@link SpecRules}. */
+final class ArchiveRules {
+    private static final Pattern BUCKET = Pattern.compile("[a-z0-9][-a-z0-9.]{1,61}[a-z0-9]");
+    private static final Pattern PREFIX = Pattern.compile("\\w[-\\w.=]*(/\\w[-\\w.=]*)*/?");
+    private static final Pattern REGION = Pattern.compile("[A-Za-z0-9][-\\w]*");
+    private static final Pattern OBJECT_NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]*[a-z0-9])?");
+    private static final Pattern ENDPOINT = Pattern.compile("https?://[^\\s/@?#$]+(/[^\\s?#$]*)?");
+    private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9][-A-Za-z0-9]*");
+    private static final Pattern RATE = Pattern.compile("[0-9]{1,9}(Ki|Mi|Gi|k|M|G)?");
+    private static final BigDecimal MIN_RATE = new BigDecimal(64 * 1024);
+
+    private final SpecRules rules;
+
+    ArchiveRules(SpecRules rules) {
+        this.rules = rules;
+    }
+
+    void check(KvClusterSpec spec) {
+        if (spec.backup() != null) {
+            backup(spec.backup());
+        }
+        spec.restoreSource().ifPresent(this::restore);
+    }
+
+    private void backup(Backup backup) {
+        location("spec.backup", backup);
+        duration("spec.backup.rpo", backup.rpo(), "10s", "1h");
+        duration("spec.backup.retention", backup.retention(), "1h", "87600h");
+        String rate = backup.bytesPerSecond();
+        rules.require(
+                RATE.matcher(rate).matches() && SpecRules.bytes(rate).compareTo(MIN_RATE) >= 0,
+                "spec.backup.bytesPerSecond is " + rate + " but must be a quantity such as 20Mi, and at least 64Ki");
+        BackupSchedule schedule = backup.schedule();
+        if (schedule != null) {
+            required("spec.backup.schedule.cron", schedule.cron());
+            required("spec.backup.schedule.timeZone", schedule.timeZone());
+            duration("spec.backup.schedule.keepFor", schedule.keepFor(), "1h", "87600h");
+        }
+    }
+
+    private void restore(Restore restore) {
+        String field = "spec.bootstrap.restore";
+        location(field, restore);
+        rules.require(
+                restore.cluster() != null || restore.clusterId() != null,
+                field + ".cluster must name the source cluster, unless clusterId is set");
+        rules.text(field + ".cluster", restore.cluster(), SpecRules.NAME, 30, "a KvCluster name");
+        rules.text(field + ".clusterId", restore.clusterId(), CLUSTER_ID, 64, "a cluster ID");
+        rules.text(field + ".backup", restore.backup(), OBJECT_NAME, 253, "a KvBackup name");
+        rules.require(
+                restore.backup() == null || restore.time() == null,
+                field + ".time and " + field + ".backup cannot both be set");
+        rules.require(
+                restore.time() == null || isTime(restore.time()),
+                field + ".time is " + restore.time() + " but must be an RFC 3339 time such as 2026-05-01T10:00:00Z");
+    }
+
+    private void location(String field, ArchiveLocation location) {
+        S3Location s3 = location.s3();
+        VolumeLocation volume = location.volume();
+        rules.require((s3 == null) != (volume == null), field + " must have exactly one of s3 and volume");
+        if (s3 != null) {
+            s3(field + ".s3", s3);
+        }
+        if (volume != null) {
+            required(field + ".volume.claimName", volume.claimName());
+            rules.text(field + ".volume.claimName", volume.claimName(), OBJECT_NAME, 253, "a PVC name");
+        }
+    }
+
+    private void s3(String field, S3Location s3) {
+        if (required(field + ".bucket", s3.bucket())) {
+            rules.require(
+                    BUCKET.matcher(s3.bucket()).matches(),
+                    field + ".bucket is " + s3.bucket() + " but must be a bucket name: 3 to 63 of a-z, 0-9, . and -");
+        }
+        rules.text(field + ".prefix", s3.prefix(), PREFIX, 512, "a relative path such as backups/prod,");
+        rules.text(field + ".region", s3.region(), REGION, 63, "a region name");
+        rules.text(field + ".secretName", s3.secretName(), OBJECT_NAME, 253, "a Secret name");
+        // The value is not repeated, because a URL can contain a password.
+        rules.require(
+                s3.endpoint() == null || isEndpoint(s3.endpoint()),
+                field + ".endpoint must be an http or https URL without credentials or a query, such as"
+                        + " https://minio.example.com:9000");
+    }
+
+    private void duration(String field, String value, String least, String most) {
+        rules.require(
+                SpecRules.isInRange(
+                        Durations.parse(value),
+                        Durations.parse(least).orElseThrow(),
+                        Durations.parse(most).orElseThrow()),
+                field + " is " + value + " but must be from " + least + " to " + most + ", in s, m or h");
+    }
+
+    private boolean required(String field, @Nullable String value) {
+        boolean present = value != null && !value.isEmpty();
+        rules.require(present, field + " is required");
+        return present;
+    }
+
+    private static boolean isEndpoint(String text) {
+        try {
+            URI url = new URI(text);
+            return ENDPOINT.matcher(text).matches() && url.getHost() != null && url.getPort() <= 65_535;
+        } catch (URISyntaxException _) {
+            return false;
+        }
+    }
+
+    private static boolean isTime(String text) {
+        try {
+            return OffsetDateTime.parse(text).toEpochSecond() > 0;
+        } catch (DateTimeParseException _) {
+            return false;
+        }
+    }
+}
