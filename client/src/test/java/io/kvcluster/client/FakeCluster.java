@@ -7,6 +7,7 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.kvcluster.proto.ring.Defaults;
+import io.kvcluster.proto.ring.Loading;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.proto.ring.Mode;
@@ -151,6 +152,14 @@ public final class FakeCluster implements AutoCloseable {
                         partition.setSingleLeader(true).setWrite(write).setChangedEpoch(table.getEpoch()));
         ring = Ring.require(
                 table.clearHash().setHash(RingJson.hash(table.build())).build());
+    }
+
+    /** Replaces the ring with the first ring of a restore. */
+    public void startLoading() {
+        RingTable.Builder table = ring.table().toBuilder()
+                .setLoading(Loading.newBuilder().setPlanSha256("a".repeat(64)))
+                .clearHash();
+        ring = Ring.require(table.setHash(RingJson.hash(table.build())).build());
     }
 
     /** Switches to the Siblings policy in the next epoch. A delete without a context then removes nothing. */

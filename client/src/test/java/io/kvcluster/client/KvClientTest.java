@@ -157,6 +157,7 @@ class KvClientTest {
                 "SHUTTING_DOWN",
                 "STARTING",
                 "NO_RING",
+                "LOADING",
                 "WRONG_EPOCH",
                 "CANNOT_SAY"
             })

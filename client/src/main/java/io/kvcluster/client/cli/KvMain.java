@@ -1,5 +1,7 @@
 package io.kvcluster.client.cli;
 
+import io.kvcluster.client.cli.backup.BackupCommand;
+import io.kvcluster.client.cli.backup.RestoreCommand;
 import io.kvcluster.client.cli.bench.BenchCommand;
 import io.kvcluster.client.cli.common.BinaryOutput;
 import io.kvcluster.client.cli.common.ExitCode;
@@ -50,6 +52,8 @@ public final class KvMain implements Runnable, BinaryOutput {
         COMMANDS.put("import", ImportCommand.class);
         COMMANDS.put("export", ExportCommand.class);
         COMMANDS.put("verify", VerifyCommand.class);
+        COMMANDS.put("backup", BackupCommand.class);
+        COMMANDS.put("restore", RestoreCommand.class);
         COMMANDS.put("status", StatusCommand.class);
         COMMANDS.put("ring", RingCommand.class);
         COMMANDS.put("nodes", NodesCommand.class);

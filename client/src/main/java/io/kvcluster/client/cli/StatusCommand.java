@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true,
         description = {
             "Show cluster availability and repair status.",
-            "The exit code is 1 if some partitions cannot serve quorum reads and writes."
+            "The exit code is 1 if some partitions cannot serve quorum reads and writes, or while a restore is loading data."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class StatusCommand implements Callable<Integer> {
@@ -39,7 +39,9 @@ final class StatusCommand implements Callable<Integer> {
             if (cluster.membersUp() < cluster.nodes().size()) {
                 output.hint("For details, run kv nodes and kubectl describe kvclusters");
             }
-            return cluster.withoutMajority() == 0 && cluster.withoutSpace() == 0 ? ExitCode.OK : ExitCode.FAILED;
+            boolean serving =
+                    !cluster.ring().isLoading() && cluster.withoutMajority() == 0 && cluster.withoutSpace() == 0;
+            return serving ? ExitCode.OK : ExitCode.FAILED;
         }
     }
 
@@ -53,6 +55,7 @@ final class StatusCommand implements Callable<Integer> {
         json.put("conflictResolution", ring.defaults().getConflictResolution());
         json.put("durability", ring.defaults().getDurability());
         json.put("members", cluster.nodes().size()).put("membersUp", cluster.membersUp());
+        json.put("loading", ring.isLoading());
         json.put("degradedPartitions", cluster.degraded());
         json.put("partitionsWithoutMajority", cluster.withoutMajority());
         json.put("partitionsWithoutSpace", cluster.withoutSpace());
@@ -100,6 +103,11 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private String verdict(ClusterView cluster) {
+        if (cluster.ring().isLoading()) {
+            return output.ansi()
+                    .string(
+                            "@|yellow,bold none served until the restore has loaded its data; see kubectl describe kvclusters|@");
+        }
         if (cluster.withoutMajority() > 0) {
             return output.ansi()
                     .string("@|red,bold no majority for " + cluster.withoutMajority()

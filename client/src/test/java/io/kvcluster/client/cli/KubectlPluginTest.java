@@ -46,6 +46,10 @@ class KubectlPluginTest {
         script("kubectl", """
                 echo "$*" >> "%1$s/asked"
                 case " $* " in
+                *" get kvclusters.kvcluster.io/shop "*) echo '{"spec": {"backup": {"volume": {"claimName": "nfs"}}}}' ;;
+                *" get kvclusters.kvcluster.io/secret "*) echo 'Error from server (Forbidden)' >&2; exit 1 ;;
+                *" get kvclusters.kvcluster.io/"*) ;;
+                *" create "*) tee "%1$s/created" ;;
                 *" get kvclusters "*) echo shop ;;
                 *" get pods "*=nope,* | *" get pods "*=idle,* | *" get kvcluster nope "*) ;;
                 *" get pods "*) echo %2$s ;;
@@ -81,6 +85,21 @@ class KubectlPluginTest {
         assertThat(forwards).hasSize(4);
         assertThat(forwards.stream().map(Long::valueOf).flatMap(pid -> ProcessHandle.of(pid).stream()))
                 .noneMatch(ProcessHandle::isAlive);
+    }
+
+    @Test
+    void restoreCreatesTheClusterThroughKubectl() throws Exception {
+        Run restore = run("restore", "shop", "--name=copy", "--no-wait", "-n", "prod", "--context=lab");
+        assertThat(restore.code()).as(restore.text()).isZero();
+        assertThat(directory.resolve("asked"))
+                .content()
+                .contains("--context=lab --namespace=prod create --validate=strict");
+        assertThat(directory.resolve("created"))
+                .content()
+                .contains("\"restore\":{\"volume\":{\"claimName\":\"nfs\"},\"cluster\":\"shop\"}");
+        Run forbidden = run("backup", "secret", "--context=lab");
+        assertThat(forbidden.code()).isEqualTo(1);
+        assertThat(forbidden.text()).contains("Error from server (Forbidden)");
     }
 
     @Test

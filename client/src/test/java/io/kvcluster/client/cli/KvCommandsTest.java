@@ -354,6 +354,16 @@ class KvCommandsTest {
     }
 
     @Test
+    void statusFailsWhileARestoreIsLoading() {
+        cluster.startLoading();
+        Kv status = Kv.run("status", server);
+        assertThat(status.code()).isEqualTo(1);
+        assertThat(status.out()).contains("none served until the restore has loaded its data");
+        assertThat(Kv.run("status", server, "-o", "json").json().path("loading").asBoolean())
+                .isTrue();
+    }
+
+    @Test
     void statusFailsWhenSomePartitionHasNoMajority() {
         cluster.node(1).setReportedUp(false);
         Kv degraded = Kv.run("status", server);

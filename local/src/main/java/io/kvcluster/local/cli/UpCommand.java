@@ -1,6 +1,8 @@
 package io.kvcluster.local.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.kubeapi.builtin.BuiltInKinds;
+import io.kvcluster.kubeapi.error.ApiError;
 import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 import io.kvcluster.kubeapi.table.Tables;
@@ -14,10 +16,12 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -114,8 +118,39 @@ final class UpCommand implements Callable<Integer> {
             expose(cluster, name.get());
         }
         printNextSteps(cluster, name, out);
-        closed.await();
+        Optional<ExampleFile.ClusterName> exposed = name;
+        while (!closed.await(1, TimeUnit.SECONDS)) {
+            exposed = exposeSuccessor(cluster, exposed, out);
+        }
         return 0;
+    }
+
+    /** Forwards the localhost ports to a ready cluster if the exposed one does not exist, as after a restore. */
+    private static Optional<ExampleFile.ClusterName> exposeSuccessor(
+            LocalCluster cluster, Optional<ExampleFile.ClusterName> exposed, PrintWriter out) {
+        try {
+            List<ObjectNode> all = cluster.resources().list(ProgressReport.kvClusterKind(cluster), "");
+            if (all.stream().map(UpCommand::nameOf).anyMatch(name -> exposed.equals(Optional.of(name)))) {
+                return exposed;
+            }
+            Optional<ExampleFile.ClusterName> next = all.stream()
+                    .filter(object -> Json.text(object, "status", "phase").equals("Ready"))
+                    .map(UpCommand::nameOf)
+                    .findFirst();
+            next.ifPresent(name -> {
+                expose(cluster, name);
+                out.println("Ports " + cluster.httpPort() + " and " + cluster.grpcPort() + " now lead to " + name.name()
+                        + ".");
+            });
+            return next;
+        } catch (LocalException | ApiError _) {
+            return exposed; // The API server is stopping, or the Service has just been deleted.
+        }
+    }
+
+    private static ExampleFile.ClusterName nameOf(ObjectNode object) {
+        return new ExampleFile.ClusterName(
+                Json.text(object, "metadata", "namespace"), Json.text(object, "metadata", "name"));
     }
 
     private LocalConfig.Ports ports() {
@@ -148,8 +183,7 @@ final class UpCommand implements Callable<Integer> {
 
     private static Optional<ExampleFile.ClusterName> firstCluster(LocalCluster cluster) {
         return cluster.resources().list(ProgressReport.kvClusterKind(cluster), "").stream()
-                .map(object -> new ExampleFile.ClusterName(
-                        Json.text(object, "metadata", "namespace"), Json.text(object, "metadata", "name")))
+                .map(UpCommand::nameOf)
                 .findFirst();
     }
 

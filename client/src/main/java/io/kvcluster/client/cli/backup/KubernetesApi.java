@@ -1,0 +1,37 @@
+package io.kvcluster.client.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Access to the objects of one namespace. An {@link IOException} carries the API server's message. */
+interface KubernetesApi {
+    Optional<JsonNode> get(ObjectKind kind, String name) throws IOException, InterruptedException;
+
+    List<JsonNode> list(ObjectKind kind) throws IOException, InterruptedException;
+
+    /**
+     * Creates an object and returns it as stored. Unknown fields are an error: a CRD of an earlier release would
+     * otherwise drop {@code spec.bootstrap}, and an empty cluster would start.
+     */
+    JsonNode create(ObjectKind kind, ObjectNode object) throws IOException, InterruptedException;
+
+    /**
+     * Returns the name of the namespace's only KvCluster.
+     *
+     * @throws IllegalArgumentException if there are none or several
+     */
+    default String onlyCluster() throws IOException, InterruptedException {
+        List<String> names =
+                list(ObjectKind.CLUSTER).stream().map(ObjectKind::nameOf).toList();
+        if (names.size() != 1) {
+            throw new IllegalArgumentException(
+                    names.isEmpty()
+                            ? "this namespace has no KvCluster; specify the cluster's name, or select another namespace with -n"
+                            : "this namespace has several clusters; specify one of: " + String.join(", ", names));
+        }
+        return names.getFirst();
+    }
+}

@@ -1,0 +1,84 @@
+package io.kvcluster.client.cli.backup;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that select a Kubernetes cluster and a namespace. */
+final class KubernetesOptions {
+    private static final String LOCAL_KUBECONFIG = ".kvlocal/kubeconfig";
+    private static final Pattern NAMESPACE = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
+
+    @Option(
+            names = "--kubeconfig",
+            paramLabel = "FILE",
+            description =
+                    "The kubeconfig file. Default: $KUBECONFIG; otherwise local mode's .kvlocal/kubeconfig, if it exists and --context is not set; otherwise the default of kubectl.")
+    private @Nullable Path kubeconfig;
+
+    @Option(
+            names = "--context",
+            paramLabel = "NAME",
+            description = "The kubeconfig context. Default: the current context.")
+    private @Nullable String context;
+
+    @Option(
+            names = {"-n", "--namespace"},
+            paramLabel = "NAME",
+            description = "The namespace. Default: that of the context.")
+    private @Nullable String namespace;
+
+    /** Selects the namespace that a manifest names. */
+    void requireNamespace(String name) {
+        if (namespace != null && !namespace.equals(name)) {
+            throw new IllegalArgumentException("the manifest has metadata.namespace '" + name
+                    + "', but must use the selected namespace '" + namespace + "'");
+        }
+        namespace = name;
+    }
+
+    KubernetesApi open() throws IOException {
+        if (namespace != null && !NAMESPACE.matcher(namespace).matches()) {
+            throw new IllegalArgumentException("--namespace is '" + namespace
+                    + "', but must consist of at most 63 lowercase letters, digits and inner hyphens");
+        }
+        Optional<LocalApi> local =
+                context == null ? LocalApi.of(possibleLocalKubeconfig(), namespace) : Optional.empty();
+        if (local.isPresent()) {
+            return local.get();
+        }
+        List<String> command = new ArrayList<>(List.of("kubectl"));
+        command.addAll(arguments());
+        return new Kubectl(command);
+    }
+
+    private Path possibleLocalKubeconfig() {
+        String variable = System.getenv().getOrDefault("KUBECONFIG", "");
+        return kubeconfig != null ? kubeconfig : Path.of(variable.isEmpty() ? LOCAL_KUBECONFIG : variable);
+    }
+
+    /** Returns the options that select the same namespace, each with a leading space, for use in hints. */
+    String hint() {
+        return arguments().stream().map(argument -> " " + argument).collect(Collectors.joining());
+    }
+
+    private List<String> arguments() {
+        List<String> arguments = new ArrayList<>();
+        if (kubeconfig != null) {
+            arguments.add("--kubeconfig=" + kubeconfig);
+        }
+        if (context != null) {
+            arguments.add("--context=" + context);
+        }
+        if (namespace != null) {
+            arguments.add("--namespace=" + namespace);
+        }
+        return arguments;
+    }
+}

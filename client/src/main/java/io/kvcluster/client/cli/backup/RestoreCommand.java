@@ -1,0 +1,200 @@
+package io.kvcluster.client.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.common.Output;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code kv restore}. It only creates objects, so it cannot change an existing cluster. */
+@Command(
+        name = "restore",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Restore a backup into a new cluster.",
+            "The command creates a KvCluster with spec.bootstrap.restore, waits until it is ready, and prints the time up to which its data is complete. It never changes an existing cluster. On Kubernetes, the command runs kubectl.",
+            "The new cluster has the spec in --file. Without --file, it has the source's spec except spec.backup, or the default spec if the source no longer exists. The archive is that of the source or of the manifest, unless --directory, --volume or --s3-bucket is set.",
+            "The restore continues if this command is interrupted. The exit code is 1 if the restore is refused, fails, or does not complete within --limit."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class RestoreCommand implements Callable<Integer> {
+    /** Fields that describe the source's history or temporary state. */
+    private static final List<String> NOT_INHERITED =
+            List.of("backup", "bootstrap", "paused", "stopped", "faultInjection");
+
+    private static final List<String> LOCATIONS = List.of("s3", "volume");
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description =
+                    "Name of the new KvCluster. Default: the name in --file, or the source's name if that cluster no longer exists.")
+    private @Nullable String name;
+
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description =
+                    "Manifest of the cluster. The archive is its spec.bootstrap.restore, or else its spec.backup. Its Secrets, ConfigMaps, PersistentVolumes and PVCs are created unless they exist.")
+    private @Nullable Path file;
+
+    @Option(names = "--dry-run", description = "Print the manifest and create nothing.")
+    private boolean dryRun;
+
+    @Mixin
+    private RestoreSource source;
+
+    @Mixin
+    private ArchiveOptions archive;
+
+    @Mixin
+    private LayoutOptions layout;
+
+    @Mixin
+    private WaitOptions waiting;
+
+    @Mixin
+    private KubernetesOptions kubernetes;
+
+    @Mixin
+    private Output output;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Names.checkCluster("--name", name);
+        source.validate();
+        archive.validate();
+        Manifest manifest = file == null ? null : Manifest.read(file);
+        List<ObjectNode> dependencies = new ArrayList<>();
+        if (manifest != null) {
+            manifest.namespaces().forEach(kubernetes::requireNamespace);
+            dependencies.addAll(manifest.dependencies());
+        }
+        KubernetesApi api = kubernetes.open();
+        ObjectNode cluster = newCluster(api, manifest, dependencies);
+        if (api.get(ObjectKind.CLUSTER, ObjectKind.nameOf(cluster)).isPresent()) {
+            throw new IOException("KvCluster " + ObjectKind.nameOf(cluster)
+                    + " already exists, and a restore always creates a new cluster. Choose another name with --name.");
+        }
+        if (dryRun) {
+            print(cluster, dependencies);
+            return ExitCode.OK;
+        }
+        for (ObjectNode object : dependencies) {
+            ObjectKind kind = ObjectKind.of(object).orElseThrow();
+            if (api.get(kind, ObjectKind.nameOf(object)).isEmpty()) {
+                api.create(kind, object);
+            }
+        }
+        JsonNode created = api.create(ObjectKind.CLUSTER, cluster);
+        output.hint("Created KvCluster " + ObjectKind.nameOf(created) + " from "
+                + describe(cluster.at("/spec/bootstrap/restore")) + ".");
+        JsonNode last = waiting.follow(
+                api,
+                created,
+                each -> new RestoreProgress(each).isComplete() || new RestoreProgress(each).hasFailed(),
+                each -> new RestoreProgress(each).line(),
+                output.err());
+        return report(new RestoreProgress(last), api instanceof LocalApi);
+    }
+
+    private ObjectNode newCluster(KubernetesApi api, @Nullable Manifest manifest, List<ObjectNode> dependencies)
+            throws IOException, InterruptedException {
+        String sourceName = source.name(api, manifest);
+        JsonNode live = api.get(ObjectKind.CLUSTER, sourceName).orElse(MissingNode.getInstance());
+        ObjectNode cluster = manifest != null ? manifest.cluster() : ObjectKind.CLUSTER.newObject(sourceName);
+        if (manifest == null && live.path("spec") instanceof ObjectNode liveSpec) {
+            cluster.set("spec", liveSpec.deepCopy().remove(NOT_INHERITED));
+        }
+        if (name != null) {
+            cluster.withObject("/metadata").put("name", name);
+        }
+        ObjectNode spec = cluster.withObject("/spec");
+        layout.applyTo(spec);
+        ObjectNode restore = spec.withObject("/bootstrap/restore");
+        Optional<ObjectNode> given = archive.location(api, dependencies);
+        if (given.isPresent()) {
+            restore.remove(LOCATIONS).setAll(given.get());
+        } else if (LOCATIONS.stream().noneMatch(restore::has)) {
+            ObjectNode liveLocation = locationIn(live.at("/spec/backup"));
+            ObjectNode location = spec.has("backup") ? locationIn(spec.path("backup")) : liveLocation;
+            if (location.isEmpty()) {
+                throw new IOException(
+                        "KvCluster " + sourceName + (live.isMissingNode() ? " was not found" : " has no spec.backup")
+                                + ". Specify its archive with --directory, --volume, --s3-bucket, or spec.backup in --file.");
+            }
+            restore.setAll(location);
+            if (location.equals(liveLocation)
+                    && !restore.has("clusterId")
+                    && live.at("/status/ring/clusterId").isTextual()) {
+                restore.set("clusterId", live.at("/status/ring/clusterId"));
+            }
+        }
+        source.applyTo(restore, sourceName, api);
+        return cluster;
+    }
+
+    private static ObjectNode locationIn(JsonNode backup) {
+        return backup instanceof ObjectNode object ? object.deepCopy().retain(LOCATIONS) : Output.object();
+    }
+
+    private static String describe(JsonNode restore) {
+        String point = restore.has("backup")
+                ? "backup " + restore.path("backup").asText()
+                : restore.has("time") ? "the state at " + restore.path("time").asText() : "the latest recovery point";
+        return point + " of " + restore.path("cluster").asText();
+    }
+
+    private void print(ObjectNode cluster, List<ObjectNode> dependencies) throws IOException {
+        ObjectNode all = Output.object().put("apiVersion", "v1").put("kind", "List");
+        all.putArray("items").addAll(dependencies).add(cluster);
+        JsonNode manifest = dependencies.isEmpty() ? cluster : all;
+        String yaml = new YAMLMapper().writeValueAsString(manifest);
+        output.result(manifest, out -> out.print(yaml));
+    }
+
+    private int report(RestoreProgress progress, boolean local) {
+        ObjectNode json = progress.json();
+        String created = json.path("cluster").asText();
+        output.result(json, out -> {
+            if (progress.isComplete()) {
+                out.printf(
+                        "%s is restored and ready; its data is complete until %s%n",
+                        created, json.path("completeUntil").asText());
+            }
+        });
+        if (progress.isComplete()) {
+            if (local && !json.path("addresses").isEmpty()) {
+                output.hint("To connect: kv status --server "
+                        + json.at("/addresses/0").asText());
+            }
+            if (!progress.cluster().path("spec").has("backup")) {
+                output.hint("Backups are not enabled for " + created + ". To keep the cluster, set its spec.backup.");
+            }
+            return ExitCode.OK;
+        }
+        if (progress.hasFailed()) {
+            output.error(created + " was not restored: " + progress.message());
+            output.hint("KvCluster " + created + " still exists. To remove it: kubectl delete kvc " + created
+                    + kubernetes.hint());
+            return ExitCode.FAILED;
+        }
+        if (waiting.waits()) {
+            output.error("the restore of " + created + " did not complete within " + waiting.limitText()
+                    + ", and continues in the background. " + progress.phase() + ": " + progress.message());
+        }
+        output.hint("To follow the restore: kubectl describe kvc " + created + kubernetes.hint());
+        return waiting.waits() ? ExitCode.FAILED : ExitCode.OK;
+    }
+}

@@ -1,0 +1,96 @@
+package io.kvcluster.client.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The options that select the source cluster and its recovery point. */
+final class RestoreSource {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CLUSTER",
+            description =
+                    "Name of the source cluster. Optional if the namespace has exactly one, or if --file or --backup identifies it.")
+    private @Nullable String cluster;
+
+    @Option(
+            names = "--cluster-id",
+            paramLabel = "ID",
+            description = "ID of the source, if the archive has several clusters of that name.")
+    private @Nullable String clusterId;
+
+    @Option(
+            names = "--time",
+            paramLabel = "TIMESTAMP",
+            description =
+                    "Restore to this time, in RFC 3339 format, such as 2026-05-01T10:00:00Z. Default: the latest recovery point.")
+    private @Nullable String time;
+
+    @Option(
+            names = "--backup",
+            paramLabel = "NAME",
+            description = "Restore this named backup. Its KvBackup need not exist.")
+    private @Nullable String backup;
+
+    void validate() {
+        Names.checkCluster("CLUSTER", cluster);
+        Names.checkBackup("--backup", backup);
+        if (time != null && backup != null) {
+            throw new IllegalArgumentException("only one of --time and --backup may be set");
+        }
+        if (time != null) {
+            try {
+                // The shell command "date --rfc-3339" separates the date and the time with a space.
+                time = OffsetDateTime.parse(time.replace(' ', 'T')).toInstant().toString();
+            } catch (DateTimeParseException e) {
+                throw new IllegalArgumentException(
+                        "--time is '" + time
+                                + "', but must be an RFC 3339 time with a zone, such as 2026-05-01T10:00:00Z or 2026-05-01T12:00:00+02:00",
+                        e);
+            }
+        }
+    }
+
+    /** Returns the name of the source cluster. */
+    String name(KubernetesApi api, @Nullable Manifest manifest) throws IOException, InterruptedException {
+        if (cluster != null) {
+            return cluster;
+        }
+        if (manifest != null) {
+            return manifest.cluster()
+                    .at("/spec/bootstrap/restore/cluster")
+                    .asText(ObjectKind.nameOf(manifest.cluster()));
+        }
+        Optional<JsonNode> named = backup == null ? Optional.empty() : api.get(ObjectKind.BACKUP, backup);
+        return named.isPresent() ? named.get().at("/spec/cluster").asText() : api.onlyCluster();
+    }
+
+    /** Writes the options to {@code spec.bootstrap.restore}. They take precedence over the fields that it has. */
+    void applyTo(ObjectNode restore, String source, KubernetesApi api) throws IOException, InterruptedException {
+        if (restore.has("cluster") && !restore.path("cluster").asText().equals(source)) {
+            restore.remove("clusterId");
+        }
+        restore.put("cluster", source);
+        if (time != null) {
+            restore.put("time", time).remove("backup");
+        }
+        if (backup != null) {
+            restore.put("backup", backup).remove("time");
+            // The backup may belong to an earlier cluster of the same name.
+            api.get(ObjectKind.BACKUP, backup)
+                    .filter(found -> found.at("/spec/cluster").asText().equals(source))
+                    .map(found -> found.at("/status/clusterId"))
+                    .filter(JsonNode::isTextual)
+                    .ifPresent(id -> restore.set("clusterId", id));
+        }
+        if (clusterId != null) {
+            restore.put("clusterId", clusterId);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.kvcluster.client.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("slow")
+class RestoreCommandTest {
+    @TempDir
+    private Path folder;
+
+    private FakeKubernetes api;
+
+    @BeforeEach
+    void start() throws IOException {
+        api = new FakeKubernetes(folder.resolve("state"));
+        api.put("kvclusters/demo", """
+                spec:
+                  replicas: 3
+                  replicationFactor: 3
+                  quorums: {read: 2, write: 2}
+                  topology: {zones: [a, b, c]}
+                  conflictResolution: Siblings
+                  stopped: true
+                  backup: {s3: {bucket: now}, rpo: 30s}
+                  bootstrap: {restore: {s3: {bucket: old}, cluster: older, backup: first}}
+                status: {ring: {clusterId: id-2}}
+                """);
+    }
+
+    @AfterEach
+    void stop() {
+        api.close();
+    }
+
+    @Test
+    void createsOnlyTheNewClusterAndWaitsUntilItIsReady() throws IOException {
+        api.script(
+                "{restore: {phase: Completed}}",
+                "{restore: {phase: Completed, completeUntil: '2026-05-01T09:59:59Z'}, conditions: [{type: Ready, status: 'True'}]}");
+        Kv restore = api.run(
+                "restore", "--name=new", "--time=2026-05-01T12:00:00.5+02:00", "--replicas=1", "--partitions=8");
+        assertThat(restore.code()).as(restore.err()).isZero();
+        assertThat(restore.out()).contains("complete until 2026-05-01T09:59:59Z");
+        assertThat(api.writes()).containsExactly("POST kvclusters/new");
+        assertThat(api.get("kvclusters/new").path("spec")).isEqualTo(FakeKubernetes.yaml("""
+                replicas: 1
+                replicationFactor: 1
+                partitions: 8
+                topology: {zones: [a]}
+                conflictResolution: Siblings
+                bootstrap: {restore: {s3: {bucket: now}, cluster: demo, clusterId: id-2, time: "2026-05-01T10:00:00.500Z"}}
+                """));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{restore: {phase: Failed, message: the cause}}",
+                "{restore: {phase: Skipped, message: the cause}, conditions: [{type: Ready, status: 'True'}]}",
+                "{phase: Invalid, blockedBy: [{message: the cause, remedy: fix it}]}"
+            })
+    void failsWithTheStatusMessage(String status) {
+        api.script(status);
+        Kv restore = api.run("restore", "--name=new", "--limit=1m", "-o", "json");
+        assertThat(restore.code()).isEqualTo(1);
+        assertThat(restore.err()).contains("new was not restored: the cause");
+        assertThat(restore.json().path("ready").asBoolean()).isFalse();
+    }
+
+    @Test
+    void namedBackupSelectsTheClusterThatItWasTakenFrom() throws IOException {
+        api.put("kvclusters/other", "spec: {}");
+        api.put("kvbackups/b", "{spec: {cluster: demo}, status: {clusterId: id-1}}");
+        JsonNode spec = api.run(
+                        "restore",
+                        "--name=new",
+                        "--backup=b",
+                        "--mode=singleleader",
+                        "--replicas=5",
+                        "--dry-run",
+                        "-o",
+                        "json")
+                .json()
+                .path("spec");
+        assertThat(spec.at("/bootstrap/restore"))
+                .isEqualTo(FakeKubernetes.yaml("{s3: {bucket: now}, cluster: demo, clusterId: id-1, backup: b}"));
+        assertThat(spec.path("mode").asText()).isEqualTo("SingleLeader");
+        assertThat(spec.path("replicationFactor").asInt()).isEqualTo(5);
+        assertThat(api.writes()).isEmpty();
+    }
+
+    @Test
+    void manifestOfALostClusterSuppliesItsArchiveAndMissingObjects() throws IOException {
+        api.put("persistentvolumes/backups", "spec: {}");
+        Kv restore = api.run("restore", "-f", "../examples/backup-directory.yaml", "--name=new", "--no-wait");
+        assertThat(restore.code()).as(restore.err()).isZero();
+        assertThat(api.writes()).containsExactly("POST persistentvolumeclaims/backups", "POST kvclusters/new");
+        JsonNode spec = api.get("kvclusters/new").path("spec");
+        assertThat(spec.at("/bootstrap/restore"))
+                .isEqualTo(FakeKubernetes.yaml("{volume: {claimName: backups}, cluster: demo}"));
+        assertThat(spec.has("backup")).isTrue();
+    }
+
+    @Test
+    void optionsLocateTheArchiveOfALostCluster() throws IOException {
+        assertThat(api.run("restore", "lost", "--s3-bucket=kvs", "--s3-secret=keys", "--dry-run", "-o", "json")
+                        .json()
+                        .path("spec"))
+                .isEqualTo(FakeKubernetes.yaml(
+                        "{bootstrap: {restore: {s3: {bucket: kvs, secretName: keys}, cluster: lost}}}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            demo                                    | 1 | KvCluster demo already exists
+            lost                                    | 1 | KvCluster lost was not found
+            lost --directory=no/such/directory      | 2 | but must be an existing directory
+            lost --volume=v --s3-bucket=b           | 2 | only one of --directory
+            lost --s3-region=r                      | 2 | require --s3-bucket
+            --name=New                              | 2 | --name is 'New', but must
+            --name=n --time=2026-05-01T10:00:00     | 2 | must be an RFC 3339 time with a zone
+            --name=n --time=2026-05-01T10:00Z --backup=b | 2 | only one of --time and --backup
+            --name=n --mode=leader                  | 2 | --mode is 'leader', but must
+            -f pom.xml                              | 2 | pom.xml
+            """)
+    void refusesWithoutCreatingAnything(String arguments, int code, String message) {
+        Kv restore = api.run(("restore " + arguments).split(" ", -1));
+        assertThat(restore.err()).contains(message);
+        assertThat(restore.code()).isEqualTo(code);
+        assertThat(api.writes()).isEmpty();
+    }
+}
