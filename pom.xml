@@ -60,6 +60,7 @@
     <cron-utils.version>9.2.1</cron-utils.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-agent.version>2.34.0</opentelemetry-agent.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
     <caffeine.version>3.3.1</caffeine.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -77,6 +78,7 @@
     <pitest.version>1.22.0</pitest.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <s3proxy.version>2.7.0</s3proxy.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -89,6 +91,8 @@
     <runtime.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</runtime.flags>
     <!-- Only "make images" and the e2e module download the agent. -->
     <tracing.agent.skip>true</tracing.agent.skip>
+    <!-- Only the modules whose tests run build/s3-server download S3Proxy. -->
+    <s3proxy.skip>true</s3proxy.skip>
     <argLine/>
     <!--
       JUnit tags select the tier of a test, in every module. jqwik properties need net.jqwik.api.Tag.
@@ -119,6 +123,7 @@
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-bom</artifactId><version>${fabric8.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.helidon</groupId><artifactId>helidon-bom</artifactId><version>${helidon.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-bom</artifactId><version>${prometheus.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${aws-sdk.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-api</artifactId><version>${opentelemetry.version}</version></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk-testing</artifactId><version>${opentelemetry.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
@@ -194,6 +199,17 @@
                   <artifactItem><groupId>io.opentelemetry.javaagent</groupId><artifactId>opentelemetry-javaagent</artifactId><version>${opentelemetry-agent.version}</version><destFileName>opentelemetry-javaagent.jar</destFileName></artifactItem>
                 </artifactItems>
                 <outputDirectory>${project.build.directory}/agent</outputDirectory>
+              </configuration>
+            </execution>
+            <!-- An S3 server for tests. It runs as a separate process, so its libraries are on no class path of this project. -->
+            <execution>
+              <id>s3proxy</id><phase>process-test-resources</phase><goals><goal>copy</goal></goals>
+              <configuration>
+                <skip>${s3proxy.skip}</skip>
+                <artifactItems>
+                  <artifactItem><groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>${s3proxy.version}</version><classifier>jar-with-dependencies</classifier></artifactItem>
+                </artifactItems>
+                <outputDirectory>${maven.multiModuleProjectDirectory}/target/s3proxy</outputDirectory>
               </configuration>
             </execution>
           </executions>

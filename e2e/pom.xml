@@ -17,6 +17,7 @@
     <!-- "-DskipTests -De2e.skip=false" runs only the scenarios; "-De2e.skip=true" runs everything else. -->
     <skipTests>false</skipTests>
     <e2e.skip>${skipTests}</e2e.skip>
+    <s3proxy.skip>${e2e.skip}</s3proxy.skip>
     <!-- TracingAgentE2E attaches the agent of the images. -->
     <tracing.agent.skip>false</tracing.agent.skip>
     <!-- The test JVM shares the CPU with the nodes under test, so it does without the optimizing compiler. -->

@@ -2,6 +2,8 @@ package io.kvcluster.node;
 
 import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.seams.DirectoryArchive;
+import io.kvcluster.node.seams.s3.S3Archive;
+import io.kvcluster.node.seams.s3.S3Bucket;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -17,8 +19,20 @@ sealed interface ArchiveLocation {
         }
     }
 
+    record S3(S3Bucket bucket) implements ArchiveLocation {
+        @Override
+        public Archive open() {
+            return new S3Archive(bucket);
+        }
+    }
+
     /** @param group the common beginning of the variables' names */
     static Optional<ArchiveLocation> read(Variables read, String group) {
-        return Optional.ofNullable(read.path(group + "_DIR")).map(Directory::new);
+        Path directory = read.path(group + "_DIR");
+        Optional<S3Bucket> bucket = new S3Variables(read, group).bucket();
+        if (directory != null && bucket.isPresent()) {
+            read.reject(group + "_DIR", "it cannot be combined with " + group + "_S3_BUCKET");
+        }
+        return directory == null ? bucket.map(S3::new) : Optional.of(new Directory(directory));
     }
 }

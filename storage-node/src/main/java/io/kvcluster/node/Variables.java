@@ -32,6 +32,19 @@ final class Variables {
         problems.add(variable + " is \"" + text(variable, "") + "\": " + rule);
     }
 
+    /** For a value that must not be logged. */
+    void rejectUnquoted(String variable, String rule) {
+        problems.add(variable + " is invalid: " + rule);
+    }
+
+    boolean flag(String variable, boolean absent) {
+        String value = text(variable, Boolean.toString(absent));
+        if (!value.equals("true") && !value.equals("false")) {
+            reject(variable, "it must be true or false");
+        }
+        return value.equals("true");
+    }
+
     boolean isSet(String variable) {
         return !text(variable, "").isEmpty();
     }

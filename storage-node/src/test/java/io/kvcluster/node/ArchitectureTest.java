@@ -205,6 +205,17 @@ class ArchitectureTest {
         onlyIn("io.opentelemetry..", "telemetry").check(NODE);
     }
 
+    @Test
+    void onlyS3ImportsTheAwsSdk() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(packageOf("seams.s3"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("software.amazon..")
+                .check(NODE);
+    }
+
     private static ArchRule onlyIn(String library, String... names) {
         String[] packages = new String[names.length + 1];
         for (int i = 0; i < names.length; i++) {

@@ -7,6 +7,11 @@ public final class ArchiveDeniedException extends IOException {
     private static final long serialVersionUID = 1;
 
     /** @param message names the cause and the remedy */
+    public ArchiveDeniedException(String message) {
+        super(message);
+    }
+
+    /** @param message names the cause and the remedy */
     public ArchiveDeniedException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -1,6 +1,5 @@
 package io.kvcluster.node.seams;
 
-import io.kvcluster.raft.Entry;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
