@@ -24,8 +24,8 @@ public interface Archive {
     /** Returns the objects directly in the folder whose names sort after the given one, in ascending order. */
     List<Entry> list(String folder, String after) throws IOException;
 
-    /** Returns the names of the top-level folders, in ascending order. */
-    List<String> folders() throws IOException;
+    /** Returns the full names of the folders directly in the parent, in ascending order. The top level is "". */
+    List<String> folders(String parent) throws IOException;
 
     /** Succeeds if the object does not exist. */
     void delete(String name) throws IOException;

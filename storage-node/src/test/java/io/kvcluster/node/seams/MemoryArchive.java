@@ -61,11 +61,14 @@ public final class MemoryArchive implements Archive {
     }
 
     @Override
-    public List<String> folders() throws IOException {
+    public List<String> folders(String parent) throws IOException {
         checkAvailable();
+        String prefix = parent.isEmpty() ? "" : parent + "/";
         return objects.keySet().stream()
-                .map(name -> name.substring(0, name.indexOf('/')))
+                .filter(name -> name.startsWith(prefix) && name.indexOf('/', prefix.length()) >= 0)
+                .map(name -> name.substring(0, name.indexOf('/', prefix.length())))
                 .distinct()
+                .sorted()
                 .toList();
     }
 
