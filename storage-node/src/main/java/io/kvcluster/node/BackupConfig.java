@@ -40,6 +40,7 @@ record BackupConfig(ArchiveLocation location, String namespace, Duration rpo, lo
         long bufferBytes = Math.min(MAX_BUFFER_BYTES, heapBytes / BUFFER_SHARE_OF_HEAP);
         return new Archiver.Target(
                 location.open(),
+                namespace,
                 new BackupSettings(
                         rpo, ROUND_INTERVAL, bufferBytes, bytesPerSecond, SNAPSHOT_INTERVAL, MIN_LOG_BYTES, maxHold),
                 events);

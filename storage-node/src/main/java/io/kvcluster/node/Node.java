@@ -1,5 +1,6 @@
 package io.kvcluster.node;
 
+import io.kvcluster.node.admin.BackupService;
 import io.kvcluster.node.admin.NodeAdminService;
 import io.kvcluster.node.admin.NodeStatusReport;
 import io.kvcluster.node.admin.RepairService;
@@ -61,6 +62,7 @@ final class Node {
     private static final int RAFT_SHARE_OF_HEAP = 6;
     private static final Duration MOUNTED_RING_POLL = Duration.ofSeconds(5);
     private static final Duration CLOCK_POLL = Duration.ofMillis(50);
+    private static final int ARCHIVE_FLUSH_SECONDS = 1;
     private static final int STORE_CLOSE_SECONDS = 30;
     private static final int LEADERSHIP_TRANSFER_SECONDS = 3;
 
@@ -131,7 +133,8 @@ final class Node {
                         IndexFactory.mapDb(seams.files(), indexBytes / config.loops(), config.loops()),
                         seams.network(transport),
                         ResolverJars.load(config.resolverDir()),
-                        backup),
+                        backup,
+                        config.restore().map(ArchiveLocation::open)),
                 new NodeCore.Settings(
                         config.name(),
                         config.address(),
@@ -189,14 +192,23 @@ final class Node {
                 environment.clock(),
                 startedMillis,
                 new NodeStatusReport.Components(
-                        health, core.store(), core.keeper(), core.members(), core.peers(), repairs, core.moves()));
-        transport.start(List.of(new NodeAdminService(
-                core.keeper(),
-                core.addresses(),
-                core.peerLoop(),
-                status,
-                core.moves()::progress,
-                repairs::startRepair)));
+                        health,
+                        core.store(),
+                        core.keeper(),
+                        core.members(),
+                        core.peers(),
+                        repairs,
+                        core.moves(),
+                        core.backups()));
+        transport.start(List.of(
+                new NodeAdminService(
+                        core.keeper(),
+                        core.addresses(),
+                        core.peerLoop(),
+                        status,
+                        core.moves()::progress,
+                        repairs::startRepair),
+                new BackupService(core.backups())));
         mounted.ifPresent(MountedRing::start);
         core.peerLoop().post(this::awaitClockComparison);
         LOG.info("event=started httpPort={} clientPort={} peerPort={}", http.port(), clients.port(), transport.port());
@@ -261,6 +273,8 @@ final class Node {
         health.enter(Phase.DRAINING, "the node is shutting down");
         clients.healthChanged();
         core.watches().close();
+        CountDownLatch archived = new CountDownLatch(1);
+        core.backups().archiver().ifPresentOrElse(archiver -> archiver.flush(archived::countDown), archived::countDown);
         Duration grace = Duration.ofMillis(config.shutdownGraceMillis());
         try {
             boolean drained = clients.stop(grace);
@@ -268,6 +282,10 @@ final class Node {
             CountDownLatch handedOver = new CountDownLatch(1);
             core.prepareShutdown(handedOver::countDown);
             boolean transferred = handedOver.await(LEADERSHIP_TRANSFER_SECONDS, TimeUnit.SECONDS);
+            if (!archived.await(ARCHIVE_FLUSH_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn(
+                        "Stopping before the last recovery points were uploaded; the next archiver reads their changes again");
+            }
             core.stopServing();
             transport.close();
             CountDownLatch closed = new CountDownLatch(1);

@@ -2,6 +2,8 @@ package io.kvcluster.node;
 
 import io.kvcluster.node.admin.MoveReport;
 import io.kvcluster.node.backup.Archiver;
+import io.kvcluster.node.backup.BackupServices;
+import io.kvcluster.node.backup.Backups;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.ConsistencyLevel;
@@ -46,6 +48,7 @@ import io.kvcluster.node.replica.Replicas;
 import io.kvcluster.node.replica.StoreEventRouter;
 import io.kvcluster.node.replica.TimestampSuffix;
 import io.kvcluster.node.resolver.Resolvers;
+import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.Transport;
@@ -82,23 +85,25 @@ public final class NodeCore {
      *
      * @param peers the peer transport; the caller starts and closes it
      * @param resolvers custom conflict resolvers by name
+     * @param restore the archive from which the cluster's initial data is restored
      */
     public record Dependencies(
             Environment environment,
             IndexFactory indexes,
             Transport<PeerFrame> peers,
             Map<String, ConflictResolver> resolvers,
-            Optional<Archiver.Target> backup) {
-        /** Without a backup archive. */
+            Optional<Archiver.Target> backup,
+            Optional<Archive> restore) {
+        /** Without archives. */
         public Dependencies(
                 Environment environment,
                 IndexFactory indexes,
                 Transport<PeerFrame> peers,
                 Map<String, ConflictResolver> resolvers) {
-            this(environment, indexes, peers, resolvers, Optional.empty());
+            this(environment, indexes, peers, resolvers, Optional.empty(), Optional.empty());
         }
 
-        /** Without custom resolvers and a backup archive. */
+        /** Without custom resolvers and archives. */
         public Dependencies(Environment environment, IndexFactory indexes, Transport<PeerFrame> peers) {
             this(environment, indexes, peers, Map.of());
         }
@@ -179,11 +184,11 @@ public final class NodeCore {
     private final RingPolicies policies;
     private final List<PartitionReplica> replicas;
     private final Coordination coordination;
-    private final ExclusionGate clients;
+    private final RingGate clients;
     private final NodeRepair repair;
     private final RaftGroups groups;
     private final Watches watches;
-    private final Optional<Archiver> archiver;
+    private final Backups backups;
     private final RequestTable requests;
 
     /**
@@ -230,8 +235,8 @@ public final class NodeCore {
         repair = components.repair(repairSetup(unlessExcluded), listeners.repair());
         coordination = new Coordination(coordinationSetup(node, world.resolvers()), listeners.operations());
         watches = newWatches(unlessExcluded);
-        archiver = world.backup().map(target -> newArchiver(target, unlessExcluded));
-        clients = new ExclusionGate(settings.name(), keeper, coordination, watches);
+        backups = new Backups(backupServices(unlessExcluded), world.backup(), world.restore(), repair::hold);
+        clients = new RingGate(settings.name(), keeper, coordination, watches);
 
         // 4. The handlers of peer requests.
         requests = new RequestTable(new RequestTable.Setup(node, replicas.size(), listeners.operations()::overloaded));
@@ -336,9 +341,15 @@ public final class NodeCore {
                 () -> Hlc.millis(hlc.current()));
     }
 
-    private Archiver newArchiver(Archiver.Target target, NodeContext node) {
-        return new Archiver(
-                target, environment, node, replicas.size(), watches.recordFeeds(), hlc::current, repair::hold);
+    private BackupServices backupServices(NodeContext node) {
+        return new BackupServices(
+                environment,
+                node,
+                replicas.size(),
+                watches.recordFeeds(),
+                coordination.importer(),
+                hlc::current,
+                peers::reports);
     }
 
     private static JournalService.Groups journalGroups(RaftGroups groups) {
@@ -438,7 +449,7 @@ public final class NodeCore {
         keeper.listenMembership(ringLoop, listeners.membership());
         addresses.open();
         keeper.open(mounted);
-        archiver.ifPresent(Archiver::start);
+        backups.archiver().ifPresent(Archiver::start);
         repair.start();
         keeper.listen(ringLoop, ring -> repair.ringAdopted());
         groups.start();
@@ -458,7 +469,7 @@ public final class NodeCore {
     /** Refuses new client commands and closes the peer connections. Thread-safe. */
     public void stopServing() {
         coordination.close();
-        archiver.ifPresent(Archiver::stop);
+        backups.archiver().ifPresent(Archiver::stop);
         watches.close();
         groups.stop();
         repair.stop();
@@ -480,6 +491,10 @@ public final class NodeCore {
 
     public KeyWatcher watcher() {
         return clients;
+    }
+
+    public Backups backups() {
+        return backups;
     }
 
     public Watches watches() {

@@ -62,12 +62,13 @@ class ArchitectureTest {
                     "consensus",
                     Set.of("coordinator", "replica", "storage", "peer", "version", "command", "raft", "ring", "proto")),
             Map.entry("feed", Set.of("coordinator", "replica", "peer", "version", "command", "ring", "proto")),
-            Map.entry("backup", Set.of("feed", "peer", "version", "command", "ring", "proto")),
+            Map.entry("backup", Set.of("feed", "coordinator", "peer", "version", "command", "ring", "proto")),
             Map.entry("membership", Set.of("ring", "peer", "proto")),
             Map.entry("rpc", Set.of("coordinator", "command", "wire", "ring", "proto")),
             Map.entry(
                     "admin",
                     Set.of(
+                            "backup",
                             "membership",
                             "peer",
                             "consensus",

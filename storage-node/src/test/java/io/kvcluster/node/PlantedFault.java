@@ -160,9 +160,11 @@ public enum PlantedFault {
     // --- backup
     CHAIN_SURVIVES_LOST_HISTORY(patch("feed.PartitionScan", "return watermark > partition.floor() ||", "return")),
     CHAIN_IGNORES_COLLECTED_TOMBSTONE(patch("feed.KeyReads", "absent && feed.isRecordFeed() &&", "false &&")),
-    RESTORE_WHOLE_CHUNK(patch("backup.RecoveryPoint", "int limit = records;", "int limit = Integer.MAX_VALUE;")),
-    RESTORE_OLD_RECOVERY_POINT(
-            patch("backup.RecoveryPoint", "long earliest = millis - rpo.toMillis();", "long earliest = 0;")),
+    RESTORE_WHOLE_CHUNK(patch("backup.PlanWalk", "part.point().records()", "Integer.MAX_VALUE")),
+    RESTORE_OLD_RECOVERY_POINT(patch(
+            "backup.PointSearch",
+            "Map<Integer, RecoveryPoint> points = lastUntil(millis, millis - rpo, rpo);",
+            "Map<Integer, RecoveryPoint> points = lastUntil(millis, 0, rpo);")),
     POLL_REPORTS_RELEASE(patch("feed.journal.LoopPoll", "record.ownership() != KeyOwnership.RELEASED", "true")),
     WATERMARK_IGNORES_HOLD(patch("repair.WatermarkProgress", "Math.min(coveredWithAll(), hold)", "coveredWithAll()")),
 

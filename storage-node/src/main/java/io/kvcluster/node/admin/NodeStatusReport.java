@@ -1,5 +1,6 @@
 package io.kvcluster.node.admin;
 
+import io.kvcluster.node.backup.Backups;
 import io.kvcluster.node.membership.Members;
 import io.kvcluster.node.membership.RingKeeper;
 import io.kvcluster.node.peer.PeerNetwork;
@@ -24,7 +25,8 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
             Members members,
             PeerNetwork peers,
             RepairService repair,
-            MoveReport moves) {}
+            MoveReport moves,
+            Backups backups) {}
 
     private final NodeInfo info;
     private final Clock clock;
@@ -82,6 +84,12 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
                             ring.partitionsOf(storage.identity().storeIdText()).size());
         }
         moves.drain().ifPresent(status::setDrain);
+        components
+                .backups()
+                .archiver()
+                .flatMap(archiver -> archiver.report().status())
+                .ifPresent(status::setArchive);
+        components.backups().restoreStatus().ifPresent(status::setRestore);
         return status.addAllCopies(moves.copies())
                 .addAllGroups(moves.groups())
                 .addAllLed(moves.ledGroups())

@@ -1,10 +1,13 @@
 package io.kvcluster.node.backup;
 
 import io.kvcluster.node.seams.Archive;
+import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,15 +26,23 @@ final class ArchiveQueue {
         Runnable run(Archive archive) throws IOException;
     }
 
+    private record Queued(Request request, long addedNanos) {}
+
     private final Archiver.Target target;
     private final Loop loop;
     private final Environment.Worker worker;
-    private final ArrayDeque<Request> requests = new ArrayDeque<>();
+    private final Clock clock;
+    private final ArrayDeque<Queued> requests = new ArrayDeque<>();
     private long bufferedBytes;
-    private boolean failing;
+    private @Nullable IOException failure;
+
+    /** The first request is running, or waits for its retry. */
+    private boolean busy;
+
     private boolean stopped;
 
-    ArchiveQueue(Archiver.Target target, Loop loop, Environment.Worker worker) {
+    ArchiveQueue(Archiver.Target target, Loop loop, Clock clock, Environment.Worker worker) {
+        this.clock = clock;
         this.target = target;
         this.loop = loop;
         this.worker = worker;
@@ -51,10 +62,31 @@ final class ArchiveQueue {
     }
 
     void add(Request request) {
-        requests.add(request);
-        if (requests.size() == 1) {
+        requests.add(new Queued(request, clock.nanos()));
+        if (!busy) {
             runFirst();
         }
+    }
+
+    /** Returns the failure of the last request, if it failed. */
+    Optional<IOException> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    long bufferedBytes() {
+        return bufferedBytes;
+    }
+
+    boolean isOverdue() {
+        return !requests.isEmpty()
+                && clock.nanos() - requests.getFirst().addedNanos()
+                        > target.settings().maxUploadDelay().toNanos();
+    }
+
+    /** Discards all requests and reservations. The caller must first end all chains. */
+    void clear() {
+        requests.clear();
+        bufferedBytes = 0;
     }
 
     void stop() {
@@ -62,42 +94,45 @@ final class ArchiveQueue {
     }
 
     private void runFirst() {
-        Request request = requests.getFirst();
-        if (!stopped && !worker.offer(() -> run(request))) {
+        Queued first = requests.peekFirst();
+        busy = first != null;
+        if (first != null && !stopped && !worker.offer(() -> run(first))) {
             retryLater();
         }
     }
 
-    private void run(Request request) {
+    private void run(Queued queued) {
         try {
-            Runnable then = request.run(target.archive());
-            loop.post(() -> onSuccess(then));
-        } catch (IOException failure) {
-            loop.post(() -> onFailure(failure));
+            Runnable then = queued.request().run(target.archive());
+            loop.post(() -> onSuccess(queued, then));
+        } catch (IOException failed) {
+            loop.post(() -> onFailure(failed));
         }
     }
 
-    private void onSuccess(Runnable then) {
-        if (failing) {
+    private void onSuccess(Queued queued, Runnable then) {
+        if (failure != null) {
             LOG.info("The backup archive is available again");
         }
-        failing = false;
-        requests.removeFirst();
-        if (!requests.isEmpty()) {
-            runFirst();
+        failure = null;
+        boolean wanted = queued.equals(requests.peekFirst());
+        if (wanted) {
+            requests.removeFirst();
         }
-        if (!stopped) {
+        runFirst();
+        if (wanted && !stopped) {
             then.run();
         }
     }
 
-    private void onFailure(IOException failure) {
-        if (!failing) {
+    private void onFailure(IOException failed) {
+        if (failure == null) {
             LOG.warn(
-                    "A request to the backup archive failed and is repeated until it succeeds: {}", failure.toString());
+                    "A request to the backup archive failed and is repeated until it succeeds: {}",
+                    failed.getMessage());
         }
-        failing = true;
-        target.events().archiveFailed(failure);
+        failure = failed;
+        target.events().archiveFailed(failed);
         retryLater();
     }
 

@@ -3,12 +3,14 @@ package io.kvcluster.node.backup;
 import io.kvcluster.node.feed.RecordFeed;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.seams.Archive;
-import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.Hlc;
+import io.kvcluster.proto.backup.ArchiveStatus;
+import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -18,21 +20,35 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Archives the partitions of which this node is the first live replica. Confined to the loop of its feeds. */
 public final class Archiver {
+    private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     /** The memory that a queued chunk takes besides its records. */
     private static final int CHUNK_OVERHEAD_BYTES = 1 << 10;
 
     private static final int SEALS_PER_RPO = 3;
     private static final long NO_HOLD = Long.MAX_VALUE;
 
-    /** The archive, and how to write to it. */
-    public record Target(Archive archive, BackupSettings settings, BackupEvents events) {}
+    /**
+     * The archive, and how to write to it.
+     *
+     * @param namespace the cluster's Kubernetes namespace, which helps a user to identify it in the archive
+     */
+    public record Target(Archive archive, String namespace, BackupSettings settings, BackupEvents events) {}
+
+    /**
+     * The state of archiving on this node.
+     *
+     * @param lag the age of the oldest among the partitions' newest uploaded recovery points
+     * @param status empty while the node has no ring, or the ring is loading
+     */
+    public record Report(Duration lag, long bufferedBytes, Optional<ArchiveStatus> status) {}
 
     /** Delays the collection of tombstones. */
     public interface Holds {
@@ -48,6 +64,16 @@ public final class Archiver {
         @Nullable Chain chain;
 
         long uploadedFloor;
+
+        /** When the newest uploaded round began; 0 if none is known. */
+        long uploadedBeginMillis;
+
+        long damagedBeforeMillis;
+        final long assignedMillis;
+
+        Assignment(long assignedMillis) {
+            this.assignedMillis = assignedMillis;
+        }
     }
 
     private final ArchiverContext context;
@@ -60,26 +86,58 @@ public final class Archiver {
     /** The partition of the running or the latest snapshot. */
     private int snapshotPartition = -1;
 
+    private boolean descriptorChecked;
     private boolean searching;
     private long sealedNanos;
     private long unsealedBytes;
     private boolean stopped;
 
-    /** @param hlc the cluster time as an HLC timestamp */
-    public Archiver(
-            Target target,
-            Environment environment,
-            NodeContext node,
-            int partitions,
-            RecordFeed.Source feeds,
-            LongSupplier hlc,
-            Holds holds) {
-        this.loop = feeds.loop();
-        ArchiveQueue queue = new ArchiveQueue(target, loop, environment.newWorker("archive", 1, 1));
-        this.context = new ArchiverContext(target, node, feeds, queue, hlc, environment.newRandom("archive"));
+    /** The ring's defaults when the unsealed rounds ran. */
+    private @Nullable Defaults defaults;
+
+    private volatile Report report = new Report(Duration.ZERO, 0, Optional.empty());
+
+    Archiver(Target target, BackupServices services, Holds holds) {
+        this.loop = services.loop();
+        NodeContext node = services.node();
+        ArchiveQueue queue = new ArchiveQueue(
+                target, loop, node.clock(), services.environment().newWorker("archive", 1, 1));
+        this.context = new ArchiverContext(
+                target,
+                node,
+                services.feeds(),
+                queue,
+                services.hlc(),
+                services.environment().newRandom("archive"));
         this.holds = holds;
-        this.partitions = partitions;
+        this.partitions = services.partitions();
         this.sealedNanos = node.clock().nanos();
+    }
+
+    /** Thread-safe. */
+    public Report report() {
+        return report;
+    }
+
+    /**
+     * Uploads the completed rounds now, so that a graceful shutdown leaves no gap in the recovery points. Thread-safe.
+     *
+     * @param done runs after the upload; never, if the archive is unavailable
+     */
+    public void flush(Runnable done) {
+        loop.post(() -> {
+            Optional.ofNullable(context.node().rings().get()).ifPresent(this::seal);
+            context.queue().add(_ -> done);
+        });
+    }
+
+    /** Takes new snapshots of these partitions, unless the latest ones began at the given time or later. */
+    void renewSnapshots(List<Integer> damaged, long damagedBeforeMillis) {
+        long before = Math.min(damagedBeforeMillis, context.millis());
+        damaged.stream()
+                .flatMap(partition -> Stream.ofNullable(assignments.get(partition)))
+                .forEach(assignment -> assignment.damagedBeforeMillis = before);
+        descriptorChecked = false;
     }
 
     /** Call once, before repair starts. Thread-safe. */
@@ -103,8 +161,12 @@ public final class Archiver {
         }
         loop.schedule(context.settings().roundInterval().toNanos(), this::tick);
         Ring ring = context.node().rings().get();
-        if (ring == null) {
+        // Must: a partition that is being restored is incomplete.
+        if (ring == null || ring.isLoading()) {
             return;
+        }
+        if (context.queue().isOverdue()) {
+            discardUploads();
         }
         // Evaluated once, because a peer's state can change on another thread, and a chain must be sealed before it
         // ends.
@@ -115,15 +177,67 @@ public final class Archiver {
         boolean anyChainEnds = assignments.entrySet().stream()
                 .anyMatch(each -> endsChain(each.getValue(), responsible.get(each.getKey())));
         if (anyChainEnds
+                || !ring.defaults().equals(defaults)
                 || context.node().clock().nanos() - sealedNanos
                         >= context.settings().rpo().toNanos() / SEALS_PER_RPO) {
             seal(ring);
         }
         IntStream.range(0, partitions).forEach(partition -> updateAssignment(partition, responsible.get(partition)));
+        checkDescriptor(ring);
         findHeads(ring);
         startSnapshot(ring);
         resume();
         chains().forEach(chain -> chain.startRound(ring));
+        publishReport();
+    }
+
+    /** <b>Must</b>: an object is never uploaded much later than its name says, because retention may have deleted its parent. */
+    private void discardUploads() {
+        if (!chains().isEmpty()) {
+            LOG.warn(
+                    "Discarding the recovery points that could not be uploaded for {}",
+                    context.settings().maxUploadDelay());
+        }
+        assignments.forEach((partition, assignment) -> {
+            dropChain(partition);
+            assignment.searched = false;
+        });
+        context.queue().clear();
+        descriptorChecked = false;
+        searching = false;
+        unsealedBytes = 0;
+    }
+
+    private void checkDescriptor(Ring ring) {
+        if (!descriptorChecked) {
+            descriptorChecked = true;
+            ClusterDescriptor descriptor = new ClusterDescriptor(
+                    context.target().namespace(), ring.table().getCluster());
+            context.queue().add(archive -> {
+                descriptor.writeIfMissing(new ClusterArchive(archive, ring.clusterId()));
+                return () -> {};
+            });
+        }
+    }
+
+    private void publishReport() {
+        ArchiveStatus.Builder status = ArchiveStatus.newBuilder();
+        long now = context.millis();
+        long oldest = now;
+        for (Map.Entry<Integer, Assignment> each : assignments.entrySet()) {
+            long uploaded = each.getValue().uploadedBeginMillis;
+            oldest = Math.min(oldest, uploaded == 0 ? each.getValue().assignedMillis : uploaded);
+            if (now - uploaded <= context.settings().rpo().toMillis()) {
+                status.addCurrent(each.getKey());
+            } else if (uploaded == 0 || each.getValue().chain == null) {
+                status.addSnapshotPending(each.getKey());
+            } else {
+                status.addBehind(each.getKey());
+            }
+        }
+        context.queue().failure().map(ArchiveProblems::of).ifPresent(status::setProblem);
+        report = new Report(
+                Duration.ofMillis(now - oldest), context.queue().bufferedBytes(), Optional.of(status.build()));
     }
 
     private List<Chain> chains() {
@@ -163,7 +277,7 @@ public final class Archiver {
             holds.hold(partition, NO_HOLD);
             return;
         }
-        Assignment assignment = assignments.computeIfAbsent(partition, _ -> new Assignment());
+        Assignment assignment = assignments.computeIfAbsent(partition, _ -> new Assignment(context.millis()));
         if (assignment.chain != null && assignment.chain.isBroken()) {
             context.target().events().historyLost(partition);
             dropChain(partition);
@@ -192,16 +306,18 @@ public final class Archiver {
             return;
         }
         searching = true;
-        ArchiveLayout layout = new ArchiveLayout(ring.clusterId());
-        long sinceMillis = context.millis() - context.settings().maxHold().toMillis();
+        long sinceMillis =
+                context.millis() - context.settings().maxUploadDelay().toMillis();
         context.queue().add(archive -> {
-            Map<Integer, Chain.Head> heads = ChainHeads.find(archive, layout, wanted.keySet(), sinceMillis);
+            Map<Integer, Chain.Head> heads =
+                    ChainHeads.find(new ClusterArchive(archive, ring.clusterId()), wanted.keySet(), sinceMillis);
             return () -> {
                 searching = false;
                 wanted.values().forEach(assignment -> assignment.searched = true);
                 heads.forEach((partition, head) -> {
                     Assignment assignment = Objects.requireNonNull(wanted.get(partition));
                     assignment.uploadedFloor = head.position().floor();
+                    assignment.uploadedBeginMillis = head.lastBeginMillis();
                     assignment.chain = new Chain(context, head, this::sealIfLarge);
                 });
             };
@@ -219,7 +335,8 @@ public final class Archiver {
             Assignment assignment = assignments.get(partition);
             if (assignment != null
                     && assignment.searched
-                    && (assignment.chain == null || assignment.chain.needsSnapshot(ring))) {
+                    && (assignment.chain == null
+                            || assignment.chain.needsSnapshot(ring, assignment.damagedBeforeMillis))) {
                 SnapshotResult result = new SnapshotResult(assignment);
                 snapshot = assignment.chain == null
                         ? new SnapshotWriter(context, ring, partition, "", "", result)
@@ -242,7 +359,7 @@ public final class Archiver {
             if (assignment.chain == null) {
                 assignment.chain = new Chain(
                         context,
-                        new Chain.Head("", name, manifest, 0, position, manifest.endMillis()),
+                        new Chain.Head("", name, manifest, 0, position, manifest.endMillis(), 0),
                         Archiver.this::sealIfLarge);
             } else {
                 assignment.chain.useSnapshot(name, manifest);
@@ -267,6 +384,8 @@ public final class Archiver {
     }
 
     private void seal(Ring ring) {
+        Defaults during = Objects.requireNonNullElse(defaults, ring.defaults());
+        defaults = ring.defaults();
         sealedNanos = context.node().clock().nanos();
         unsealedBytes = 0;
         String name = new ArchiveLayout(ring.clusterId())
@@ -285,10 +404,11 @@ public final class Archiver {
         }
         context.queue().reserve((long) CHUNK_OVERHEAD_BYTES * sealed.size());
         context.queue().add(archive -> {
-            archive.put(name, encode(sealed.values()));
+            archive.put(name, encode(sealed.values(), during));
             return () -> {
                 sealed.forEach((assignment, chunk) -> {
                     assignment.uploadedFloor = chunk.floor();
+                    assignment.uploadedBeginMillis = Math.max(assignment.uploadedBeginMillis, chunk.lastBeginMillis());
                     context.queue()
                             .release(CHUNK_OVERHEAD_BYTES + chunk.records().bytes());
                 });
@@ -297,12 +417,17 @@ public final class Archiver {
         });
     }
 
-    private static byte[] encode(Collection<Chain.Sealed> sealed) throws IOException {
+    private byte[] encode(Collection<Chain.Sealed> sealed, Defaults policy) throws IOException {
         ObjectFormat.Writer object = new ObjectFormat.Writer();
         List<Chunk> chunks = new ArrayList<>();
         for (Chain.Sealed chunk : sealed) {
             chunks.add(chunk.header().apply(object.add(chunk.records())));
         }
-        return object.finish(new Chunk.Header(chunks));
+        return object.finish(new Chunk.Header(
+                partitions,
+                context.settings().rpo().toMillis(),
+                policy.getConflictResolution(),
+                policy.getResolver(),
+                chunks));
     }
 }

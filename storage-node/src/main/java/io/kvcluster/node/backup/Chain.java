@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Extends one partition's chain with the output of a feed. */
 final class Chain implements RecordFeed.Listener {
     /** A chunk whose records are not compressed yet. */
-    record Sealed(RecordBuffer records, long floor, Function<Section, Chunk> header) {}
+    record Sealed(RecordBuffer records, long floor, long lastBeginMillis, Function<Section, Chunk> header) {}
 
     private final ArchiverContext context;
     private final int partition;
@@ -41,6 +41,7 @@ final class Chain implements RecordFeed.Listener {
      * The end of a chain, from which any node can continue.
      *
      * @param lastChunk the log object with the newest chunk; empty if there is only the snapshot
+     * @param lastBeginMillis when that chunk's last round began; 0 if it has none
      */
     record Head(
             String lastChunk,
@@ -48,7 +49,8 @@ final class Chain implements RecordFeed.Listener {
             Snapshot snapshot,
             long logBytes,
             RecordFeed.Position position,
-            long newestMillis) {}
+            long newestMillis,
+            long lastBeginMillis) {}
 
     /** @param onBuffered receives the size of each record */
     Chain(ArchiverContext context, Head head, LongConsumer onBuffered) {
@@ -143,6 +145,7 @@ final class Chain implements RecordFeed.Listener {
         Sealed sealed = new Sealed(
                 records,
                 covered.floor(),
+                completed.isEmpty() ? 0 : completed.getLast().beginMillis(),
                 data -> new Chunk(
                         partition,
                         parent,
@@ -161,9 +164,12 @@ final class Chain implements RecordFeed.Listener {
 
     // --- further snapshots
 
-    boolean needsSnapshot(Ring ring) {
+    /** @param damagedBeforeMillis objects that were written earlier may be damaged */
+    boolean needsSnapshot(Ring ring, long damagedBeforeMillis) {
         return !lastChunk.isEmpty()
-                && (logBytes > Math.max(snapshot.bytes(), context.settings().minLogBytes())
+                && (ArchiveLayout.millisOf(snapshotName) < damagedBeforeMillis
+                        || logBytes
+                                > Math.max(snapshot.bytes(), context.settings().minLogBytes())
                         || context.millis() - snapshot.endMillis()
                                 > context.settings().snapshotInterval().toMillis()
                         || !snapshot.conflictResolution().equals(ring.defaults().getConflictResolution()));

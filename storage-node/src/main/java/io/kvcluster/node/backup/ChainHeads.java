@@ -1,7 +1,6 @@
 package io.kvcluster.node.backup;
 
 import io.kvcluster.node.feed.RecordFeed;
-import io.kvcluster.node.seams.Archive;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
@@ -17,39 +16,36 @@ final class ChainHeads {
     private ChainHeads() {}
 
     /** Blocks. The result omits the partitions that have no readable chunk since the given time. */
-    static Map<Integer, Chain.Head> find(
-            Archive archive, ArchiveLayout layout, Set<Integer> partitions, long sinceMillis) throws IOException {
+    static Map<Integer, Chain.Head> find(ClusterArchive cluster, Set<Integer> partitions, long sinceMillis)
+            throws IOException {
         Map<Integer, Chain.Head> heads = new TreeMap<>();
         Set<Integer> wanted = new TreeSet<>(partitions);
-        for (Archive.Entry entry :
-                archive.list(layout.logFolder(), layout.logFrom(sinceMillis)).reversed()) {
-            String name = entry.name();
-            if (wanted.isEmpty()) {
-                break;
+        cluster.logsUntil(Long.MAX_VALUE, log -> {
+            if (ArchiveLayout.millisOf(log.name()) < sinceMillis) {
+                return false;
             }
             try {
-                for (Chunk chunk : ObjectFormat.open(archive, name, Chunk.Header.class)
-                        .header()
-                        .chunks()) {
+                for (Chunk chunk : cluster.log(log.name()).chunks()) {
                     if (wanted.remove(chunk.partition())) {
-                        Snapshot snapshot = ObjectFormat.open(archive, chunk.snapshot(), Snapshot.class)
-                                .header();
-                        RecordFeed.Position position = new RecordFeed.Position(chunk.cursor(), chunk.floor());
-                        heads.put(
-                                chunk.partition(),
-                                new Chain.Head(
-                                        name,
-                                        chunk.snapshot(),
-                                        snapshot,
-                                        chunk.logBytes(),
-                                        position,
-                                        chunk.newestMillis()));
+                        heads.put(chunk.partition(), head(cluster, log.name(), chunk));
                     }
                 }
             } catch (DamagedArchiveException damaged) {
-                LOG.warn("Not continuing from {}: {}", name, damaged.getMessage());
+                LOG.warn("Not continuing from {}: {}", log.name(), damaged.getMessage());
             }
-        }
+            return !wanted.isEmpty();
+        });
         return heads;
+    }
+
+    private static Chain.Head head(ClusterArchive cluster, String log, Chunk chunk) throws IOException {
+        return new Chain.Head(
+                log,
+                chunk.snapshot(),
+                cluster.snapshot(chunk.snapshot()),
+                chunk.logBytes(),
+                new RecordFeed.Position(chunk.cursor(), chunk.floor()),
+                chunk.newestMillis(),
+                chunk.lastBeginMillis());
     }
 }

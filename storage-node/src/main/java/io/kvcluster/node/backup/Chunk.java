@@ -1,7 +1,6 @@
 package io.kvcluster.node.backup;
 
 import java.util.List;
-import java.util.Optional;
 
 /**
  * One partition's entry in a log object. Through their parents, the chunks of a partition form a chain.
@@ -30,12 +29,23 @@ record Chunk(
      */
     record Round(long beginMillis, long endMillis, int records) {}
 
-    /** The header of a log object. */
-    record Header(List<Chunk> chunks) {
-        Optional<Chunk> of(int partition) {
+    /** Returns when the last round began; 0 if the chunk has none. */
+    long lastBeginMillis() {
+        return rounds.isEmpty() ? 0 : rounds.getLast().beginMillis();
+    }
+
+    /** The header of a log object, with the cluster's settings during its rounds. */
+    record Header(int partitions, long rpoMillis, String conflictResolution, String resolver, List<Chunk> chunks) {
+        /** @param object this object's name */
+        Chunk chunk(String object, int partition) throws DamagedArchiveException {
             return chunks.stream()
                     .filter(chunk -> chunk.partition() == partition)
-                    .findFirst();
+                    .findFirst()
+                    .orElseThrow(() -> new DamagedArchiveException(object, "has no chunk of partition " + partition));
+        }
+
+        long bodyBytes() {
+            return chunks.stream().mapToLong(chunk -> chunk.data().length()).sum();
         }
     }
 }

@@ -1,20 +1,25 @@
 package io.kvcluster.node.backup;
 
+import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
-import io.kvcluster.node.command.Key;
+import io.kvcluster.node.coordinator.RecordImporter;
 import io.kvcluster.node.seams.Archive;
-import io.kvcluster.node.version.KeyRecord;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
 
 /**
- * The framing of every archive object: a magic number, the format, the header's length, a JSON header, a SHA-256 of all
+ * The framing of every archive object: a magic number, the format, the header's length, a deflated JSON header, a SHA-256 of all
  * that, and the body. The header has the checksums of the body's sections, so each can be read and verified alone.
  */
 final class ObjectFormat {
@@ -27,8 +32,9 @@ final class ObjectFormat {
     /** Most headers need only one request. */
     private static final int FIRST_READ_BYTES = 32 << 10;
 
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private static final ObjectMapper JSON = new ObjectMapper()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
     private ObjectFormat() {}
 
@@ -49,7 +55,11 @@ final class ObjectFormat {
         }
 
         byte[] finish(Record header) throws IOException {
-            byte[] json = JSON.writeValueAsBytes(header);
+            ByteArrayOutputStream deflated = new ByteArrayOutputStream();
+            try (OutputStream out = new DeflaterOutputStream(deflated)) {
+                JSON.writeValue(out, header);
+            }
+            byte[] json = deflated.toByteArray();
             ByteBuffer object = ByteBuffer.allocate(PREFIX_BYTES + json.length + CHECKSUM_BYTES + body.size());
             object.putInt(MAGIC).putInt(FORMAT).putInt(json.length).put(json);
             return object.put(checksum(object.array(), object.position()))
@@ -58,12 +68,19 @@ final class ObjectFormat {
         }
     }
 
-    /** An object whose header was verified. */
-    record Opened<T>(Archive archive, String name, T header, int bodyOffset) {
+    /**
+     * An object whose header was verified.
+     *
+     * @param start the bytes that were read with the header
+     */
+    record Opened<T>(Archive archive, String name, T header, int bodyOffset, ByteBuffer start) {
         /** Verifies the whole section, and then passes its first {@code limit} records to the consumer. */
-        void read(Section section, int limit, BiConsumer<Key, KeyRecord> consumer) throws IOException {
+        void read(Section section, int limit, Consumer<RecordImporter.Item> consumer) throws IOException {
             if (section.length() > 0) {
-                byte[] deflated = get(archive, name, bodyOffset + section.offset(), section.length());
+                long from = bodyOffset + section.offset();
+                byte[] deflated = from + section.length() <= start.limit()
+                        ? Arrays.copyOfRange(start.array(), (int) from, (int) from + section.length())
+                        : get(archive, name, from, section.length());
                 if (!Hashing.sha256().hashBytes(deflated).toString().equals(section.sha256())) {
                     throw new DamagedArchiveException(name, "has records with a wrong checksum");
                 }
@@ -73,28 +90,45 @@ final class ObjectFormat {
     }
 
     static <T extends Record> Opened<T> open(Archive archive, String name, Class<T> type) throws IOException {
-        byte[] start = get(archive, name, 0, FIRST_READ_BYTES);
-        ByteBuffer prefix = ByteBuffer.wrap(start);
-        if (start.length < PREFIX_BYTES || prefix.getInt() != MAGIC) {
-            throw new DamagedArchiveException(name, "has no valid header");
-        }
-        int format = prefix.getInt();
-        int length = prefix.getInt();
-        if (length < 0 || length > MAX_HEADER_BYTES) {
-            throw new DamagedArchiveException(name, "has no valid header");
-        }
-        int end = PREFIX_BYTES + length;
-        int bodyOffset = end + CHECKSUM_BYTES;
+        return open(archive, name, type, FIRST_READ_BYTES);
+    }
+
+    static <T extends Record> Opened<T> open(Archive archive, String name, Class<T> type, int firstReadBytes)
+            throws IOException {
+        byte[] start = get(archive, name, 0, firstReadBytes);
+        int bodyOffset = bodyOffset(name, start);
         byte[] head = start.length >= bodyOffset ? start : get(archive, name, 0, bodyOffset);
+        return new Opened<>(archive, name, parse(name, head, type), bodyOffset, ByteBuffer.wrap(head));
+    }
+
+    /** Verifies and decodes the header at the start of the bytes. */
+    static <T extends Record> T parse(String name, byte[] head, Class<T> type) throws IOException {
+        int bodyOffset = bodyOffset(name, head);
+        int end = bodyOffset - CHECKSUM_BYTES;
         if (head.length < bodyOffset
                 || !Arrays.equals(checksum(head, end), Arrays.copyOfRange(head, end, bodyOffset))) {
             throw new DamagedArchiveException(name, "has a header with a wrong checksum");
         }
+        int format = ByteBuffer.wrap(head).getInt(Integer.BYTES);
         if (format != FORMAT) {
             throw new DamagedArchiveException(
                     name, "has format " + format + ", but this release reads only format " + FORMAT);
         }
-        return new Opened<>(archive, name, JSON.readValue(head, PREFIX_BYTES, length, type), bodyOffset);
+        try (InputStream json =
+                new InflaterInputStream(new ByteArrayInputStream(head, PREFIX_BYTES, end - PREFIX_BYTES))) {
+            return JSON.readValue(json, type);
+        } catch (JacksonException _) {
+            throw new DamagedArchiveException(name, "has the header of another kind of object");
+        }
+    }
+
+    private static int bodyOffset(String name, byte[] start) throws DamagedArchiveException {
+        ByteBuffer prefix = ByteBuffer.wrap(start);
+        int length = start.length >= PREFIX_BYTES && prefix.getInt(0) == MAGIC ? prefix.getInt(2 * Integer.BYTES) : -1;
+        if (length < 0 || length > MAX_HEADER_BYTES) {
+            throw new DamagedArchiveException(name, "has no valid header");
+        }
+        return PREFIX_BYTES + length + CHECKSUM_BYTES;
     }
 
     private static byte[] checksum(byte[] bytes, int length) {

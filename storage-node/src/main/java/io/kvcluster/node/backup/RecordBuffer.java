@@ -2,6 +2,7 @@ package io.kvcluster.node.backup;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.coordinator.RecordImporter;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.version.KeyRecord;
@@ -16,7 +17,7 @@ import java.io.IOException;
 import java.io.PushbackInputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -64,7 +65,7 @@ final class RecordBuffer {
     }
 
     /** Passes at most {@code limit} records to the consumer. The caller must have verified the checksum. */
-    static void inflate(String object, byte[] deflated, int limit, BiConsumer<Key, KeyRecord> consumer)
+    static void inflate(String object, byte[] deflated, int limit, Consumer<RecordImporter.Item> consumer)
             throws IOException {
         if (deflated.length == 0) {
             return;
@@ -75,7 +76,8 @@ final class RecordBuffer {
             for (int count = 0, next; count < limit && (next = source.read()) >= 0; count++) {
                 source.unread(next);
                 Key key = PeerValueDecoder.key(UnsafeByteOperations.unsafeWrap(in.readNBytes(in.readInt())));
-                consumer.accept(key, PeerValueDecoder.record(in.readNBytes(in.readInt())));
+                byte[] encoded = in.readNBytes(in.readInt());
+                consumer.accept(new RecordImporter.Item(key, PeerValueDecoder.record(encoded), encoded));
             }
         } catch (MalformedMessageException malformed) {
             throw new DamagedArchiveException(object, "has an invalid record: " + malformed.getMessage());

@@ -19,6 +19,7 @@ public final class Coordination {
     private final LocalKeys localKeys;
     private final KeySearch finder;
     private final RecordReader records;
+    private final RecordImporter importer;
 
     /**
      * Custom conflict resolvers.
@@ -83,6 +84,11 @@ public final class Coordination {
                 setup.replicas(), setup.node().loops(), setup.node().rings(), barrier);
         this.finder = new KeySearch(setup, localKeys);
         this.records = new RecordReader(coordinator, setup);
+        this.importer = new RecordImporter(setup);
+    }
+
+    public RecordImporter importer() {
+        return importer;
     }
 
     /** Reads whole records for the change feed. */

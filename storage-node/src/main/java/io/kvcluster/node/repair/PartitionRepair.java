@@ -155,10 +155,13 @@ final class PartitionRepair {
      * Returns true if all other members have drained, so that a session starting now counts towards the watermark.
      * Otherwise a member might later deliver unique data to some replicas, below a watermark that others have reached.
      * Members whose disk is gone, and stores that are no longer in the ring, are not waited for (ADR 17).
+     *
+     * <p><b>Must</b>: false while the ring is loading, because a restore delivers old records.
      */
     boolean othersDrained() {
         Ring ring = setup.node().rings().get();
         return ring != null
+                && !ring.isLoading()
                 && ring.members().stream()
                         .filter(member ->
                                 !member.getStoreId().equals(setup.node().storeId()))

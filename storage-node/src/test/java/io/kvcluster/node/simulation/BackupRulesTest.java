@@ -90,7 +90,10 @@ class BackupRulesTest {
         backup.archive.setAvailable(true);
         long after = backup.awaitUpload();
 
-        assertThat(backup.find(during)).as(POINT).isEmpty();
+        assertThat(catchThrowable(() -> backup.pointsAt(during)))
+                .as(POINT)
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("archived nothing at that time");
 
         assertThat(backup.restore(after))
                 .isEqualTo(Map.of(keys.getFirst(), "buffered", keys.getLast(), "not read yet"));
@@ -185,7 +188,7 @@ class BackupRulesTest {
 
         for (String name : List.copyOf(backup.archive.objects().keySet())) {
             byte[] content = Objects.requireNonNull(backup.archive.objects().remove(name));
-            Throwable failure = catchThrowable(() -> point.read(backup.archive, (_, _) -> {}));
+            Throwable failure = catchThrowable(() -> backup.read(point, (_, _) -> {}));
             backup.archive.objects().put(name, content);
             if (failure != null) {
                 assertThat(failure)
@@ -199,7 +202,7 @@ class BackupRulesTest {
             byte[] content = Objects.requireNonNull(backup.archive.objects().get(name));
             for (int at = 0; at < content.length; at += 7) {
                 content[at] ^= 1;
-                assertThatThrownBy(() -> point.read(backup.archive, (_, _) -> {}))
+                assertThatThrownBy(() -> backup.read(point, (_, _) -> {}))
                         .isInstanceOf(DamagedArchiveException.class)
                         .hasMessageContaining(name);
                 content[at] ^= 1;

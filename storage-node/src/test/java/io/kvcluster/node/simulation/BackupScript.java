@@ -3,17 +3,25 @@ package io.kvcluster.node.simulation;
 import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.backup.BackupEvents;
 import io.kvcluster.node.backup.BackupSettings;
+import io.kvcluster.node.backup.PlanWalk;
+import io.kvcluster.node.backup.PointSearch;
 import io.kvcluster.node.backup.RecoveryPoint;
+import io.kvcluster.node.backup.RestorePlan;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.coordinator.RecordImporter;
+import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.seams.MemoryArchive;
+import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.Sibling;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
@@ -26,10 +34,15 @@ final class BackupScript implements BackupEvents {
     int lostChains;
 
     BackupScript(Duration maxHold) {
+        this(maxHold, Duration.ofDays(1));
+    }
+
+    BackupScript(Duration maxHold, Duration maxUploadDelay) {
         BackupSettings settings = new BackupSettings(
-                RPO, Duration.ofMillis(100), 64 << 10, 20 << 20, Duration.ofDays(1), 1 << 20, maxHold);
+                RPO, Duration.ofMillis(100), 64 << 10, 20 << 20, Duration.ofDays(1), 1 << 20, maxHold, maxUploadDelay);
         cluster = new WatchScript(
-                NodeSetup.DEFAULT.with(WatchScript.SMALL).with(new Archiver.Target(archive, settings, this)), 3);
+                NodeSetup.DEFAULT.with(WatchScript.SMALL).with(new Archiver.Target(archive, "test", settings, this)),
+                3);
         awaitUpload();
     }
 
@@ -58,21 +71,41 @@ final class BackupScript implements BackupEvents {
 
     Optional<RecoveryPoint> find(long millis) throws IOException {
         return Optional.ofNullable(
-                RecoveryPoint.find(archive, cluster.script.ring().clusterId(), millis, RPO)
+                new PointSearch(archive, cluster.script.ring().clusterId())
+                        .lastUntil(millis, millis - RPO.toMillis(), RPO.toMillis())
                         .get(WatchScript.PARTITION));
+    }
+
+    /** As a restore much later would find them. */
+    List<RecoveryPoint> pointsAt(long millis) throws IOException {
+        return new PointSearch(archive, SimOperator.CLUSTER_ID)
+                .at(millis, millis + Duration.ofDays(1).toMillis());
+    }
+
+    void read(RecoveryPoint point, BiConsumer<Key, KeyRecord> consumer) throws IOException {
+        read(archive, point, consumer);
+    }
+
+    static void read(Archive archive, RecoveryPoint point, BiConsumer<Key, KeyRecord> consumer) throws IOException {
+        PlanWalk.records(
+                        archive,
+                        RestorePlan.of(archive, SimOperator.CLUSTER_ID, List.of(point))
+                                .parts())
+                .finish(new PlanWalk.Visitor() {
+                    @Override
+                    public void onRecord(RecordImporter.Item item) {
+                        consumer.accept(item.key(), item.record());
+                    }
+                });
     }
 
     /** Returns the live values under {@link WatchScript#PREFIX}. */
     Map<Key, String> restore(long millis) throws IOException {
         Map<Key, Sibling> newest = new HashMap<>();
-        find(millis)
-                .orElseThrow()
-                .read(
-                        archive,
-                        (key, record) -> newest.merge(
-                                key,
-                                record.siblings().getFirst(),
-                                BinaryOperator.maxBy(Comparator.comparing(Sibling::dot))));
+        read(
+                find(millis).orElseThrow(),
+                (key, record) -> newest.merge(
+                        key, record.siblings().getFirst(), BinaryOperator.maxBy(Comparator.comparing(Sibling::dot))));
         return newest.entrySet().stream()
                 .filter(entry -> WatchScript.PREFIX.contains(entry.getKey())
                         && entry.getValue().isLive(millis))

@@ -4,6 +4,7 @@ import io.kvcluster.history.Action;
 import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.backup.BackupEvents;
 import io.kvcluster.node.backup.BackupSettings;
+import io.kvcluster.node.backup.PointSearch;
 import io.kvcluster.node.backup.RecoveryPoint;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
@@ -63,7 +64,8 @@ final class BackupSimulation implements SimExtension, BackupEvents {
                 random.nextBoolean() ? 200_000 : 20 << 20,
                 Duration.ofHours(1),
                 random.nextInt(5_000),
-                Duration.ofSeconds(random.nextBoolean() ? 2 : 3_600));
+                Duration.ofSeconds(random.nextBoolean() ? 2 : 3_600),
+                Duration.ofSeconds(random.nextInt(3) == 0 ? 2 : 3_600));
         FeedSettings feed = new FeedSettings(
                 random.nextBoolean() ? 300 + random.nextInt(1_500) : 1 << 20,
                 8 << 20,
@@ -72,7 +74,7 @@ final class BackupSimulation implements SimExtension, BackupEvents {
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(4),
                 Duration.ofMillis(500));
-        setup = NodeSetup.DEFAULT.with(feed).with(new Archiver.Target(archive, settings, this));
+        setup = NodeSetup.DEFAULT.with(feed).with(new Archiver.Target(archive, "test", settings, this));
     }
 
     static Simulation.Result run(long seed, boolean traced) {
@@ -201,7 +203,8 @@ final class BackupSimulation implements SimExtension, BackupEvents {
 
     private Map<Integer, RecoveryPoint> find(Ring ring, long millis, Duration rpo) {
         try {
-            return RecoveryPoint.find(archive, ring.clusterId(), millis, rpo);
+            return new PointSearch(archive, ring.clusterId())
+                    .lastUntil(millis, millis - rpo.toMillis(), rpo.toMillis());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -211,7 +214,7 @@ final class BackupSimulation implements SimExtension, BackupEvents {
     private List<SimOperation> restore(Ring ring, RecoveryPoint point) {
         Map<String, Sibling> newest = new HashMap<>();
         try {
-            point.read(archive, (key, record) -> {
+            BackupScript.read(archive, point, (key, record) -> {
                 if (Hlc.millis(record.greatestHlc()) > point.endMillis()) {
                     cluster.reportViolation(point + " has a later version of " + key);
                 }

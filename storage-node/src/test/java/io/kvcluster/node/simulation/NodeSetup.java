@@ -3,33 +3,44 @@ package io.kvcluster.node.simulation;
 import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.feed.FeedSettings;
+import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.storage.log.Durability;
 import java.util.Optional;
 
 /** The node settings that a simulation or a script may choose. */
-record NodeSetup(Durability durability, GroupSettings groups, FeedSettings feed, Optional<Archiver.Target> backup) {
+record NodeSetup(
+        Durability durability,
+        GroupSettings groups,
+        FeedSettings feed,
+        Optional<Archiver.Target> backup,
+        Optional<Archive> restore) {
     /** Raft logs are truncated early, so that short runs reach state transfers. */
     static final NodeSetup DEFAULT = new NodeSetup(
             new Durability.Fsync(),
             GroupSettings.DEFAULT.withRetention(200, 1_000, 30_000),
             FeedSettings.DEFAULT,
+            Optional.empty(),
             Optional.empty());
 
     /** Writes are acknowledged before the fsync, which follows at this interval. */
     NodeSetup periodic(long millis) {
-        return new NodeSetup(new Durability.Periodic(millis), groups, feed, backup);
+        return new NodeSetup(new Durability.Periodic(millis), groups, feed, backup, restore);
     }
 
     NodeSetup with(GroupSettings other) {
-        return new NodeSetup(durability, other, feed, backup);
+        return new NodeSetup(durability, other, feed, backup, restore);
     }
 
     NodeSetup with(FeedSettings other) {
-        return new NodeSetup(durability, groups, other, backup);
+        return new NodeSetup(durability, groups, other, backup, restore);
     }
 
     NodeSetup with(Archiver.Target other) {
-        return new NodeSetup(durability, groups, feed, Optional.of(other));
+        return new NodeSetup(durability, groups, feed, Optional.of(other), restore);
+    }
+
+    NodeSetup restoringFrom(Archive archive) {
+        return new NodeSetup(durability, groups, feed, backup, Optional.of(archive));
     }
 
     /** 0 with durability Fsync. */

@@ -99,7 +99,8 @@ final class SimCluster {
                 IndexFactory.heap(),
                 network.join(machine, door),
                 Map.of(UnionResolver.NAME, new UnionResolver(resolverRandom)),
-                setup.backup());
+                setup.backup(),
+                setup.restore());
     }
 
     /**

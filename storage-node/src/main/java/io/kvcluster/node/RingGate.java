@@ -9,20 +9,21 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.coordinator.Coordination;
 import io.kvcluster.node.membership.RingKeeper;
+import io.kvcluster.ring.Ring;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses all client requests once a forced recovery has excluded this node's store, because its data no longer belongs
- * to the cluster. Thread-safe.
+ * Refuses all client requests while the ring is loading, and once a forced recovery has excluded this node's store. The node's data is then incomplete, or no longer
+ * belongs to the cluster. Thread-safe.
  */
-final class ExclusionGate implements CommandHandler, KeyLister, KeyFinder, KeyWatcher {
+final class RingGate implements CommandHandler, KeyLister, KeyFinder, KeyWatcher {
     private final String name;
     private final RingKeeper keeper;
     private final Coordination coordination;
     private final KeyWatcher watches;
 
-    ExclusionGate(String name, RingKeeper keeper, Coordination coordination, KeyWatcher watches) {
+    RingGate(String name, RingKeeper keeper, Coordination coordination, KeyWatcher watches) {
         this.name = name;
         this.keeper = keeper;
         this.coordination = coordination;
@@ -69,8 +70,13 @@ final class ExclusionGate implements CommandHandler, KeyLister, KeyFinder, KeyWa
         return Subscription.ENDED;
     }
 
-    /** Retryable, because another node can serve the request. */
+    /** Retryable, because another node can serve the request, or this one can later. */
     private Outcome.@Nullable NotApplied refusal() {
+        Ring ring = keeper.current();
+        if (ring != null && ring.isLoading()) {
+            return new Outcome.NotApplied(
+                    Reason.LOADING, true, "the cluster is being restored from a backup and serves no requests yet");
+        }
         String exclusion = keeper.exclusionReason();
         return exclusion == null
                 ? null

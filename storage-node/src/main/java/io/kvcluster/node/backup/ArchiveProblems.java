@@ -1,0 +1,33 @@
+package io.kvcluster.node.backup;
+
+import io.kvcluster.node.seams.ArchiveDeniedException;
+import io.kvcluster.proto.backup.ArchiveProblem;
+import java.io.IOException;
+import java.util.Objects;
+
+/** Describes failures for the operator. */
+final class ArchiveProblems {
+    private ArchiveProblems() {}
+
+    static ArchiveProblem of(ArchiveProblem.Kind kind, String message) {
+        return ArchiveProblem.newBuilder().setKind(kind).setMessage(message).build();
+    }
+
+    static ArchiveProblem of(IOException failure) {
+        ArchiveProblem.Kind kind = switch (failure) {
+            case ArchiveDeniedException _ -> ArchiveProblem.Kind.DENIED;
+            case DamagedArchiveException _ -> ArchiveProblem.Kind.DAMAGED;
+            case PlanRefusedException refused -> refused.kind();
+            default -> ArchiveProblem.Kind.UNREACHABLE;
+        };
+        return of(kind, Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+    }
+
+    /** @param damageRemedy appended if an object is missing or corrupt */
+    static ArchiveProblem of(IOException failure, String damageRemedy) {
+        ArchiveProblem problem = of(failure);
+        return problem.getKind() == ArchiveProblem.Kind.DAMAGED
+                ? of(problem.getKind(), problem.getMessage() + "; " + damageRemedy)
+                : problem;
+    }
+}

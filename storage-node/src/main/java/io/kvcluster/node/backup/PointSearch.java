@@ -1,0 +1,188 @@
+package io.kvcluster.node.backup;
+
+import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.seams.Archive;
+import io.kvcluster.proto.backup.ArchiveProblem;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+
+/** Searches one cluster's log for recovery points. All methods block. */
+public final class PointSearch {
+    /** How much later than its end a round can be sealed, besides the recovery point objective. Clocks differ. */
+    private static final long SKEW_MILLIS = 2 * Limits.MAX_CLOCK_OFFSET_MILLIS;
+
+    private final ClusterArchive cluster;
+    private int partitions;
+
+    public PointSearch(Archive archive, String clusterId) {
+        this.cluster = new ClusterArchive(archive, clusterId);
+    }
+
+    /**
+     * Returns each partition's last recovery point that ended at or before the given time.
+     *
+     * <p><b>Must</b>: a time is refused if a point began more than the recovery point objective earlier. Otherwise, the user would silently get older data.
+     *
+     * @param nowMillis the current time
+     */
+    public List<RecoveryPoint> at(long millis, long nowMillis) throws IOException {
+        long horizon = cluster.horizonMillis();
+        long rpo = rpoNear(millis);
+        boolean awaitsUpload = Math.abs(nowMillis - millis) < rpo / 2 + SKEW_MILLIS && !isComplete(firstFrom(millis));
+        if (awaitsUpload) {
+            throw new PlanRefusedException(
+                    ArchiveProblem.Kind.NOT_READY,
+                    "waiting until the source cluster has uploaded the changes up to " + text(millis));
+        }
+        Map<Integer, RecoveryPoint> points = lastUntil(millis, millis - rpo, rpo);
+        if (millis >= horizon && isComplete(points)) {
+            return List.copyOf(points.values());
+        }
+        throw noPointAt(millis, horizon);
+    }
+
+    /** Returns each partition's newest recovery point, or empty if one of them began before the given time. */
+    public Optional<List<RecoveryPoint>> newest(long notBeforeMillis) throws IOException {
+        Map<Integer, RecoveryPoint> points = lastUntil(Long.MAX_VALUE / 2, notBeforeMillis, 0);
+        return isComplete(points) ? Optional.of(List.copyOf(points.values())) : Optional.empty();
+    }
+
+    /** Returns the first time at which every partition has a recovery point that began at the given time or later. */
+    OptionalLong firstUsableFrom(long millis) throws IOException {
+        for (long from = millis; ; ) {
+            Map<Integer, RecoveryPoint> points = firstFrom(from);
+            if (!isComplete(points)) {
+                return OptionalLong.empty();
+            }
+            long end = latestEnd(points);
+            long rpo = rpoNear(end);
+            if (earliestBegin(points) >= end - rpo) {
+                return OptionalLong.of(end);
+            }
+            from = end - rpo;
+        }
+    }
+
+    private OptionalLong lastUsableUntil(long millis, long horizon) throws IOException {
+        for (long until = millis; until >= horizon; ) {
+            Map<Integer, RecoveryPoint> points = lastUntil(until, horizon, rpoNear(until));
+            if (!isComplete(points)) {
+                break;
+            }
+            long end = latestEnd(points);
+            long rpo = rpoNear(end);
+            if (earliestBegin(points) >= end - rpo) {
+                return OptionalLong.of(end);
+            }
+            until = earliestBegin(points) + rpo;
+        }
+        return OptionalLong.empty();
+    }
+
+    private PlanRefusedException noPointAt(long millis, long horizon) throws IOException {
+        OptionalLong before = lastUsableUntil(millis, horizon);
+        OptionalLong after = firstUsableFrom(Math.max(millis, horizon));
+        String problem;
+        if (before.isPresent() && after.isPresent()) {
+            problem = "the cluster archived nothing at that time; use " + text(before.getAsLong()) + " or "
+                    + text(after.getAsLong()) + ", the nearest usable times";
+        } else if (before.isPresent()) {
+            problem = "it is after the recovery window; use " + text(before.getAsLong())
+                    + " or earlier, or omit the time to restore the latest data";
+        } else if (after.isPresent()) {
+            problem = "it is before the recovery window; use " + text(after.getAsLong())
+                    + " or later, or restore a named backup";
+        } else {
+            problem =
+                    "the recovery window is empty; restore a named backup, or wait until the source cluster is Recoverable";
+        }
+        return new PlanRefusedException(
+                ArchiveProblem.Kind.NO_RECOVERY_POINT,
+                "there is no recovery point for " + text(millis) + ": " + problem);
+    }
+
+    /** Returns the recovery point objective of the first log object from the given time on, or else of the last; 0 if there is none. */
+    private long rpoNear(long millis) throws IOException {
+        List<Chunk.Header> nearest = new ArrayList<>();
+        cluster.logsFrom(millis, log -> !nearest.add(cluster.log(log.name())));
+        if (nearest.isEmpty()) {
+            cluster.logsUntil(millis, log -> !nearest.add(cluster.log(log.name())));
+        }
+        return nearest.isEmpty() ? 0 : nearest.getFirst().rpoMillis();
+    }
+
+    /**
+     * Returns, by partition, the last point that lies between the two times. Partitions without one are omitted.
+     *
+     * @param rpoMillis a round is sealed within this time
+     */
+    public Map<Integer, RecoveryPoint> lastUntil(long millis, long notBeforeMillis, long rpoMillis) throws IOException {
+        Map<Integer, RecoveryPoint> points = new TreeMap<>();
+        cluster.logsUntil(millis + rpoMillis, log -> {
+            // A round began before its object was sealed.
+            if (ArchiveLayout.millisOf(log.name()) < (isComplete(points) ? earliestBegin(points) : notBeforeMillis)) {
+                return false;
+            }
+            for (RecoveryPoint point : pointsIn(log.name())) {
+                if (point.beginMillis() >= notBeforeMillis && point.endMillis() <= millis) {
+                    points.merge(
+                            point.partition(),
+                            point,
+                            BinaryOperator.maxBy(Comparator.comparingLong(RecoveryPoint::beginMillis)));
+                }
+            }
+            return true;
+        });
+        return points;
+    }
+
+    /** Returns, by partition, the first point that began at the given time or later. */
+    private Map<Integer, RecoveryPoint> firstFrom(long millis) throws IOException {
+        Map<Integer, RecoveryPoint> points = new TreeMap<>();
+        cluster.logsFrom(millis, log -> {
+            pointsIn(log.name()).stream()
+                    .filter(point -> point.beginMillis() >= millis)
+                    .forEach(point -> points.putIfAbsent(point.partition(), point));
+            return !isComplete(points);
+        });
+        return points;
+    }
+
+    private List<RecoveryPoint> pointsIn(String log) throws IOException {
+        Chunk.Header header = cluster.log(log);
+        partitions = header.partitions();
+        return header.chunks().stream()
+                .flatMap(chunk -> RecoveryPoint.of(log, chunk).stream())
+                .toList();
+    }
+
+    private boolean isComplete(Map<Integer, RecoveryPoint> points) {
+        return !points.isEmpty() && points.size() == partitions;
+    }
+
+    private static long earliestBegin(Map<Integer, RecoveryPoint> points) {
+        return points.values().stream()
+                .mapToLong(RecoveryPoint::beginMillis)
+                .min()
+                .orElseThrow();
+    }
+
+    private static long latestEnd(Map<Integer, RecoveryPoint> points) {
+        return points.values().stream()
+                .mapToLong(RecoveryPoint::endMillis)
+                .max()
+                .orElseThrow();
+    }
+
+    private static String text(long millis) {
+        return Instant.ofEpochMilli(millis).toString();
+    }
+}
