@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "8"
+    kvcluster.io/revision: "9"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -883,6 +883,14 @@ spec:
                     type: string
                   lastRetentionTime:
                     description: Time when retention last ran, in RFC 3339 format.
+                    type: string
+                  nextScheduleTime:
+                    description: Time of the next scheduled backup, in RFC 3339 format.
+                      It is in the past while that backup cannot be created.
+                    type: string
+                  retentionRequest:
+                    description: The value of the annotation kvcluster.io/apply-retention
+                      when the last retention run began.
                     type: string
                 type: object
               blockedBy:

@@ -17,4 +17,28 @@ public record BackupStatus(
 
         @JsonPropertyDescription("Recovery point of the newest completed KvBackup, in RFC 3339 format.") @Nullable String lastBackupTime,
 
-        @JsonPropertyDescription("Time when retention last ran, in RFC 3339 format.") @Nullable String lastRetentionTime) {}
+        @JsonPropertyDescription("Time when retention last ran, in RFC 3339 format.") @Nullable String lastRetentionTime,
+
+        @JsonPropertyDescription(
+                "The value of the annotation kvcluster.io/apply-retention when the last retention run began.")
+        @Nullable String retentionRequest,
+
+        @JsonPropertyDescription(
+                "Time of the next scheduled backup, in RFC 3339 format. It is in the past while that backup cannot be created.")
+        @Nullable String nextScheduleTime) {
+    public static final BackupStatus EMPTY = new BackupStatus(null, null, null, null, null, null);
+
+    public BackupStatus withLastBackup(@Nullable String name, @Nullable String time) {
+        return new BackupStatus(
+                earliestRecoveryTime, name, time, lastRetentionTime, retentionRequest, nextScheduleTime);
+    }
+
+    public BackupStatus withRetention(@Nullable String earliest, String time, @Nullable String request) {
+        return new BackupStatus(earliest, lastBackup, lastBackupTime, time, request, nextScheduleTime);
+    }
+
+    public BackupStatus withNextSchedule(@Nullable String time) {
+        return new BackupStatus(
+                earliestRecoveryTime, lastBackup, lastBackupTime, lastRetentionTime, retentionRequest, time);
+    }
+}

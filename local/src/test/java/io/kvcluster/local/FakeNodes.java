@@ -22,6 +22,7 @@ import io.kvcluster.proto.admin.PushRingRequest;
 import io.kvcluster.proto.admin.PushRingResponse;
 import io.kvcluster.proto.admin.PushRingResponse.Verdict;
 import io.kvcluster.proto.admin.WatchStatusRequest;
+import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.RingTable;
 import java.io.IOException;
@@ -37,6 +38,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Fake storage nodes. Each has its own address, accepts rings and reports its status every second. */
@@ -44,6 +46,8 @@ final class FakeNodes implements AutoCloseable {
     private static final int PORT = 50052;
     private static final int PER_NETWORK = 250;
     private static final Context.Key<String> LOCAL_ADDRESS = Context.key("called");
+
+    final FakeBackupService backups = new FakeBackupService();
 
     private final Server server;
     private final Map<String, FakeNode> byAddress = new ConcurrentHashMap<>();
@@ -54,7 +58,7 @@ final class FakeNodes implements AutoCloseable {
     FakeNodes(int capacity) throws IOException {
         // Derived from the PID, so that concurrent test processes rarely use the same addresses.
         long network = 64 + ProcessHandle.current().pid() % 60;
-        addresses = java.util.stream.IntStream.range(0, capacity)
+        addresses = IntStream.range(0, capacity)
                 .mapToObj(i -> "127." + network + "." + (1 + i / PER_NETWORK) + "." + (1 + i % PER_NETWORK))
                 .toList();
         NettyServerBuilder builder = NettyServerBuilder.forAddress(listen(addresses.getFirst()));
@@ -62,6 +66,7 @@ final class FakeNodes implements AutoCloseable {
             builder.addListenAddress(listen(address));
         }
         server = builder.addService(new Admin())
+                .addService(backups)
                 .intercept(new LocalAddressInterceptor())
                 .build()
                 .start();
@@ -166,6 +171,10 @@ final class FakeNodes implements AutoCloseable {
             if (using != null) {
                 status.setPhase(Phase.SERVING)
                         .setClusterId(using.getClusterId())
+                        .setArchive(ArchiveStatus.newBuilder()
+                                .addAllCurrent(IntStream.range(0, using.getPartitionsCount())
+                                        .boxed()
+                                        .toList()))
                         .setRingEpoch(using.getEpoch())
                         .setRingHash(using.getHash());
                 for (Member member : using.getMembersList()) {

@@ -6,11 +6,13 @@ import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
 import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
 import io.kvcluster.crd.KvCluster;
+import io.kvcluster.operator.backup.BackupController;
 import io.kvcluster.operator.cluster.ClusterReconciler;
 import io.kvcluster.operator.cluster.OperatorMetrics;
 import io.kvcluster.operator.console.ClusterViews;
 import io.kvcluster.operator.console.Console;
 import io.kvcluster.operator.console.OperatorRole;
+import io.kvcluster.operator.definition.CrdInstaller;
 import io.kvcluster.operator.definition.InstalledCrd;
 import io.kvcluster.operator.nodeadmin.GrpcNodeAdmin;
 import io.kvcluster.operator.nodeadmin.NodeAdmin;
@@ -39,6 +41,7 @@ public final class Operator implements AutoCloseable {
 
     private final io.javaoperatorsdk.operator.Operator framework;
     private final NodeAdmin nodes;
+    private final BackupController backups;
     private final Console console;
     private final ScheduledExecutorService standby;
     private final Leadership leadership;
@@ -47,12 +50,14 @@ public final class Operator implements AutoCloseable {
     private Operator(
             io.javaoperatorsdk.operator.Operator framework,
             NodeAdmin nodes,
+            BackupController backups,
             Console console,
             ScheduledExecutorService standby,
             Leadership leadership,
             Optional<HeldLease> lease) {
         this.framework = framework;
         this.nodes = nodes;
+        this.backups = backups;
         this.console = console;
         this.standby = standby;
         this.leadership = leadership;
@@ -84,6 +89,9 @@ public final class Operator implements AutoCloseable {
                 held.<BooleanSupplier>map(requested -> requested).orElse(() -> true);
         Informers informers = new Informers(framework);
         InstalledCrd definition = new InstalledCrd(client, clock);
+        CrdInstaller backupCrd = CrdInstaller.ofBackups(client);
+        BackupController backups =
+                new BackupController(client, config.namespaces(), backupCrd, nodes, lastPasses, registry, clock, leads);
         framework.register(
                 new ClusterReconciler(
                         client,
@@ -96,6 +104,7 @@ public final class Operator implements AutoCloseable {
                         config.privilegedPods(),
                         lastPasses,
                         new OperatorMetrics(registry),
+                        backups,
                         clock,
                         leads,
                         informers::haveSynced),
@@ -122,11 +131,13 @@ public final class Operator implements AutoCloseable {
                             + e.getMessage(),
                     e);
         }
-        Operator operator = new Operator(framework, nodes, console, standby, leadership, held);
+        Operator operator = new Operator(framework, nodes, backups, console, standby, leadership, held);
         try {
             ApiServerAvailability.await(client);
             definition.installOrUpgrade();
+            backupCrd.installOrUpgrade();
             framework.start();
+            backups.start(() -> leadership.isLeading() && started.getAsBoolean());
             return operator;
         } catch (RuntimeException e) {
             operator.close();
@@ -157,6 +168,7 @@ public final class Operator implements AutoCloseable {
     public void close() {
         standby.shutdownNow();
         leadership.stop();
+        backups.close();
         framework.stop();
         lease.ifPresent(HeldLease::release);
         console.close();

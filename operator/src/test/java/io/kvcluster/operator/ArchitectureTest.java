@@ -27,6 +27,8 @@ class ArchitectureTest {
                 .definedBy(ROOT)
                 .layer("cluster")
                 .definedBy(ROOT + ".cluster")
+                .layer("backup")
+                .definedBy(ROOT + ".backup")
                 .layer("console")
                 .definedBy(ROOT + ".console")
                 .layer("status")
@@ -49,6 +51,8 @@ class ArchitectureTest {
                 .mayNotBeAccessedByAnyLayer()
                 .whereLayer("cluster")
                 .mayOnlyBeAccessedByLayers("root")
+                .whereLayer("backup")
+                .mayOnlyBeAccessedByLayers("cluster", "root")
                 .whereLayer("console")
                 .mayOnlyBeAccessedByLayers("root")
                 .whereLayer("status")
@@ -60,11 +64,13 @@ class ArchitectureTest {
                 .whereLayer("volumes")
                 .mayOnlyBeAccessedByLayers("cluster", "moves")
                 .whereLayer("definition")
-                .mayOnlyBeAccessedByLayers("cluster", "root")
+                .mayOnlyBeAccessedByLayers("backup", "cluster", "root")
                 .whereLayer("observation")
-                .mayOnlyBeAccessedByLayers("cluster", "console", "status", "rollout", "moves", "volumes", "root")
+                .mayOnlyBeAccessedByLayers(
+                        "backup", "cluster", "console", "status", "rollout", "moves", "volumes", "root")
                 .whereLayer("nodeadmin")
-                .mayOnlyBeAccessedByLayers("cluster", "console", "status", "rollout", "moves", "observation", "root")
+                .mayOnlyBeAccessedByLayers(
+                        "backup", "cluster", "console", "status", "rollout", "moves", "observation", "root")
                 .check(CLASSES);
     }
 

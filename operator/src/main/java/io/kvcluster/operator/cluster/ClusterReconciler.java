@@ -12,6 +12,8 @@ import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.operator.backup.BackupController;
+import io.kvcluster.operator.backup.BackupReport;
 import io.kvcluster.operator.definition.InstalledCrd;
 import io.kvcluster.operator.nodeadmin.NodeAdmin;
 import io.kvcluster.operator.observation.Check;
@@ -55,6 +57,7 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
     private final Predicate<String> cachesSynced;
     private final LatestReconciliations latestResults;
     private final OperatorMetrics metrics;
+    private final BackupController backups;
     private final InstantSource clock;
     private final BooleanSupplier holdsLease;
 
@@ -73,12 +76,14 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
             boolean privilegedPods,
             LatestReconciliations latestResults,
             OperatorMetrics metrics,
+            BackupController backups,
             InstantSource clock,
             BooleanSupplier holdsLease,
             Predicate<String> cachesSynced) {
         this.nodes = nodes;
         this.latestResults = latestResults;
         this.metrics = metrics;
+        this.backups = backups;
         this.clock = clock;
         this.holdsLease = holdsLease;
         this.cachesSynced = cachesSynced;
@@ -94,7 +99,7 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
 
     @Override
     public List<EventSource<?, KvCluster>> prepareEventSources(EventSourceContext<KvCluster> context) {
-        return EventSources.of(context, nodes);
+        return EventSources.of(context, nodes, backups);
     }
 
     @Override
@@ -123,8 +128,11 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
         waits.addAll(failures);
         statuses.outdatedCrdWarning().ifPresent(waits::add);
         privileges.retainedWarning(observation.spec()).ifPresent(waits::add);
+        BackupReport backup = backups.report(observation);
+        waits.addAll(backup.warnings());
         KvClusterStatus status = StatusCalculator.of(
-                observation, waits, plan.steps().stream().anyMatch(Step::isProgress), plan.progress());
+                        observation, waits, plan.steps().stream().anyMatch(Step::isProgress), plan.progress())
+                .withBackup(backup.status());
         latestResults.reported(observation.key(), status, observation.now());
         if (plan.steps().isEmpty() && !statuses.isCurrent(cluster, status) && !holdsLease.getAsBoolean()) {
             return skipWithoutLease();

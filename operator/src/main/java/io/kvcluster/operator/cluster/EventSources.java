@@ -12,19 +12,23 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.event.source.inbound.SimpleInboundEventSource;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
 import io.kvcluster.crd.KvCluster;
+import io.kvcluster.operator.backup.BackupController;
 import io.kvcluster.operator.nodeadmin.NodeAdmin;
 import io.kvcluster.operator.observation.Observer;
+import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
-/** The event sources that trigger a reconciliation: objects with the cluster label, and node status changes. */
+/** The event sources that trigger a reconciliation: objects with the cluster label, node status changes and backup reports. */
 final class EventSources {
     private EventSources() {}
 
-    static List<EventSource<?, KvCluster>> of(EventSourceContext<KvCluster> context, NodeAdmin nodes) {
+    static List<EventSource<?, KvCluster>> of(
+            EventSourceContext<KvCluster> context, NodeAdmin nodes, BackupController backups) {
         List<EventSource<?, KvCluster>> sources = new ArrayList<>();
         Observer.SUPPORTING_KINDS.forEach(kind -> sources.add(informer(kind, context)));
         sources.add(informer(ConfigMap.class, context));
@@ -32,12 +36,14 @@ final class EventSources {
         sources.add(informer(Pod.class, context));
         sources.add(informer(PersistentVolumeClaim.class, context));
         SimpleInboundEventSource<KvCluster> changes = new SimpleInboundEventSource<>("nodes");
-        nodes.listen(cluster -> {
+        Consumer<ClusterKey> reconcile = cluster -> {
             // The event source accepts events only while it is running.
             if (changes.isRunning()) {
                 changes.propagateEvent(new ResourceID(cluster.name(), cluster.namespace()));
             }
-        });
+        };
+        nodes.listen(reconcile::accept);
+        backups.listen(reconcile);
         sources.add(changes);
         return sources;
     }

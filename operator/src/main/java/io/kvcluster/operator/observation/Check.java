@@ -7,6 +7,7 @@ import java.util.Locale;
  * names are released: they appear in {@code status.blockedBy}, in events and in docs/reference/status.md.
  */
 public enum Check {
+    BACKUP_NOT_SCHEDULED(Effect.WARNING),
     CHANGE_HELD(Effect.WARNING),
     CLAIM_DELETED(Effect.WARNING),
     CLOCK_SKEW(Effect.DEGRADED),
@@ -42,6 +43,7 @@ public enum Check {
     RECOVERY_HELD(Effect.WARNING),
     RECOVERY_REFUSED(Effect.WARNING),
     REPLACEMENTS_LIMITED,
+    RETENTION_BLOCKED(Effect.WARNING),
     RING_FORK(Effect.DEGRADED),
     RING_NOT_ACKNOWLEDGED,
     RING_NOT_FETCHED,

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Holds the latest observation and status of each cluster for the console. Only the reconciler writes here, and
+ * Holds the latest observation and status of each cluster for the console and for backups. Only the reconciler writes here, and
  * planning never reads it.
  */
 public final class LatestReconciliations {

@@ -8,6 +8,8 @@ public final class Labels {
     public static final String CLUSTER = "kvcluster.io/cluster";
     public static final String COMPONENT = "kvcluster.io/component";
     public static final String ZONE = "kvcluster.io/zone";
+    /** KvBackup label: the name of the cluster whose schedule created the backup. */
+    public static final String SCHEDULE = "kvcluster.io/schedule";
     /** PVC label: the ID of the cluster whose data the volume holds. It outlives the KvCluster. */
     public static final String CLUSTER_ID = "kvcluster.io/cluster-id";
     /** PVC label: the ID of a store that reported that it holds no data. Ignored while the store is a ring member. */
@@ -43,6 +45,8 @@ public final class Labels {
      * EPOCH:MEMBER,MEMBER}.
      */
     public static final String FORCE_RECOVERY = "kvcluster.io/force-recovery";
+    /** KvCluster annotation set by an administrator: each new value starts a retention run. */
+    public static final String APPLY_RETENTION = "kvcluster.io/apply-retention";
     /** Ring ConfigMap annotation: the times of recent member replacements. */
     public static final String REPLACEMENT_TIMES = "kvcluster.io/given-up";
 

@@ -79,8 +79,8 @@ public final class ApiServer implements AutoCloseable {
 
     private void handle(HttpExchange exchange) {
         ApiExchange call = new ApiExchange(exchange);
-        audit.received(call.method(), exchange.getRequestURI().getPath(), call.flag("watch"));
         try {
+            audit.received(call.method(), exchange.getRequestURI().getPath(), call.flag("watch"));
             checkCaller(call);
             if (call.header("Upgrade").equalsIgnoreCase("websocket")) {
                 // An empty 200 response makes clients that prefer WebSocket watches fall back to plain HTTP.

@@ -1,6 +1,6 @@
 package io.kvcluster.kubeapi.http;
 
-/** Called on the request thread before each request is handled. Must not block. */
+/** Called on the request thread before each request is handled. Must not block. May throw {@code ApiError} to reject the request. */
 @FunctionalInterface
 public interface RequestAuditor {
     RequestAuditor NONE = (_, _, _) -> {};

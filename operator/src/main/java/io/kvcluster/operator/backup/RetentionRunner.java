@@ -1,0 +1,132 @@
+package io.kvcluster.operator.backup;
+
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvcluster.crd.Backup;
+import io.kvcluster.crd.BackupStatus;
+import io.kvcluster.operator.nodeadmin.CallResult;
+import io.kvcluster.operator.observation.Check;
+import io.kvcluster.operator.observation.Observation;
+import io.kvcluster.operator.observation.Wait;
+import io.kvcluster.operator.resources.ClusterKey;
+import io.kvcluster.operator.resources.Durations;
+import io.kvcluster.operator.resources.Labels;
+import io.kvcluster.proto.backup.ApplyRetentionResponse;
+import io.kvcluster.proto.backup.RetentionReport;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Calls ApplyRetention for one cluster, and acts on the report. */
+final class RetentionRunner {
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionRunner.class);
+
+    private final ClusterKey cluster;
+    private final Effects effects;
+    private Retention state = Retention.IDLE;
+
+    RetentionRunner(ClusterKey cluster, Effects effects) {
+        this.cluster = cluster;
+        this.effects = effects;
+    }
+
+    Optional<Wait> warning(Listing listing) {
+        if (listing instanceof Listing.Failed(String why)) {
+            return Optional.of(warning(
+                    "retention deletes nothing, because the operator cannot list KvBackups and one may be running: "
+                            + why,
+                    ClusterBackups.RBAC_REMEDY));
+        }
+        return state.failure()
+                .map(failure -> warning(
+                        "the last retention run did not finish: " + failure.message(),
+                        "correct the cause; the operator retries within an hour, and when the annotation "
+                                + Labels.APPLY_RETENTION + " changes"));
+    }
+
+    private static Wait warning(String message, String remedy) {
+        return new Wait(Check.RETENTION_BLOCKED, "spec.backup.retention", message, remedy);
+    }
+
+    /** Returns the status, which changes when a run finishes. */
+    BackupStatus run(
+            Observation observation,
+            Backup spec,
+            Source.Ready source,
+            Listing cached,
+            BackupStatus status,
+            Instant now) {
+        Map<String, String> annotations = observation.cluster().getMetadata().getAnnotations();
+        String annotation = annotations == null ? null : annotations.get(Labels.APPLY_RETENTION);
+        boolean mayDelete = !observation.spec().paused() && !cached.mayHaveRunningBackup(cluster);
+        if (!state.isDue(status, annotation, source.isRecoverable(), mayDelete, now)) {
+            return status;
+        }
+        if (mayDelete && !state.running()) {
+            // The cache may lag, so only a fresh list can allow a run to begin with deletion.
+            Listing fresh = effects.listWithoutCache();
+            if (fresh instanceof Listing.Failed(String why)) {
+                state = state.calling(annotation, false);
+                failed("the operator cannot list KvBackups: " + why, now);
+                return status;
+            }
+            mayDelete = !fresh.mayHaveRunningBackup(cluster);
+        }
+        state = state.calling(annotation, mayDelete);
+        CallResult<ApplyRetentionResponse> result = effects.applyRetention(
+                source, state.call(Durations.parse(spec.retention()).orElseThrow()));
+        switch (result) {
+            case CallResult.Failed<ApplyRetentionResponse>(String why) -> failed(why, now);
+            case CallResult.Responded<ApplyRetentionResponse>(ApplyRetentionResponse response) -> {
+                if (response.hasReport()) {
+                    return finished(response.getReport(), source, cached.of(cluster), status, now);
+                }
+                if (response.hasProblem()) {
+                    failed(response.getProblem().getMessage(), now);
+                }
+            }
+        }
+        return status;
+    }
+
+    private void failed(String why, Instant now) {
+        LOG.warn("event=retention-failed cluster={} why=\"{}\"", cluster, why);
+        state = state.failed(why, now);
+    }
+
+    private BackupStatus finished(
+            RetentionReport report, Source.Ready source, List<Request> backups, BackupStatus status, Instant now) {
+        LOG.info(
+                "event=retention-applied cluster={} deletedObjects={} archiveBytes={}",
+                cluster,
+                report.getDeletedObjects(),
+                report.getArchiveBytes());
+        if (report.getDamagedPartitionsCount() > 0) {
+            effects.renewSnapshots(source, report.getDamagedPartitionsList(), now);
+        }
+        Set<String> withoutManifest = FinishedBackups.withoutManifest(backups, source.clusterId(), report);
+        Set<String> lost = state.confirmed(withoutManifest);
+        try {
+            backups.forEach(backup ->
+                    effects.setStatus(backup, FinishedBackups.checked(backup, source.clusterId(), report, lost)));
+        } catch (KubernetesClientException e) {
+            failed("the status of a KvBackup could not be updated: " + ApiBackupStore.describe(e), now);
+            return status;
+        }
+        state = state.finished(withoutManifest);
+        if (!state.unconfirmed().isEmpty()) {
+            return status;
+        }
+        // Rounded up, so that a restore accepts the time that is shown.
+        String earliest = report.getEarliestMillis() == 0
+                ? null
+                : Instant.ofEpochSecond(Math.ceilDiv(report.getEarliestMillis(), 1000))
+                        .toString();
+        return status.withRetention(
+                earliest, now.truncatedTo(ChronoUnit.SECONDS).toString(), state.request());
+    }
+}
