@@ -3,6 +3,7 @@ package io.kvcluster.node;
 import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.backup.BackupEvents;
 import io.kvcluster.node.backup.BackupSettings;
+import io.kvcluster.node.seams.CountingArchive;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -39,7 +40,7 @@ record BackupConfig(ArchiveLocation location, String namespace, Duration rpo, lo
     Archiver.Target target(long heapBytes, BackupEvents events) {
         long bufferBytes = Math.min(MAX_BUFFER_BYTES, heapBytes / BUFFER_SHARE_OF_HEAP);
         return new Archiver.Target(
-                location.open(),
+                new CountingArchive(location.open(), events::uploaded),
                 namespace,
                 new BackupSettings(
                         rpo, ROUND_INTERVAL, bufferBytes, bytesPerSecond, SNAPSHOT_INTERVAL, MIN_LOG_BYTES, maxHold),

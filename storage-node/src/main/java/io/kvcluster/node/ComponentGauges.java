@@ -1,6 +1,7 @@
 package io.kvcluster.node;
 
 import io.kvcluster.node.admin.RepairService;
+import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.consensus.RaftGroups;
 import io.kvcluster.node.feed.FeedReport;
 import io.kvcluster.node.peer.PeerReport;
@@ -18,6 +19,7 @@ import io.kvcluster.node.telemetry.OperationTelemetry;
 import io.kvcluster.proto.repair.RepairStatus;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +32,8 @@ record ComponentGauges(
         OperationTelemetry operations,
         GrpcApiServer clients,
         HttpServer http,
-        Clock wallClock)
+        Clock wallClock,
+        Duration rpo)
         implements NodeGauges {
     private StorageReport storage() {
         return core.store().report();
@@ -52,6 +55,15 @@ record ComponentGauges(
                 report.scans(),
                 report.lagNanos(),
                 report.memoryBytes());
+    }
+
+    @Override
+    public ArchiveState archive() {
+        return core.backups()
+                .archiver()
+                .map(Archiver::report)
+                .map(report -> new ArchiveState(report.lag(), rpo, report.bufferedBytes()))
+                .orElse(ArchiveState.NONE);
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.kvcluster.node.admin.NodeAdminService;
 import io.kvcluster.node.admin.NodeStatusReport;
 import io.kvcluster.node.admin.RepairService;
 import io.kvcluster.node.backup.Archiver;
-import io.kvcluster.node.backup.BackupEvents;
 import io.kvcluster.node.consensus.GroupEvents;
 import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.coordinator.OperationSettings;
@@ -125,8 +124,7 @@ final class Node {
         EventLoops eventLoops = environment.network(config.loops());
         transport = new GrpcTransport(
                 new GrpcTransport.Config(config.bindAddress(), config.peerPort(), config.peerPort()), eventLoops);
-        Optional<Archiver.Target> backup =
-                config.backup().map(settings -> settings.target(heap, new BackupEvents() {}));
+        Optional<Archiver.Target> backup = config.backup().map(settings -> settings.target(heap, metrics.archive()));
         core = new NodeCore(
                 new NodeCore.Dependencies(
                         environment,
@@ -181,8 +179,15 @@ final class Node {
                 rpcLimits);
 
         // 3. start serving peers and the operator
-        metrics.registerGauges(
-                new ComponentGauges(core, health, repairs, operations, clients, http, environment.clock()));
+        metrics.registerGauges(new ComponentGauges(
+                core,
+                health,
+                repairs,
+                operations,
+                clients,
+                http,
+                environment.clock(),
+                config.backup().map(BackupConfig::rpo).orElse(Duration.ZERO)));
         health.enter(Phase.WAITING_FOR_RING, "no ring yet");
         Optional<MountedRing> mounted = Optional.ofNullable(config.ringFile())
                 .map(file -> new MountedRing(() -> read(file), core.keeper(), core.ringLoop(), MOUNTED_RING_POLL));

@@ -79,7 +79,7 @@ class ArchitectureTest {
                             "telemetry",
                             "ring",
                             "proto")),
-            Map.entry("telemetry", Set.of("command", "resolver", "coordinator", "replica", "repair")),
+            Map.entry("telemetry", Set.of("command", "resolver", "coordinator", "replica", "repair", "backup")),
             Map.entry("training", Set.of("node", "telemetry", "ring", "proto"))));
 
     static List<String> packages() {

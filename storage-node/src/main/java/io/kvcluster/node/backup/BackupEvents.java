@@ -2,7 +2,7 @@ package io.kvcluster.node.backup;
 
 import java.io.IOException;
 
-/** Notifications about archiving. They run on a core loop and must be fast. */
+/** Notifications about archiving. They run on a core loop unless noted, and must be fast. */
 public interface BackupEvents {
     default void roundStarted(int partition, long beginMillis) {}
 
@@ -10,6 +10,9 @@ public interface BackupEvents {
 
     /** The partition's chain cannot be continued, so a new one starts with a snapshot. */
     default void historyLost(int partition) {}
+
+    /** An object was stored. Runs on the thread that stored it. */
+    default void uploaded(int bytes) {}
 
     default void archiveFailed(IOException cause) {}
 }

@@ -67,6 +67,7 @@ final class GaugeMetrics {
         repair(node, registry);
         groups(node, registry);
         feed(node, registry);
+        archive(node, registry);
         CounterWithCallback.builder()
                 .name("kvstore_overload_rejections_total")
                 .help("Requests and tasks rejected because a queue or memory limit was reached")
@@ -170,6 +171,24 @@ final class GaugeMetrics {
                 "kvstore_group_copies_total",
                 "State transfers received because the Raft leader no longer had the required entries",
                 () -> node.groups().stateTransfers());
+    }
+
+    private static void archive(NodeGauges node, PrometheusRegistry registry) {
+        gauge(
+                registry,
+                "kvstore_archive_lag_seconds",
+                "Age of the newest uploaded recovery point, for the partition that is furthest behind",
+                () -> node.archive().lag().toMillis() / 1e3);
+        gauge(
+                registry,
+                "kvstore_archive_rpo_seconds",
+                "Recovery point objective, or 0 without backup",
+                () -> node.archive().rpo().toMillis() / 1e3);
+        gauge(
+                registry,
+                "kvstore_archive_buffered_bytes",
+                "Bytes of records that wait for an upload to the backup archive",
+                () -> node.archive().bufferedBytes());
     }
 
     private static void feed(NodeGauges node, PrometheusRegistry registry) {

@@ -1,5 +1,6 @@
 package io.kvcluster.node.telemetry;
 
+import java.time.Duration;
 import java.util.Map;
 
 /** The node state that a metrics scrape reads. Thread-safe and non-blocking: methods return published snapshots. */
@@ -49,6 +50,13 @@ public interface NodeGauges {
     GroupState groups();
 
     FeedState feed();
+
+    ArchiveState archive();
+
+    /** State of the backup archiver. All values are zero without backup. */
+    record ArchiveState(Duration lag, Duration rpo, long bufferedBytes) {
+        public static final ArchiveState NONE = new ArchiveState(Duration.ZERO, Duration.ZERO, 0);
+    }
 
     /**
      * State of the change feed. Totals are counted since startup.

@@ -1,5 +1,6 @@
 package io.kvcluster.node.telemetry;
 
+import io.kvcluster.node.backup.BackupEvents;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
@@ -17,6 +18,7 @@ public final class NodeMetrics {
     private final ReplicationMetrics replication = new ReplicationMetrics(registry);
     private final RepairMetrics repair = new RepairMetrics(registry);
     private final LogMetrics log = new LogMetrics(registry);
+    private final ArchiveMetrics archive = new ArchiveMetrics(registry);
 
     /** JVM and process metrics cover the whole process. */
     public NodeMetrics(String cluster, String node, String version) {
@@ -39,6 +41,10 @@ public final class NodeMetrics {
 
     public RepairMetrics repair() {
         return repair;
+    }
+
+    public BackupEvents archive() {
+        return archive;
     }
 
     public LogMetrics log() {

@@ -7,10 +7,12 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.coordinator.OperationEvents.Kind;
 import io.kvcluster.node.repair.RepairEvents.SessionOutcome;
+import io.kvcluster.node.seams.ArchiveDeniedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -181,6 +183,24 @@ class NodeMetricsTest {
     }
 
     @Test
+    void archiveEventsAddUp() {
+        metrics.archive().uploaded(100);
+        metrics.archive().historyLost(7);
+        metrics.archive().archiveFailed(new ArchiveDeniedException("denied"));
+        metrics.archive().archiveFailed(new IOException("full"));
+        metrics.archive().archiveFailed(new IOException("refused"));
+        assertThat(text())
+                .contains("kvstore_archive_uploaded_bytes_total 100.0")
+                .contains("kvstore_archive_chain_restarts_total 1.0")
+                .contains("kvstore_archive_errors_total{reason=\"denied\"} 1.0")
+                .contains("kvstore_archive_errors_total{reason=\"unreachable\"} 2.0")
+                .contains("kvstore_archive_errors_total{reason=\"damaged\"} 0.0")
+                .contains("kvstore_archive_lag_seconds 41.5")
+                .contains("kvstore_archive_rpo_seconds 42.0")
+                .contains("kvstore_archive_buffered_bytes 43.0");
+    }
+
+    @Test
     void repairEventsAddUp() {
         metrics.repair().hint(RepairMetrics.Hint.STORED);
         metrics.repair().hint(RepairMetrics.Hint.REPLAYED);
@@ -226,6 +246,11 @@ class NodeMetricsTest {
     }
 
     private static final class FixedGauges implements NodeGauges {
+        @Override
+        public ArchiveState archive() {
+            return new ArchiveState(Duration.ofMillis(41_500), Duration.ofSeconds(42), 43);
+        }
+
         @Override
         public FeedState feed() {
             return new FeedState(31, 32, 33, 34, 35, 1_500_000_000, 36);
