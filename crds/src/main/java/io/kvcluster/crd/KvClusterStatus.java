@@ -16,7 +16,7 @@ public record KvClusterStatus(
         @JsonPropertyDescription("The metadata.generation that this status describes.") @Nullable Long observedGeneration,
 
         @JsonPropertyDescription(
-                "One-word summary: Pending, Ready, Updating, Degraded, Unavailable, Paused, Stopping, Stopped or Invalid. Automation should use conditions instead.")
+                "One-word summary: Pending, Restoring, Ready, Updating, Degraded, Unavailable, Paused, Stopping, Stopped or Invalid. Automation should use conditions instead.")
         @Nullable String phase,
 
         @JsonPropertyDescription("Number of storage pods, excluding those being deleted.") @Nullable @StatusReplicas

@@ -1060,9 +1060,9 @@ spec:
                     type: string
                 type: object
               phase:
-                description: 'One-word summary: Pending, Ready, Updating, Degraded,
-                  Unavailable, Paused, Stopping, Stopped or Invalid. Automation should
-                  use conditions instead.'
+                description: 'One-word summary: Pending, Restoring, Ready, Updating,
+                  Degraded, Unavailable, Paused, Stopping, Stopped or Invalid. Automation
+                  should use conditions instead.'
                 type: string
               quorums:
                 description: Read and write quorums of consistency level Eventual,

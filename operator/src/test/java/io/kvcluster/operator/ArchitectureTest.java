@@ -37,6 +37,8 @@ class ArchitectureTest {
                 .definedBy(ROOT + ".rollout")
                 .layer("moves")
                 .definedBy(ROOT + ".moves")
+                .layer("restore")
+                .definedBy(ROOT + ".restore")
                 .layer("volumes")
                 .definedBy(ROOT + ".volumes")
                 .layer("observation")
@@ -61,16 +63,18 @@ class ArchitectureTest {
                 .mayOnlyBeAccessedByLayers("cluster")
                 .whereLayer("moves")
                 .mayOnlyBeAccessedByLayers("cluster", "status", "console")
+                .whereLayer("restore")
+                .mayOnlyBeAccessedByLayers("cluster", "status")
                 .whereLayer("volumes")
                 .mayOnlyBeAccessedByLayers("cluster", "moves")
                 .whereLayer("definition")
                 .mayOnlyBeAccessedByLayers("backup", "cluster", "root")
                 .whereLayer("observation")
                 .mayOnlyBeAccessedByLayers(
-                        "backup", "cluster", "console", "status", "rollout", "moves", "volumes", "root")
+                        "backup", "cluster", "console", "status", "rollout", "moves", "volumes", "restore", "root")
                 .whereLayer("nodeadmin")
                 .mayOnlyBeAccessedByLayers(
-                        "backup", "cluster", "console", "status", "rollout", "moves", "observation", "root")
+                        "backup", "cluster", "console", "status", "rollout", "moves", "observation", "restore", "root")
                 .check(CLASSES);
     }
 
@@ -104,7 +108,12 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .resideInAnyPackage(
-                        ROOT + ".status", ROOT + ".rollout", ROOT + ".moves", ROOT + ".volumes", ROOT + ".resources")
+                        ROOT + ".status",
+                        ROOT + ".rollout",
+                        ROOT + ".moves",
+                        ROOT + ".volumes",
+                        ROOT + ".restore",
+                        ROOT + ".resources")
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("io.fabric8.kubernetes.client.KubernetesClient")

@@ -9,6 +9,7 @@ import io.kvcluster.crd.KvCluster;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Labels;
+import io.kvcluster.operator.status.ArchiveEvents;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -42,6 +43,11 @@ final class DecisionRecorder {
         if (step.isEvent()) {
             event(cluster, "Normal", step.name(), step.describe());
         }
+    }
+
+    void transition(KvCluster cluster, ArchiveEvents.Transition change) {
+        log(change.warning() ? Level.WARN : Level.INFO, cluster, change.reason(), change.message());
+        event(cluster, change.warning() ? "Warning" : "Normal", change.reason(), change.message());
     }
 
     /** Records that an operation started or finished. */

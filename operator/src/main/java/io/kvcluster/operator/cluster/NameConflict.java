@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
+import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.Owner;
 import java.util.Locale;
 
@@ -30,7 +31,7 @@ final class NameConflict {
                     "to let the pod use the existing data, run kubectl label " + resource + " " + Labels.CLUSTER + "="
                             + clusterName + "; otherwise give the KvCluster a different name");
         }
-        if (found instanceof ConfigMap) {
+        if (found instanceof ConfigMap && name.equals(Names.ringConfigMap(clusterName))) {
             return new Wait(
                     Check.NAME_TAKEN,
                     object,

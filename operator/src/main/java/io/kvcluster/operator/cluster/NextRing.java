@@ -16,6 +16,7 @@ import io.kvcluster.operator.status.StatusCalculator;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Mode;
+import io.kvcluster.proto.ring.RingTable;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.RingChange;
@@ -43,7 +44,9 @@ final class NextRing {
                 .forEach(mark -> steps.add(new Step.UnmarkDrained(mark.claim(), mark.uid())));
         RingMoves.Decision moves = RingMoves.decide(observation, ring);
         waits.addAll(moves.waits());
-        Optional<Step.AdvanceRing> next = next(observation, ring, moves, waits);
+        Optional<Step.AdvanceRing> next = ring.isLoading()
+                ? nextWhileLoading(observation, ring, moves, steps, waits)
+                : next(observation, ring, moves, waits);
         switch (RecoveryRequest.decide(
                 observation, ring, () -> StatusCalculator.requiresRecovery(observation, ring), waits)) {
             case RecoveryRequest.Apply(Ring recovered, String summary) ->
@@ -66,8 +69,28 @@ final class NextRing {
         boolean later = ring.table().getMode() == Mode.SINGLE_LEADER
                 && !wanted.getConflictResolution().equals(ring.defaults().getConflictResolution());
         return later || wanted.equals(ring.defaults())
-                ? moves.next().map(next -> new Step.AdvanceRing(next.ring(), next.change(), next.routine()))
-                : changeDefaults(observation, ring, wanted, waits);
+                ? move(moves)
+                : advance(
+                        observation,
+                        RingChange.next(ring, table -> table.setDefaults(wanted)),
+                        difference(ring.defaults(), wanted),
+                        waits);
+    }
+
+    /** <b>Must</b>: the defaults stay unchanged during a restore, because its records are merged under the source's conflict policy. */
+    private static Optional<Step.AdvanceRing> nextWhileLoading(
+            Observation observation, Ring ring, RingMoves.Decision moves, List<Step> steps, List<Wait> waits) {
+        return RestorePlanner.load(observation, ring, steps, waits)
+                ? advance(
+                        observation,
+                        RingChange.next(ring, RingTable.Builder::clearLoading),
+                        "the restore is complete",
+                        waits)
+                : move(moves);
+    }
+
+    private static Optional<Step.AdvanceRing> move(RingMoves.Decision moves) {
+        return moves.next().map(next -> new Step.AdvanceRing(next.ring(), next.change(), next.routine()));
     }
 
     /**
@@ -113,11 +136,10 @@ final class NextRing {
                 : wanted;
     }
 
-    private static Optional<Step.AdvanceRing> changeDefaults(
-            Observation observation, Ring ring, Defaults wanted, List<Wait> waits) {
-        return switch (RingChange.next(ring, table -> table.setDefaults(wanted))) {
-            case RingCheck.Valid(Ring next) ->
-                Optional.of(new Step.AdvanceRing(next, difference(ring.defaults(), wanted), false));
+    private static Optional<Step.AdvanceRing> advance(
+            Observation observation, RingCheck candidate, String change, List<Wait> waits) {
+        return switch (candidate) {
+            case RingCheck.Valid(Ring next) -> Optional.of(new Step.AdvanceRing(next, change, false));
             case RingCheck.Invalid invalid -> {
                 waits.add(new Wait(
                         Check.NO_NEXT_RING,

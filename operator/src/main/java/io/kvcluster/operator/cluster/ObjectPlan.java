@@ -8,6 +8,7 @@ import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.Mode;
 import io.kvcluster.operator.moves.PodRemoval;
 import io.kvcluster.operator.moves.RingMoves;
+import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodLayout;
 import io.kvcluster.operator.observation.Wait;
@@ -39,7 +40,8 @@ final class ObjectPlan {
             Observation observation, PodSettings podDefaults, boolean pods, List<Step> steps, List<Wait> waits) {
         KvCluster cluster = observation.cluster();
         for (HasMetadata desired : List.of(
-                NodeServiceAccount.desired(cluster),
+                NodeServiceAccount.desired(
+                        cluster, new Archives(observation).mounted().serviceAccountAnnotations()),
                 NodesService.desired(cluster),
                 ClientService.desired(cluster),
                 budget(observation),

@@ -78,7 +78,7 @@ final class ObjectWriter {
         client.resource(desired).patch(PatchContext.of(PatchType.JSON_MERGE), patch);
     }
 
-    List<Wait> createRingMap(KvCluster cluster, ConfigMap skeleton) {
+    List<Wait> createConfigMap(KvCluster cluster, ConfigMap skeleton) {
         try {
             client.resource(skeleton).create();
             return List.of();

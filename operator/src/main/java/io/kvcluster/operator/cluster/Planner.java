@@ -2,11 +2,13 @@ package io.kvcluster.operator.cluster;
 
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.operator.moves.MoveProgress;
+import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.PodSettings;
+import io.kvcluster.operator.restore.RestoreWaits;
 import io.kvcluster.operator.rollout.Rollout;
 import io.kvcluster.operator.volumes.Pvcs;
 import io.kvcluster.operator.volumes.Reclaim;
@@ -34,7 +36,11 @@ final class Planner {
         Optional<Wait> quarantine = Pvcs.quarantined(observation);
         quarantine.ifPresent(waits::add);
         PodProblems.plan(observation, waits);
-        ObjectPlan.plan(observation, podDefaults, quarantine.isEmpty(), steps, waits);
+        Archives archives = new Archives(observation);
+        archives.restoreVolumeProblem().ifPresent(waits::add);
+        archives.backupVolumeProblem().ifPresent(waits::add);
+        RestoreWaits.skipped(observation).ifPresent(waits::add);
+        ObjectPlan.plan(observation, podDefaults, quarantine.isEmpty() && !archives.delaysFirstPods(), steps, waits);
         Pvcs.unprotected(observation)
                 .forEach(claim -> steps.add(new Step.ProtectClaim(claim.claim(), claim.annotations())));
         if (observation.spec().stopped()) {

@@ -15,6 +15,7 @@ import io.kvcluster.operator.observation.RingRecord;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Names;
+import io.kvcluster.operator.restore.StoredPlan;
 import io.kvcluster.operator.volumes.Pvcs;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.EpochRule;
@@ -210,6 +211,11 @@ final class RingPlan {
             return;
         }
         KvClusterSpec spec = observation.spec();
+        Optional<StoredPlan> plan = spec.restoreSource()
+                .flatMap(source -> RestorePlanner.planForFirstRing(observation, source, steps, waits));
+        if (spec.restoreSource().isPresent() && plan.isEmpty()) {
+            return;
+        }
         steps.add(new Step.WriteFirstRing(
                 members,
                 spec.replicationFactor(),
@@ -217,7 +223,10 @@ final class RingPlan {
                 spec.writeQuorum(),
                 spec.partitions(),
                 NextRing.firstDefaults(spec),
-                spec.ledByOne() && observation.pods().values().stream().allMatch(SingleLeaderMode::isSupportedBy)));
+                spec.ledByOne()
+                        && plan.isEmpty()
+                        && observation.pods().values().stream().allMatch(SingleLeaderMode::isSupportedBy),
+                plan));
     }
 
     /**

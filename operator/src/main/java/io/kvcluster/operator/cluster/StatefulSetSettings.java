@@ -2,6 +2,7 @@ package io.kvcluster.operator.cluster;
 
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.kvcluster.crd.Topology;
+import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.resources.Names;
@@ -29,6 +30,7 @@ final class StatefulSetSettings {
                                 .isPresent()
                         && pods.stream().anyMatch(PodView::isReady);
         return podDefaults
+                .withArchives(new Archives(observation).mounted())
                 .withUserIds(observation.environment().assignsUserIds() && !keepsUser)
                 .withPartitions(observation
                         .ring()

@@ -3,14 +3,20 @@ package io.kvcluster.operator.cluster;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.kvcluster.crd.Restore;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
 import io.kvcluster.operator.nodeadmin.Publication;
+import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
+import io.kvcluster.operator.restore.Import;
+import io.kvcluster.operator.restore.StoredPlan;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.change.RingChange;
 import io.kvcluster.ring.change.RingChange.NewMember;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * One action of a plan. Steps are safe to repeat: after an interrupted reconciliation, the next one plans them again.
@@ -137,7 +143,64 @@ sealed interface Step {
         }
     }
 
-    /** Writes the cluster's first ring. */
+    /**
+     * Asks a node for a restore plan. The step is repeated until the node has finished.
+     *
+     * @param inputs see {@link StoredPlan#inputs}
+     * @param lastFailure stays in the status while the node tries again
+     */
+    record PlanRestore(NodeTarget node, Restore source, String inputs, Optional<Wait> lastFailure) implements Step {
+        @Override
+        public boolean isSameAs(Step other) {
+            return other instanceof PlanRestore plan
+                    && plan.node().equals(node)
+                    && plan.inputs().equals(inputs);
+        }
+
+        @Override
+        public boolean isEvent() {
+            return false;
+        }
+
+        @Override
+        public boolean allowsSlowRetry() {
+            return true;
+        }
+
+        @Override
+        public String describe() {
+            return "ask " + node.pod() + " to plan the restore of " + StoredPlan.point(source);
+        }
+    }
+
+    /** Stores the result of {@link PlanRestore}, in the same reconciliation. */
+    record StorePlan(StoredPlan plan, ConfigMap desired, boolean exists) implements Step {
+        @Override
+        public String describe() {
+            return "store the plan to restore " + plan.point() + ", complete until " + plan.completeUntil()
+                    + ", in ConfigMap/" + desired.getMetadata().getName();
+        }
+    }
+
+    /** @param plan the text of the plan */
+    record AssignPartitions(Import.Assignment assignment, Restore source, String plan) implements Step {
+        @Override
+        public boolean isEvent() {
+            return false;
+        }
+
+        @Override
+        public String describe() {
+            return "assign " + assignment.partitions().size() + " source partitions to "
+                    + assignment.node().pod();
+        }
+    }
+
+    /**
+     * Writes the cluster's first ring.
+     *
+     * @param restore the plan that the ring loads
+     */
     record WriteFirstRing(
             List<NewMember> members,
             int replicationFactor,
@@ -145,8 +208,17 @@ sealed interface Step {
             int write,
             int partitions,
             Defaults defaults,
-            boolean singleLeader)
+            boolean singleLeader,
+            Optional<StoredPlan> restore)
             implements Step {
+        RingChange.Result ring(String cluster, String clusterId) {
+            RingChange.InitialRing initial = new RingChange.InitialRing(
+                    cluster, clusterId, members, replicationFactor, read, write, partitions, defaults, singleLeader);
+            return restore.map(plan ->
+                            RingChange.firstLoading(initial, plan.planned().getPlanSha256()))
+                    .orElseGet(() -> RingChange.first(initial));
+        }
+
         @Override
         public boolean needsRecheck() {
             return true;
@@ -155,7 +227,8 @@ sealed interface Step {
         @Override
         public String describe() {
             return "write the first ring: " + members.size() + " members, " + partitions
-                    + " partitions, replication factor " + replicationFactor;
+                    + " partitions, replication factor " + replicationFactor
+                    + restore.map(plan -> ", loading " + plan.point()).orElse("");
         }
     }
 

@@ -58,6 +58,7 @@ final class StepRunner {
     private final NodeAdmin nodes;
     private final DecisionRecorder decisions;
     private final ObjectWriter objects;
+    private final RestoreCalls restores;
     private final Supplier<String> newClusterId;
 
     StepRunner(KubernetesClient client, NodeAdmin nodes, DecisionRecorder decisions, Supplier<String> newClusterId) {
@@ -65,6 +66,7 @@ final class StepRunner {
         this.nodes = nodes;
         this.decisions = decisions;
         this.objects = new ObjectWriter(client, decisions);
+        this.restores = new RestoreCalls(nodes);
         this.newClusterId = newClusterId;
     }
 
@@ -87,7 +89,7 @@ final class StepRunner {
 
     private List<Wait> run(KvCluster cluster, Step step, Supplier<Recheck> recheck) {
         if (!step.needsRecheck()) {
-            return applyAndRecord(cluster, step, Optional.empty());
+            return applyAndRecord(cluster, step, Optional.empty(), recheck);
         }
         Recheck fresh = recheck.get();
         Optional<Step> again =
@@ -96,18 +98,19 @@ final class StepRunner {
             decisions.stepSkipped(cluster, step);
             return List.of();
         }
-        return applyAndRecord(cluster, again.get(), Optional.of(fresh.observation()));
+        return applyAndRecord(cluster, again.get(), Optional.of(fresh.observation()), recheck);
     }
 
-    private List<Wait> applyAndRecord(KvCluster cluster, Step step, Optional<Observation> live) {
-        List<Wait> failures = apply(cluster, step, live);
+    private List<Wait> applyAndRecord(
+            KvCluster cluster, Step step, Optional<Observation> live, Supplier<Recheck> recheck) {
+        List<Wait> failures = apply(cluster, step, live, recheck);
         if (failures.isEmpty()) {
             decisions.stepSucceeded(cluster, step);
         }
         return failures;
     }
 
-    private List<Wait> apply(KvCluster cluster, Step step, Optional<Observation> live) {
+    private List<Wait> apply(KvCluster cluster, Step step, Optional<Observation> live, Supplier<Recheck> recheck) {
         ClusterKey key = ClusterKey.of(cluster);
         return switch (step) {
             case Step.RecordSpec(String json) -> {
@@ -123,7 +126,16 @@ final class StepRunner {
                 objects.apply(cluster, shrink.desired());
                 yield List.of();
             }
-            case Step.CreateRingMap(ConfigMap skeleton) -> objects.createRingMap(cluster, skeleton);
+            case Step.CreateRingMap(ConfigMap skeleton) -> objects.createConfigMap(cluster, skeleton);
+            case Step.PlanRestore plan -> restores.plan(plan, recheck, store -> run(cluster, store, recheck));
+            case Step.StorePlan store -> {
+                if (!store.exists()) {
+                    yield objects.createConfigMap(cluster, store.desired());
+                }
+                client.resource(store.desired()).update();
+                yield List.of();
+            }
+            case Step.AssignPartitions assign -> restores.assign(assign);
             case Step.WriteFirstRing first -> writeFirst(cluster, first, live.orElseThrow());
             case Step.RestoreRing(Ring ring) -> {
                 write(live.orElseThrow(), ring);
@@ -239,18 +251,13 @@ final class StepRunner {
     }
 
     private List<Wait> writeFirst(KvCluster cluster, Step.WriteFirstRing first, Observation live) {
-        RingChange.Result result = RingChange.first(new RingChange.InitialRing(
-                cluster.getMetadata().getName(),
-                newClusterId.get(),
-                first.members(),
-                first.replicationFactor(),
-                first.read(),
-                first.write(),
-                first.partitions(),
-                first.defaults(),
-                first.singleLeader()));
-        return switch (result) {
+        return switch (first.ring(cluster.getMetadata().getName(), newClusterId.get())) {
             case RingChange.Created made -> {
+                // The ID later distinguishes a completed restore from a plan that no ring used.
+                first.restore()
+                        .ifPresent(plan -> client.resource(
+                                        plan.loadedBy(made.ring().clusterId()).toConfigMap(live))
+                                .update());
                 write(live, made.ring());
                 yield List.of();
             }

@@ -53,15 +53,16 @@ record DesiredMembers(DesiredRingState wanted, List<Wait> waits) {
 
     private static boolean matchesSpec(Ring ring, KvClusterSpec spec) {
         return ring.members().stream().allMatch(member -> member.getState() == MemberState.NORMAL)
-                && ring.table().getPartitionsList().stream().allMatch(partition -> matchesSpec(partition, spec));
+                && ring.table().getPartitionsList().stream()
+                        .allMatch(partition -> matchesSpec(partition, spec)
+                                && partition.getSingleLeader() == SingleLeaderMode.isRequested(spec, ring));
     }
 
     private static boolean matchesSpec(Partition partition, KvClusterSpec spec) {
         return !partition.hasMove()
                 && partition.getReplicasCount() == spec.replicationFactor()
                 && partition.getRead() == spec.readQuorum()
-                && partition.getWrite() == spec.writeQuorum()
-                && partition.getSingleLeader() == spec.ledByOne();
+                && partition.getWrite() == spec.writeQuorum();
     }
 
     static DesiredMembers of(Observation observation, Ring ring, MemberReports reports) {

@@ -1,5 +1,6 @@
 package io.kvcluster.operator.moves;
 
+import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
@@ -24,9 +25,15 @@ public final class SingleLeaderMode {
                 .isPresent();
     }
 
+    /** <b>Must</b>: a restore runs leaderless, because a leader trusts its own replica, which the import may not have reached. */
+    static boolean isRequested(KvClusterSpec spec, Ring ring) {
+        return spec.ledByOne() && !ring.isLoading();
+    }
+
     static boolean isWanted(Observation observation, Ring ring, List<Wait> waits) {
-        if (!observation.spec().ledByOne() || ring.table().getMode() == Mode.SINGLE_LEADER) {
-            return observation.spec().ledByOne();
+        boolean requested = isRequested(observation.spec(), ring);
+        if (!requested || ring.table().getMode() == Mode.SINGLE_LEADER) {
+            return requested;
         }
         Optional<Member> missing = ring.members().stream()
                 .filter(member -> !member.getDiskGone())

@@ -1,6 +1,7 @@
 package io.kvcluster.operator.observation;
 
 import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -75,6 +76,33 @@ public final class ApiServerLookup implements KubernetesLookup {
         } catch (KubernetesClientException _) {
             return Optional.empty();
         }
+    }
+
+    @Override
+    public Optional<ArchiveClaim> archiveClaim(String namespace, String name) {
+        return Optional.ofNullable(client.persistentVolumeClaims()
+                        .inNamespace(namespace)
+                        .withName(name)
+                        .get())
+                .map(claim -> new ArchiveClaim(
+                        claim.getSpec().getAccessModes(),
+                        claim.getMetadata().getDeletionTimestamp() != null,
+                        (claim.getStatus() != null
+                                        && "Bound".equals(claim.getStatus().getPhase()))
+                                || waitsForPod(claim)));
+    }
+
+    /** The operator may not read StorageClasses, so an event is the only sign of their binding mode. */
+    private boolean waitsForPod(PersistentVolumeClaim claim) {
+        return client
+                .v1()
+                .events()
+                .inNamespace(claim.getMetadata().getNamespace())
+                .withField("involvedObject.uid", claim.getMetadata().getUid())
+                .list()
+                .getItems()
+                .stream()
+                .anyMatch(event -> "WaitForFirstConsumer".equals(event.getReason()));
     }
 
     private static boolean isFailedCreate(Event event) {

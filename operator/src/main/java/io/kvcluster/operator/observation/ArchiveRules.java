@@ -8,11 +8,13 @@ import io.kvcluster.crd.Restore;
 import io.kvcluster.crd.S3Location;
 import io.kvcluster.crd.VolumeLocation;
 import io.kvcluster.operator.resources.Durations;
+import io.kvcluster.operator.resources.PodArchives;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +39,23 @@ final class ArchiveRules {
         if (spec.backup() != null) {
             backup(spec.backup());
         }
-        spec.restoreSource().ifPresent(this::restore);
+        spec.restoreSource().ifPresent(restore -> {
+            restore(restore);
+            if (spec.backup() != null) {
+                sameIdentity(spec.backup(), restore);
+            }
+        });
+    }
+
+    private void sameIdentity(Backup backup, Restore restore) {
+        PodArchives.identity(restore).forEach((key, value) -> {
+            String other = PodArchives.identity(backup).getOrDefault(key, value);
+            rules.require(
+                    Objects.equals(value, other),
+                    "spec.bootstrap.restore.s3.serviceAccountAnnotations sets " + key + " to " + value
+                            + " but must agree with spec.backup.s3.serviceAccountAnnotations, which sets it to " + other
+                            + ": the pods have one ServiceAccount");
+        });
     }
 
     private void backup(Backup backup) {
@@ -79,6 +97,14 @@ final class ArchiveRules {
         rules.require((s3 == null) != (volume == null), field + " must have exactly one of s3 and volume");
         if (s3 != null) {
             s3(field + ".s3", s3);
+            PodArchives.identity(location)
+                    .keySet()
+                    .forEach(key -> rules.require(
+                            key.length() <= 317
+                                    && SpecRules.LABEL_KEY.matcher(key).matches()
+                                    && !key.startsWith("kvcluster.io/"),
+                            field + ".s3.serviceAccountAnnotations names " + key
+                                    + " but a key must be an annotation key outside kvcluster.io/"));
         }
         if (volume != null) {
             required(field + ".volume.claimName", volume.claimName());

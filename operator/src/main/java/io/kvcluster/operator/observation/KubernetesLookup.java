@@ -13,4 +13,7 @@ public interface KubernetesLookup {
 
     /** Returns the message of the StatefulSet's latest event if that event is a failure to create a pod. */
     Optional<String> podCreationError(StatefulSet set);
+
+    /** Returns a PVC, or empty if it does not exist. Throws if the API server does not respond, because absence changes the pod template. */
+    Optional<ArchiveClaim> archiveClaim(String namespace, String name);
 }

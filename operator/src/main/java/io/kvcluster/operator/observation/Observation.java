@@ -22,6 +22,7 @@ import java.util.Optional;
  *
  * @param spec the effective spec
  * @param ringMap the ring ConfigMap, if it exists
+ * @param restoreMap the ConfigMap of the restore plan, if it exists
  * @param memberRing the newest ring that a member uses; fetched only if it is newer than the ConfigMap's
  * @param supportingObjects the Services, ServiceAccount, PodDisruptionBudget and NetworkPolicy
  * @param pods storage pods by name
@@ -33,6 +34,7 @@ public record Observation(
         KvClusterSpec spec,
         PodLayout layout,
         Optional<ConfigMap> ringMap,
+        Optional<ConfigMap> restoreMap,
         RingRecord record,
         Optional<Ring> memberRing,
         List<HasMetadata> supportingObjects,
@@ -57,6 +59,7 @@ public record Observation(
                 other,
                 PodLayout.of(key().name(), other, ring(), claims),
                 ringMap,
+                restoreMap,
                 record,
                 memberRing,
                 supportingObjects,

@@ -9,9 +9,12 @@ import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.kvcluster.crd.ArchiveLocation;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterSpec;
+import io.kvcluster.crd.Restore;
 import io.kvcluster.crd.Topology;
+import io.kvcluster.crd.VolumeLocation;
 import io.kvcluster.operator.nodeadmin.NodeAdmin;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.WatchState;
@@ -56,9 +59,8 @@ public final class Observer {
                 .filter(pod -> Labels.NODE.equals(pod.getMetadata().getLabels().get(Labels.COMPONENT)))
                 .toList();
         Map<String, PodView> views = views(key, spec, pods);
-        Optional<ConfigMap> map = resources.all(ConfigMap.class).stream()
-                .filter(each -> each.getMetadata().getName().equals(Names.ringConfigMap(key.name())))
-                .findFirst();
+        List<ConfigMap> maps = resources.all(ConfigMap.class);
+        Optional<ConfigMap> map = named(maps, Names.ringConfigMap(key.name()));
         RingRecord record = RingRecord.of(map.orElse(null), key.name());
         List<PersistentVolumeClaim> claims = byName(resources.all(PersistentVolumeClaim.class));
         List<HasMetadata> plain = new ArrayList<>();
@@ -70,20 +72,44 @@ public final class Observer {
                 spec,
                 PodLayout.of(key.name(), spec, record.written(), claims),
                 map,
+                named(maps, Names.restoreConfigMap(key.name())),
                 record,
                 newerMemberRing(record, views),
                 plain,
                 sets,
                 views,
                 claims,
-                surroundings(key, spec, sets, views),
+                surroundings(key, spec, sets, views, archiveClaims(key, spec, record)),
                 nodes.watchedSince(key),
                 clock.instant());
     }
 
+    private static Optional<ConfigMap> named(List<ConfigMap> maps, String name) {
+        return maps.stream()
+                .filter(map -> map.getMetadata().getName().equals(name))
+                .findFirst();
+    }
+
+    /** These PVCs lack the cluster's label, so they are not in the caches. */
+    private Map<String, ArchiveClaim> archiveClaims(ClusterKey key, KvClusterSpec spec, RingRecord record) {
+        Optional<Restore> source = spec.restoreSource()
+                .filter(_ -> record.written().map(Ring::isLoading).orElse(true));
+        Map<String, ArchiveClaim> claims = new HashMap<>();
+        Stream.<ArchiveLocation>concat(Stream.ofNullable(spec.backup()), source.stream())
+                .flatMap(archive -> Stream.ofNullable(archive.volume()))
+                .map(VolumeLocation::claimName)
+                .distinct()
+                .forEach(name -> site.archiveClaim(key.namespace(), name).ifPresent(claim -> claims.put(name, claim)));
+        return claims;
+    }
+
     /** A cluster with all its pods and no zones needs only the lookup of the namespace's user ID range. */
     private KubernetesEnvironment surroundings(
-            ClusterKey key, KvClusterSpec spec, List<StatefulSet> sets, Map<String, PodView> pods) {
+            ClusterKey key,
+            KvClusterSpec spec,
+            List<StatefulSet> sets,
+            Map<String, PodView> pods,
+            Map<String, ArchiveClaim> archiveClaims) {
         Map<String, String> zones = new HashMap<>();
         Topology topology = spec.topology();
         if (topology != null) {
@@ -101,7 +127,7 @@ public final class Observer {
                 site.podCreationError(set).ifPresent(why -> refusals.put(name, why));
             }
         }
-        return new KubernetesEnvironment(site.assignsUserIds(key.namespace()), zones, refusals);
+        return new KubernetesEnvironment(site.assignsUserIds(key.namespace()), zones, refusals, archiveClaims);
     }
 
     private Map<String, PodView> views(ClusterKey key, KvClusterSpec spec, List<Pod> pods) {

@@ -12,6 +12,7 @@ import io.kvcluster.crd.Topology;
 import io.kvcluster.operator.resources.Durations;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.NodeStatefulSet;
+import io.kvcluster.operator.resources.PodArchives;
 import io.kvcluster.operator.resources.ReplicationDelays;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -33,7 +34,7 @@ public final class SpecRules {
     static final Pattern NAME = Pattern.compile("[a-z]([-a-z0-9]*[a-z0-9])?");
     private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?");
     private static final Pattern RESOLVER = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
-    private static final Pattern LABEL_KEY =
+    static final Pattern LABEL_KEY =
             Pattern.compile("([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?");
     private static final Pattern STORAGE_CLASS = Pattern.compile("[a-z0-9]([-a-z0-9.]*[a-z0-9])?");
     private static final Pattern IMAGE = Pattern.compile("\\S+");
@@ -93,6 +94,10 @@ public final class SpecRules {
                 "spec.faultInjection requires spec.mode SingleLeader, because it delays replication from the leader");
         rules.problems.addAll(ReplicationDelays.problems(spec));
         rules.problems.addAll(NodeStatefulSet.overlayProblems(spec));
+        if (rules.problems.isEmpty()) {
+            rules.problems.addAll(new PodArchives(Optional.ofNullable(spec.backup()), spec.restoreSource())
+                    .overlayProblems(spec.podTemplate()));
+        }
         if (before != null) {
             rules.unchanged(spec, before);
         }

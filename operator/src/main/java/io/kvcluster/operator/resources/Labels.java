@@ -28,6 +28,12 @@ public final class Labels {
      * upgrades do not change it.
      */
     public static final String POD_HASH = "kvcluster.io/pod-hash";
+
+    /** Pod annotation: the hash of the pod's backup settings. Absent if it has none. */
+    public static final String BACKUP_HASH = "kvcluster.io/backup-hash";
+
+    /** Pod annotation: the hash of the location from which the pod can restore. Absent if it has none. */
+    static final String RESTORE_HASH = "kvcluster.io/restore-hash";
     /** Pod template annotation set by kubectl rollout restart. */
     public static final String RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
     /** In {@code spec.podTemplate}, set by kubectl kv restart. A new value replaces every pod. */

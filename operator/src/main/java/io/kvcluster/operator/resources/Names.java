@@ -64,6 +64,10 @@ public final class Names {
         return cluster + "-ring";
     }
 
+    public static String restoreConfigMap(String cluster) {
+        return cluster + "-restore";
+    }
+
     public static String serviceAccount(String cluster) {
         return cluster + "-node";
     }

@@ -2,9 +2,11 @@ package io.kvcluster.operator.resources;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -12,13 +14,18 @@ import java.util.stream.Collectors;
 final class NodeSettings {
     private static final String ORIGIN = "(\\*|https?://[^/\\s?#,]+)";
 
-    private record Setting(String name, Pattern values, String rule) {}
+    private record Setting(String name, Predicate<String> accepts, String rule) {
+        Setting(String name, Pattern values, String rule) {
+            this(name, values.asMatchPredicate(), rule);
+        }
+    }
 
     private static final List<Setting> ALLOWED = List.of(
             new Setting(
                     "KV_ALLOWED_ORIGINS",
                     Pattern.compile("(?i)[,\\s]*(" + ORIGIN + "([,\\s]+|$))*"),
                     "*, or origins such as https://shop.example:8443, separated by commas"),
+            new Setting("KV_BACKUP_MAX_HOLD_MILLIS", NodeSettings::isHold, "from 1000 to 2592000000 (30 days)"),
             new Setting(
                     "KV_LOG_LEVEL",
                     Pattern.compile("(?i)TRACE|DEBUG|INFO|WARN|ERROR"),
@@ -46,8 +53,13 @@ final class NodeSettings {
         String value = variable.getValue();
         return setting.filter(each -> value != null
                         && !value.contains("$(")
-                        && !each.values().matcher(value).matches())
+                        && !each.accepts().test(value))
                 .map(each -> "sets " + name + " to \"" + value + "\", but it must be " + each.rule());
+    }
+
+    private static boolean isHold(String millis) {
+        return millis.matches("[1-9][0-9]{3,9}")
+                && Long.parseLong(millis) <= Duration.ofDays(30).toMillis();
     }
 
     /** Keeps {@code envFrom} from setting reserved variables: {@code env} takes precedence over it. */

@@ -151,6 +151,7 @@ public final class NodeStatefulSet {
                 .endMetadata()
                 .withSpec(pod.build())
                 .build();
+        settings.archives().addTo(template, cluster.getMetadata().getNamespace());
         Optional<String> key = Optional.ofNullable(spec.topology())
                 .filter(_ -> !zone.isEmpty())
                 .map(Topology::key);

@@ -13,6 +13,7 @@ import java.util.List;
  * @param partitions the ring's partition count, which overrides the spec; 0 to use the spec
  * @param pullPolicy pull policy of the default image
  * @param operatorNamespace the operator's namespace; empty if it runs outside Kubernetes
+ * @param archives the archives that the pods can access
  */
 public record PodSettings(
         String defaultImage,
@@ -21,37 +22,53 @@ public record PodSettings(
         boolean pinsZone,
         int partitions,
         ImagePullPolicy pullPolicy,
-        String operatorNamespace) {
+        String operatorNamespace,
+        PodArchives archives) {
     public PodSettings {
         pullSecrets = List.copyOf(pullSecrets);
     }
 
     /** Returns the default settings with this image. */
     public static PodSettings of(String defaultImage) {
-        return new PodSettings(defaultImage, List.of(), false, true, 0, ImagePullPolicy.IF_NOT_PRESENT, "");
+        return new PodSettings(
+                defaultImage, List.of(), false, true, 0, ImagePullPolicy.IF_NOT_PRESENT, "", PodArchives.NONE);
     }
 
     public PodSettings withPullSecrets(List<String> names) {
         return new PodSettings(
-                defaultImage, names, assignsUserIds, pinsZone, partitions, pullPolicy, operatorNamespace);
+                defaultImage, names, assignsUserIds, pinsZone, partitions, pullPolicy, operatorNamespace, archives);
     }
 
     public PodSettings withUserIds(boolean given) {
-        return new PodSettings(defaultImage, pullSecrets, given, pinsZone, partitions, pullPolicy, operatorNamespace);
+        return new PodSettings(
+                defaultImage, pullSecrets, given, pinsZone, partitions, pullPolicy, operatorNamespace, archives);
     }
 
     public PodSettings withZonePinning(boolean holds) {
         return new PodSettings(
-                defaultImage, pullSecrets, assignsUserIds, holds, partitions, pullPolicy, operatorNamespace);
+                defaultImage, pullSecrets, assignsUserIds, holds, partitions, pullPolicy, operatorNamespace, archives);
     }
 
     public PodSettings withPartitions(int count) {
         return new PodSettings(
-                defaultImage, pullSecrets, assignsUserIds, pinsZone, count, pullPolicy, operatorNamespace);
+                defaultImage, pullSecrets, assignsUserIds, pinsZone, count, pullPolicy, operatorNamespace, archives);
     }
 
     /** Returns a copy with the pull policy and operator namespace of the installation. */
     public PodSettings withInstallation(ImagePullPolicy policy, String namespace) {
-        return new PodSettings(defaultImage, pullSecrets, assignsUserIds, pinsZone, partitions, policy, namespace);
+        return new PodSettings(
+                defaultImage, pullSecrets, assignsUserIds, pinsZone, partitions, policy, namespace, archives);
+    }
+
+    public PodSettings withArchives(PodArchives mounted) {
+        return new PodSettings(
+                defaultImage,
+                pullSecrets,
+                assignsUserIds,
+                pinsZone,
+                partitions,
+                pullPolicy,
+                operatorNamespace,
+                mounted);
     }
 }

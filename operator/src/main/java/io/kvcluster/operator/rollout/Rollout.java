@@ -1,7 +1,9 @@
 package io.kvcluster.operator.rollout;
 
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.kvcluster.operator.nodeadmin.Liveness;
+import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
@@ -84,6 +86,9 @@ public final class Rollout {
         if (!desiredPodHash.equals(pod.podHash())) {
             return "its template is outdated";
         }
+        if (!hasArchives(pod.pod().getMetadata())) {
+            return "its archive settings are outdated";
+        }
         return isRestartRequested(pod)
                 ? "a restart was requested"
                 : "its volume was resized, and the file system resize requires a restart";
@@ -91,8 +96,13 @@ public final class Rollout {
 
     private boolean isOutdated(PodView pod) {
         return !desiredPodHash.equals(pod.podHash())
+                || !hasArchives(pod.pod().getMetadata())
                 || isRestartRequested(pod)
                 || observation.needsRestartToResize(pod, ONLINE_RESIZE_TIMEOUT);
+    }
+
+    private boolean hasArchives(ObjectMeta metadata) {
+        return new Archives(observation).areCurrentIn(metadata);
     }
 
     /** Returns whether the template has a recent {@code kubectl rollout restart} time that the pod lacks. */
@@ -156,6 +166,7 @@ public final class Rollout {
                                                 .getAnnotations(),
                                         Map.<String, String>of())
                                 .get(Labels.POD_HASH))
+                        && hasArchives(set.getSpec().getTemplate().getMetadata())
                         && set.getStatus() != null
                         && Objects.equals(
                                 set.getStatus().getObservedGeneration(),

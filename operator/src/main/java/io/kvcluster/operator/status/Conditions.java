@@ -2,9 +2,12 @@ package io.kvcluster.operator.status;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;
+import io.kvcluster.crd.ArchiveLocation;
 import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.Operation;
+import io.kvcluster.crd.S3Location;
+import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Check.Effect;
 import io.kvcluster.operator.observation.Observation;
@@ -16,6 +19,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the status conditions. A transition time changes only when the condition's status does. */
@@ -62,7 +66,7 @@ final class Conditions {
                 : make("Ready", false, "PodsNotReady", "not every pod is ready yet");
     }
 
-    private static boolean isTrue(Condition condition) {
+    static boolean isTrue(Condition condition) {
         return "True".equals(condition.getStatus());
     }
 
@@ -89,6 +93,13 @@ final class Conditions {
         Optional<Problem> outage = health.get().outage();
         if (outage.isPresent()) {
             return make("Available", false, outage.get().reason(), outage.get().message());
+        }
+        if (ring.get().isLoading()) {
+            return make(
+                    "Available",
+                    false,
+                    "Loading",
+                    "the cluster serves no requests until its restore is complete; see status.restore");
         }
         return make(
                 "Available",
@@ -185,9 +196,31 @@ final class Conditions {
             messages.add("spec.faultInjection delays replication to followers by " + ReplicationDelays.text(delay)
                     + ". Remove it when the experiment is over");
         });
+        world.stream().flatMap(Conditions::insecureEndpoints).forEach(field -> {
+            reasons.add("InsecureEndpoint");
+            messages.add(
+                    field
+                            + ".s3.endpoint uses http, so the archive's data is transferred unencrypted. Use https, with ca.crt in the Secret if the server has a private certificate authority");
+        });
         return reasons.isEmpty()
                 ? make("Warning", false, "None", "no warnings")
                 : make("Warning", true, reasons.getFirst(), String.join(". ", messages));
+    }
+
+    private static Stream<String> insecureEndpoints(Observation observation) {
+        return Stream.concat(
+                Stream.ofNullable(observation.spec().backup())
+                        .filter(Conditions::usesHttp)
+                        .map(_ -> "spec.backup"),
+                new Archives(observation)
+                        .pendingRestore().filter(Conditions::usesHttp).map(_ -> "spec.bootstrap.restore").stream());
+    }
+
+    private static boolean usesHttp(ArchiveLocation archive) {
+        return Optional.ofNullable(archive.s3())
+                .map(S3Location::endpoint)
+                .filter(endpoint -> endpoint.startsWith("http:"))
+                .isPresent();
     }
 
     private static boolean hasWeakQuorums(KvClusterSpec spec) {
@@ -203,7 +236,7 @@ final class Conditions {
                         .findFirst();
     }
 
-    private Condition make(String type, boolean holds, String reason, String message) {
+    Condition make(String type, boolean holds, String reason, String message) {
         String status = holds ? "True" : "False";
         String since = before == null
                 ? now

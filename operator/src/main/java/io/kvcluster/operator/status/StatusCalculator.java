@@ -6,6 +6,7 @@ import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.MemberStatus;
 import io.kvcluster.crd.Operation;
+import io.kvcluster.crd.RestoreStatus;
 import io.kvcluster.crd.RingStatus;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.observation.Check;
@@ -67,6 +68,12 @@ public final class StatusCalculator {
                     degraded));
         }
         all.add(conditions.warning(observation.effectiveSpec().problems(), Optional.of(observation), waits));
+        Optional.ofNullable(observation.spec().backup())
+                .map(backup -> new Recoverability(observation, backup, conditions))
+                .ifPresent(archive ->
+                        all.add(kept(keeps, conditions, Recoverability.TYPE, () -> archive.condition(members))));
+        Optional<RestoreStatus> restore = RestoreReport.of(observation, waits, keeps);
+        restore.ifPresent(status -> all.add(RestoreReport.condition(status, conditions)));
         String versions = MemberStatuses.versions(observation);
         return new KvClusterStatus(
                 generation(observation.cluster()),
@@ -87,7 +94,7 @@ public final class StatusCalculator {
                                         : health.map(Health::underReplicated).orElse(0)))
                         .orElse(null),
                 operation.orElse(null),
-                null,
+                restore.orElse(null),
                 before == null ? null : before.backup(),
                 members,
                 all,
@@ -154,6 +161,9 @@ public final class StatusCalculator {
         }
         if (observation.ring().isEmpty()) {
             return "Pending";
+        }
+        if (observation.ring().get().isLoading()) {
+            return "Restoring";
         }
         if (!is(conditions, "Available")) {
             return "Unavailable";

@@ -2,6 +2,7 @@ package io.kvcluster.operator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -16,6 +17,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatusBuilder;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.operator.moves.ReplacedStores;
+import io.kvcluster.operator.nodeadmin.CallResult;
 import io.kvcluster.operator.nodeadmin.Liveness;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
@@ -28,12 +30,16 @@ import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.PodSettings;
 import io.kvcluster.operator.resources.RingConfigMap;
 import io.kvcluster.operator.status.StatusCalculator;
+import io.kvcluster.proto.backup.PlanRestoreRequest;
+import io.kvcluster.proto.backup.RestorePartitionsRequest;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.RingJson;
 import io.kvcluster.ring.change.CopyProof;
+import io.kvcluster.ring.change.RingChange;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,6 +47,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -48,6 +55,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,10 +90,11 @@ final class ClusterSimulator {
     final FakeKubernetes world;
     final List<String> executedSteps = new ArrayList<>();
     final List<String> startedPods = new ArrayList<>();
+    final SimulatedImport imports = new SimulatedImport();
     private final Map<String, Store> stores = new TreeMap<>();
     private final Map<String, String> storeByClaim = new TreeMap<>();
     private final List<Ring> written = new ArrayList<>();
-    private Ring newest;
+    private @Nullable Ring newest;
     private final Map<Long, String> hashes = new HashMap<>();
     private Planner planner = new Planner(PodSettings.of(FakeKubernetes.IMAGE));
     private final Set<String> unreachable = new HashSet<>();
@@ -105,9 +116,11 @@ final class ClusterSimulator {
 
     private ClusterSimulator(FakeKubernetes world) {
         this.world = world;
-        newest = world.ring();
-        written.add(newest);
-        hashes.put(newest.epoch(), newest.hash());
+        world.nodes().onBackupCall(this::serveBackupCall);
+    }
+
+    private void adoptFirstRing() {
+        recordFirstRing(world.ring());
         for (Member member : world.ring().members()) {
             Store store = new Store(member.getStoreId());
             store.ring = world.ring();
@@ -118,8 +131,41 @@ final class ClusterSimulator {
         simulateKubernetesAndNodes();
     }
 
+    private void recordFirstRing(Ring first) {
+        assertThat(newest)
+                .as("the ring that exists when a first ring is written")
+                .isNull();
+        newest = first;
+        written.add(first);
+        hashes.put(first.epoch(), first.hash());
+    }
+
     static ClusterSimulator settled(String spec) {
-        return new ClusterSimulator(FakeKubernetes.settled(spec));
+        ClusterSimulator simulator = new ClusterSimulator(FakeKubernetes.settled(spec));
+        simulator.adoptFirstRing();
+        return simulator;
+    }
+
+    /** Returns a simulation in which only the KvCluster exists. */
+    static ClusterSimulator justApplied(String spec) {
+        return new ClusterSimulator(FakeKubernetes.justApplied(spec));
+    }
+
+    /** Kills the pod. It restarts on its volume with the current template. */
+    ClusterSimulator kill(String pod) {
+        world.podGone(pod).forgetAcknowledgement(pod);
+        simulateKubernetesAndNodes();
+        return this;
+    }
+
+    ClusterSimulator runUntil(Predicate<ClusterSimulator> condition) {
+        for (int i = 0; i < MAX_RECONCILIATIONS; i++) {
+            reconcile();
+            if (condition.test(this)) {
+                return this;
+            }
+        }
+        throw new AssertionError("not reached; waiting for " + waitMessages() + "; steps: " + executedSteps);
     }
 
     ClusterSimulator applySpec(String spec) {
@@ -160,6 +206,7 @@ final class ClusterSimulator {
     ClusterSimulator wipeVolume(String pod) {
         lost.add(storeOf(pod));
         storeByClaim.put(Names.claim(pod), newDisk());
+        imports.nodeRestarted(pod);
         world.forgetAcknowledgement(pod);
         simulateKubernetesAndNodes();
         return this;
@@ -230,6 +277,7 @@ final class ClusterSimulator {
     boolean reconcile() {
         Observation look = caches == null ? world.observe() : world.observe(caches.next());
         Plan plan = planner.plan(look);
+        waits = new ArrayList<>(plan.waits());
         for (Step step : plan.steps()) {
             Optional<Step> now = step.needsRecheck()
                     ? planner.plan(world.observe()).steps().stream()
@@ -240,7 +288,6 @@ final class ClusterSimulator {
                 write(now.get());
             }
         }
-        waits = plan.waits();
         world.withStatus(
                 StatusCalculator.of(look, waits, plan.steps().stream().anyMatch(Step::isProgress), plan.progress()));
         simulateKubernetesAndNodes();
@@ -261,7 +308,7 @@ final class ClusterSimulator {
 
     /** Returns the newest ring that was written, even if the ConfigMap has lost it. */
     Ring ring() {
-        return newest;
+        return Objects.requireNonNull(newest, "no ring was written");
     }
 
     /**
@@ -350,13 +397,77 @@ final class ClusterSimulator {
             case Step.RestartPod restart -> restart(restart.pod());
             case Step.CreateRingMap _ -> world.emptyRingMap();
             case Step.RestoreRing restore -> restore(restore.ring());
-            case Step.WriteFirstRing _ -> throw new AssertionError("not expected here: " + step.describe());
+            case Step.WriteFirstRing first -> writeFirst(first);
+            case Step.PlanRestore plan ->
+                waits.addAll(new RestoreCalls(world.nodes())
+                        .plan(
+                                plan,
+                                () -> new StepRunner.Recheck(world.observe(), planner.plan(world.observe())),
+                                store -> {
+                                    write(store);
+                                    return List.of();
+                                }));
+            case Step.StorePlan store -> world.put(store.desired());
+            case Step.AssignPartitions assign -> waits.addAll(new RestoreCalls(world.nodes()).assign(assign));
+        }
+    }
+
+    private void writeFirst(Step.WriteFirstRing step) {
+        Ring first = ((RingChange.Created) step.ring("demo", FakeKubernetes.CLUSTER_ID)).ring();
+        step.restore().ifPresent(plan -> {
+            world.put(plan.loadedBy(first.clusterId()).toConfigMap(world.observe()));
+            if (writesLeft-- == 0) {
+                throw new OperatorCrash();
+            }
+        });
+        recordFirstRing(first);
+        first.members()
+                .forEach(member ->
+                        stores.get(member.getStoreId()).holds.addAll(first.partitionsOf(member.getStoreId())));
+        world.writeRing(first);
+    }
+
+    private CallResult<? extends Message> serveBackupCall(NodeTarget node, Message request) {
+        assertThat(world.observe()
+                        .pod(node.pod())
+                        .orElseThrow()
+                        .pod()
+                        .getMetadata()
+                        .getAnnotations())
+                .as("%s has an archive to restore from", node.pod())
+                .containsKey("kvcluster.io/restore-hash");
+        if (unreachable.contains(node.pod())) {
+            return new CallResult.Failed<>("UNAVAILABLE");
+        }
+        return new CallResult.Responded<Message>(
+                request instanceof PlanRestoreRequest plan
+                        ? imports.plan(node.pod(), plan)
+                        : imports.assign(
+                                node.pod(),
+                                Objects.requireNonNull(stores.get(storeOf(node.pod())).ring),
+                                (RestorePartitionsRequest) request));
+    }
+
+    /** Advances the imports if all replicas are running with their own stores. */
+    private void importData(List<String> running) {
+        for (String pod : running) {
+            Ring ring = stores.get(storeOf(pod)).ring;
+            if (ring != null
+                    && ring.isLoading()
+                    && IntStream.range(0, ring.partitions())
+                            .boxed()
+                            .flatMap(p -> ring.holders(p).stream())
+                            .allMatch(member -> running.contains(member.getName())
+                                    && !unreachable.contains(member.getName())
+                                    && !lost.contains(member.getStoreId()))) {
+                imports.advance(pod, ring);
+            }
         }
     }
 
     private void restart(String pod) {
         String store = storeOf(pod);
-        for (int p = 0; p < ring().partitions(); p++) {
+        for (int p = 0; newest != null && p < ring().partitions(); p++) {
             List<Member> replicas = ring().replicas(p);
             boolean its =
                     replicas.stream().anyMatch(member -> member.getStoreId().equals(store));
@@ -446,7 +557,7 @@ final class ClusterSimulator {
     /** A restored ring must be one that was written before. */
     private void restore(Ring found) {
         assertThat(found.hash()).isEqualTo(hashes.get(found.epoch()));
-        assertThat(found.epoch()).as("the restored ring is the newest").isEqualTo(newest.epoch());
+        assertThat(found.epoch()).as("the restored ring is the newest").isEqualTo(ring().epoch());
         world.writeRing(found);
     }
 
@@ -456,7 +567,7 @@ final class ClusterSimulator {
         String other = hashes.put(next.epoch(), next.hash());
         assertThat(other).as("epoch %d is written once", next.epoch()).isNull();
         written.add(next);
-        Ring before = newest;
+        Ring before = ring();
         newest = next;
         Observation look = world.observe();
         ConfigMap map = RingConfigMap.withRing(look.ringMap().orElseThrow(), RingJson.write(next.table()));
@@ -469,6 +580,13 @@ final class ClusterSimulator {
                 next.replicas(p)
                         .forEach(member -> stores.get(member.getStoreId()).holds.add(partition));
                 restartedEmptyAt = next.epoch();
+                imports.partitionLost(p);
+            }
+            if (before.isLoading() && !next.isLoading()) {
+                imports.assertComplete(p);
+                assertThat(next.readers(p))
+                        .as("partition %d has a replica when clients are admitted", p)
+                        .anyMatch(member -> !lost.contains(member.getStoreId()));
             }
             assertThat(next.readers(p))
                     .as("every reader of partition %d holds its data", p)
@@ -516,6 +634,7 @@ final class ClusterSimulator {
                 pods().stream().filter(pod -> !stuck.contains(pod)).toList();
         spreadRingToNonMembers(running);
         running.forEach(pod -> moveData(stores.get(storeOf(pod))));
+        importData(running);
         running.forEach(this::report);
     }
 
@@ -530,8 +649,10 @@ final class ClusterSimulator {
         PodTemplateSpec made = set.getTemplate();
         world.startPod(pod, made.getMetadata().getAnnotations().get(Labels.POD_HASH));
         world.podLabels(pod, made.getMetadata().getLabels());
+        world.podAnnotations(pod, made.getMetadata().getAnnotations());
+        imports.nodeRestarted(pod);
         startedPods.add(pod);
-        if (cannotStart(made)) {
+        if (cannotStart(made) || lacksClaim(made)) {
             stuck.add(pod);
         }
         if (fresh) {
@@ -557,6 +678,15 @@ final class ClusterSimulator {
         return hungry
                 || container.getImage().startsWith("missing")
                 || "nowhere".equals(made.getMetadata().getLabels().get(Labels.ZONE));
+    }
+
+    private boolean lacksClaim(PodTemplateSpec made) {
+        return made.getSpec().getVolumes().stream()
+                .flatMap(volume -> Stream.ofNullable(volume.getPersistentVolumeClaim()))
+                .anyMatch(source -> world.lookup()
+                        .archiveClaim("ns", source.getClaimName())
+                        .filter(claim -> claim.bindable() && !claim.terminating())
+                        .isEmpty());
     }
 
     private static String setOf(String pod) {
@@ -637,6 +767,7 @@ final class ClusterSimulator {
                         ? Phase.SERVING
                         : Phase.WAITING_FOR_RING;
                 told.copies = copies(ring, store);
+                told.restore = imports.report(pod).filter(_ -> ring.isLoading());
                 told.holds(ring.partitionsOf(store.id).size(), store.holds.size());
             }
             told.supportsMoves = true;

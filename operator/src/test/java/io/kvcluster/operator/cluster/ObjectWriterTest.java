@@ -134,7 +134,7 @@ class ObjectWriterTest {
                                 .endMetadata()
                                 .build()))
                 .once();
-        assertThat(writer.createRingMap(cluster, skeleton))
+        assertThat(writer.createConfigMap(cluster, skeleton))
                 .extracting(Wait::object, Wait::remedy)
                 .singleElement()
                 .satisfies(wait -> assertThat(wait.toList().toString())

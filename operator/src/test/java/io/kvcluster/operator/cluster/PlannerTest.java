@@ -586,6 +586,7 @@ class PlannerTest {
             case Step.GrowVolume grow -> "GrowVolume " + grow.claim() + " " + grow.from() + "->" + grow.to();
             case Step.StopPods stop -> "StopPods " + stop.from();
             case Step.RestartPod restart -> "RestartPod " + restart.pod();
+            case Step.PlanRestore _, Step.StorePlan _, Step.AssignPartitions _ -> step.name();
             case Step.RecordSpec _, Step.CreateRingMap _, Step.WriteFirstRing _ -> step.name();
         };
     }

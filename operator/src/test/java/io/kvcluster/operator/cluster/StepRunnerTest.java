@@ -240,6 +240,31 @@ class StepRunnerTest {
     }
 
     @Test
+    void noLoadingRingIsWrittenIfItsPlanChangedConcurrently() throws InterruptedException {
+        ClusterSimulator planned =
+                ClusterSimulator.justApplied("{bootstrap: {restore: {s3: {bucket: backups}, cluster: source}}}");
+        world = planned.runUntil(each -> !each.imports.plans.isEmpty()).world;
+        server.expect()
+                .put()
+                .withPath("/api/v1/namespaces/ns/configmaps/demo-restore")
+                .andReturn(409, new StatusBuilder().withCode(409).build())
+                .once();
+        world.edit(
+                ConfigMap.class,
+                map -> map.edit()
+                        .editMetadata()
+                        .withResourceVersion("42")
+                        .endMetadata()
+                        .build());
+        expectPutOfRing();
+        assertThat(run(plan())).isEmpty();
+        assertThat(bodies("PUT"))
+                .singleElement()
+                .asString()
+                .contains("\"resourceVersion\":\"42\"", "\"clusterId\":\"" + FakeKubernetes.CLUSTER_ID, "planSha256");
+    }
+
+    @Test
     void doesNotOverwriteConcurrentlyWrittenRing() throws InterruptedException {
         world = FakeKubernetes.started("{replicas: 3}");
         List<Step> steps = plan();

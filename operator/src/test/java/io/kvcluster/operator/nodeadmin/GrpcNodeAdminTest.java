@@ -27,6 +27,11 @@ import io.kvcluster.proto.admin.PushRingRequest;
 import io.kvcluster.proto.admin.PushRingResponse;
 import io.kvcluster.proto.admin.PushRingResponse.Verdict;
 import io.kvcluster.proto.admin.WatchStatusRequest;
+import io.kvcluster.proto.backup.ArchiveProblem;
+import io.kvcluster.proto.backup.ArchiveStatus;
+import io.kvcluster.proto.backup.PlanRestoreRequest;
+import io.kvcluster.proto.backup.PlanRestoreResponse;
+import io.kvcluster.proto.backup.RestoreStatus;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.CopyProof;
@@ -108,6 +113,30 @@ class GrpcNodeAdminTest {
         await().until(() -> changes.get() == 2);
         assertThat(state().report().orElseThrow().health())
                 .contains(new NodeReport.PartitionHealth(Set.of(1), Set.of(2), Set.of(3), Set.of(4), true));
+    }
+
+    @Test
+    void archiveStateTriggersAReconciliationButItsDetailsDoNot() {
+        ArchiveStatus.Builder archive = ArchiveStatus.newBuilder().addCurrent(1);
+        RestoreStatus.Builder restore = RestoreStatus.newBuilder().addAssigned(2);
+        archive.getProblemBuilder().setKind(ArchiveProblem.Kind.UNREACHABLE).setMessage("log/1");
+        node.sendStatus(report(1).setArchive(archive).setRestore(restore));
+        await().until(() -> changes.get() == 1);
+        archive.getProblemBuilder().setMessage("log/2");
+        node.sendStatus(
+                report(1).setArchive(archive).setRestore(restore.setRecords(5).setLoadedBytes(7)));
+        await().until(() -> state().report().orElseThrow().restore().equals(Optional.of(restore.build())));
+        assertThat(state().report().orElseThrow().archive()).contains(archive.build());
+        assertThat(changes).hasValue(1);
+        node.sendStatus(report(1).setArchive(archive).setRestore(restore.addLoaded(2)));
+        await().until(() -> changes.get() == 2);
+    }
+
+    @Test
+    void aNodeWithoutTheBackupServiceIsReportedAsTooOld() {
+        assertThat(admin.backupService(TARGET).planRestore(PlanRestoreRequest.getDefaultInstance()))
+                .isEqualTo(new CallResult.Failed<PlanRestoreResponse>(
+                        "the node's release does not support backups; upgrade the node image"));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.EventListBuilder;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
@@ -14,6 +15,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 @EnableKubernetesMockClient
@@ -100,6 +102,32 @@ class ApiServerLookupTest {
         assertThat(lookup(true).podCreationError(SET)).hasValue("exceeded quota");
         eventsAre(refused, made);
         assertThat(lookup(true).podCreationError(SET)).isEmpty();
+    }
+
+    @Test
+    void aPendingArchiveClaimIsBindableOnlyIfItWaitsForAPod() {
+        assertThat(lookup(true).archiveClaim("ns", "backups")).isEmpty();
+        server.expect()
+                .get()
+                .withPath("/api/v1/namespaces/ns/persistentvolumeclaims/backups")
+                .andReturn(
+                        200,
+                        new PersistentVolumeClaimBuilder()
+                                .withMetadata(SET.getMetadata())
+                                .withNewSpec()
+                                .withAccessModes("ReadWriteMany")
+                                .endSpec()
+                                .withNewStatus()
+                                .withPhase("Pending")
+                                .endStatus()
+                                .build())
+                .always();
+        eventsAre(event("ProvisioningFailed", "no such class", "2026-03-01T11:00:00Z"));
+        assertThat(lookup(true).archiveClaim("ns", "backups"))
+                .hasValue(new ArchiveClaim(List.of("ReadWriteMany"), false, false));
+        eventsAre(event("WaitForFirstConsumer", "waiting for first consumer", "2026-03-01T11:00:00Z"));
+        assertThat(lookup(true).archiveClaim("ns", "backups"))
+                .hasValue(new ArchiveClaim(List.of("ReadWriteMany"), false, true));
     }
 
     private void eventsAre(Event... events) {

@@ -212,7 +212,7 @@ public final class FakeKubernetes implements ResourceReader {
     /** Recreates the StatefulSets and supporting objects from the current spec. Pods are unchanged. */
     public FakeKubernetes objectsAsDesired() {
         objects.clear();
-        objects.add(ObjectDiff.withHash(NodeServiceAccount.desired(cluster)));
+        objects.add(ObjectDiff.withHash(NodeServiceAccount.desired(cluster, Map.of())));
         objects.add(ObjectDiff.withHash(NodesService.desired(cluster)));
         objects.add(ObjectDiff.withHash(ClientService.desired(cluster)));
         objects.add(ObjectDiff.withHash(NodeDisruptionBudget.desired(
@@ -467,6 +467,26 @@ public final class FakeKubernetes implements ResourceReader {
             putClaim(pod, zone);
         }
         return this;
+    }
+
+    public FakeKubernetes podAnnotations(String pod, Map<String, String> annotations) {
+        return pod(
+                pod,
+                old -> new PodBuilder(old)
+                        .editMetadata()
+                        .addToAnnotations(annotations)
+                        .endMetadata()
+                        .build());
+    }
+
+    /** Deletes the KvCluster and all its objects except the PVCs, and creates it again with this spec. */
+    public FakeKubernetes recreate(String spec) {
+        List.copyOf(pods.keySet()).forEach(pod -> podGone(pod).forgetAcknowledgement(pod));
+        objects.clear();
+        cluster.getMetadata().setUid(cluster.getMetadata().getUid() + "-2");
+        cluster.getMetadata().setAnnotations(null);
+        cluster.setStatus(null);
+        return withoutRingMap().withSpec(spec);
     }
 
     public FakeKubernetes podLabels(String pod, Map<String, String> labels) {

@@ -9,7 +9,24 @@ import java.util.Optional;
 public final class FakeKubernetesLookup implements KubernetesLookup {
     private final Map<String, String> zones = new HashMap<>();
     private final Map<String, String> podCreationErrors = new HashMap<>();
+    private final Map<String, ArchiveClaim> archiveClaims = new HashMap<>();
     private boolean givesUserIds;
+
+    /** Creates or replaces the PVC of an archive. */
+    public FakeKubernetesLookup putArchiveClaim(String name, ArchiveClaim claim) {
+        archiveClaims.put(name, claim);
+        return this;
+    }
+
+    public FakeKubernetesLookup deleteArchiveClaim(String name) {
+        archiveClaims.remove(name);
+        return this;
+    }
+
+    @Override
+    public Optional<ArchiveClaim> archiveClaim(String namespace, String name) {
+        return Optional.ofNullable(archiveClaims.get(name));
+    }
 
     /** Sets the zone of a Kubernetes node. */
     public FakeKubernetesLookup zone(String node, String zone) {

@@ -1,0 +1,162 @@
+package io.kvcluster.operator.status;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.kvcluster.crd.Backup;
+import io.kvcluster.crd.MemberStatus;
+import io.kvcluster.operator.nodeadmin.NodeReport;
+import io.kvcluster.operator.nodeadmin.WatchState;
+import io.kvcluster.operator.observation.Archives;
+import io.kvcluster.operator.observation.Observation;
+import io.kvcluster.operator.observation.Wait;
+import io.kvcluster.operator.resources.Durations;
+import io.kvcluster.proto.backup.ArchiveProblem;
+import io.kvcluster.proto.backup.ArchiveStatus;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.Ring;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Builds the Recoverable condition. It contains no lag, so a cluster that keeps up causes no status updates. */
+final class Recoverability {
+    static final String TYPE = "Recoverable";
+    static final String SNAPSHOT_PENDING = "SnapshotPending";
+
+    private final Observation observation;
+    private final Backup backup;
+    private final Conditions conditions;
+
+    Recoverability(Observation observation, Backup backup, Conditions conditions) {
+        this.observation = observation;
+        this.backup = backup;
+        this.conditions = conditions;
+    }
+
+    Condition condition(List<MemberStatus> members) {
+        if (observation.spec().stopped()) {
+            return conditions.make(
+                    TYPE,
+                    false,
+                    "Stopped",
+                    "spec.stopped is true, so nothing is archived; existing recovery points can still be restored");
+        }
+        Optional<Wait> volume = new Archives(observation).backupVolumeProblem();
+        if (volume.isPresent()) {
+            return unmet(
+                    "ArchiveUnreachable", volume.get().message(), volume.get().remedy());
+        }
+        return observation
+                .ring()
+                .filter(ring -> !ring.isLoading())
+                .map(ring -> fromReports(ring, members))
+                .orElseGet(() -> unmet(
+                        SNAPSHOT_PENDING,
+                        "archiving starts when the cluster serves requests",
+                        "wait for the Available condition"));
+    }
+
+    private Condition fromReports(Ring ring, List<MemberStatus> members) {
+        Map<String, ArchiveStatus> reports = new TreeMap<>();
+        ring.members()
+                .forEach(member -> observation
+                        .report(member)
+                        .flatMap(NodeReport::archive)
+                        .ifPresent(report -> reports.put(member.getName(), report)));
+        Set<Integer> lacking =
+                IntStream.range(0, ring.partitions()).boxed().collect(Collectors.toCollection(HashSet::new));
+        reports.values().forEach(report -> report.getCurrentList().forEach(lacking::remove));
+        if (lacking.isEmpty()) {
+            return met();
+        }
+        Optional<Condition> inaccessible = problem(reports, ArchiveProblem.Kind.DENIED)
+                .or(() -> problem(reports, ArchiveProblem.Kind.UNREACHABLE));
+        if (inaccessible.isPresent()) {
+            return inaccessible.get();
+        }
+        Optional<Condition> before = conditions.previous(TYPE);
+        if (before.filter(Conditions::isTrue).isPresent() && archiversChangedRecently(members)) {
+            return met();
+        }
+        String count = lacking.size() + " of " + ring.partitions() + " partitions";
+        String detail = reports.entrySet().stream()
+                .filter(entry -> entry.getValue().hasProblem())
+                .findFirst()
+                .map(entry -> "; " + entry.getKey() + " reports: "
+                        + entry.getValue().getProblem().getMessage())
+                .orElse("");
+        boolean starting =
+                before.filter(old -> !SNAPSHOT_PENDING.equals(old.getReason())).isEmpty();
+        Optional<Member> idle = ring.members().stream()
+                .filter(member -> observation.isServing(member) && !reports.containsKey(member.getName()))
+                .findFirst();
+        if (idle.isPresent()) {
+            return unmet(
+                    SNAPSHOT_PENDING,
+                    count + " have no recovery point, and " + idle.get().getName() + " does not archive yet",
+                    "wait for the rolling restart; if none is in progress, set spec.image to a release that supports backups");
+        }
+        if (anyIn(reports, ArchiveStatus::getSnapshotPendingList, lacking)
+                || (starting && !anyIn(reports, ArchiveStatus::getBehindList, lacking))) {
+            return unmet(
+                    SNAPSHOT_PENDING,
+                    count + " have no recovery point yet" + detail,
+                    "wait for their snapshots; to speed them up, increase spec.backup.bytesPerSecond");
+        }
+        return unmet(
+                "RpoExceeded",
+                count + " have no recovery point within spec.backup.rpo, " + backup.rpo() + detail,
+                "restore any unavailable members, and check the throughput of the archive; or increase spec.backup.rpo");
+    }
+
+    private static boolean anyIn(
+            Map<String, ArchiveStatus> reports, Function<ArchiveStatus, List<Integer>> list, Set<Integer> partitions) {
+        return reports.values().stream()
+                .flatMap(report -> list.apply(report).stream())
+                .anyMatch(partitions::contains);
+    }
+
+    private Optional<Condition> problem(Map<String, ArchiveStatus> reports, ArchiveProblem.Kind kind) {
+        boolean denied = kind == ArchiveProblem.Kind.DENIED;
+        return reports.entrySet().stream()
+                .filter(entry -> entry.getValue().getProblem().getKind() == kind)
+                .findFirst()
+                .map(entry -> unmet(
+                        denied ? "ArchiveDenied" : "ArchiveUnreachable",
+                        entry.getKey() + " cannot use the archive: "
+                                + entry.getValue().getProblem().getMessage(),
+                        Archives.accessRemedy("spec.backup", backup, denied)));
+    }
+
+    /**
+     * When a member stops or starts, or a partition moves, no node reports the partition until its next archiver has
+     * found the chain. The last recovery point stays within the objective for about that long.
+     */
+    private boolean archiversChangedRecently(List<MemberStatus> members) {
+        Instant earliest = observation.now().minus(Durations.parse(backup.rpo()).orElseThrow());
+        return Stream.concat(
+                        members.stream()
+                                .flatMap(member -> Stream.ofNullable(member.since()))
+                                .map(Instant::parse),
+                        observation.pods().values().stream()
+                                .flatMap(pod -> pod.state().stream())
+                                .map(WatchState::steadySince))
+                .anyMatch(earliest::isBefore);
+    }
+
+    private Condition met() {
+        return conditions.make(
+                TYPE, true, "RpoMet", "every partition has a recovery point within spec.backup.rpo, " + backup.rpo());
+    }
+
+    private Condition unmet(String reason, String cause, String remedy) {
+        return conditions.make(TYPE, false, reason, cause + ". Remedy: " + remedy);
+    }
+}
