@@ -165,6 +165,34 @@ public enum PlantedFault {
             "backup.PointSearch",
             "Map<Integer, RecoveryPoint> points = lastUntil(millis, millis - rpo, rpo);",
             "Map<Integer, RecoveryPoint> points = lastUntil(millis, 0, rpo);")),
+    RESTORE_LATER_SNAPSHOT(patch("backup.RecoveryPoint", "snapshot.endMillis() >= beginMillis", "beginMillis < 0")),
+    RESTORE_WITHOUT_LOG(patch("backup.PlanWalk", "if (!log.equals(pending.stop())) {", "if (log.isEmpty()) {")),
+    RESTORE_ANY_PLAN(patch(
+            "backup.Restore", "RestorePlan.sha256(request.getPlan())", "ring.table().getLoading().getPlanSha256()")),
+    RESTORE_KEEPS_PROGRESS(patch("backup.Restore", "loaded.clear();", "")),
+    IMPORT_IGNORES_CLOCK(
+            patch("coordinator.RecordImporter", "!hlc.tryObserve(item.record().greatestHlc())", "hlc.greatest() < 0")),
+    IMPORT_IGNORES_FAILURE(
+            patch("coordinator.RecordImporter", "if (failure != null) {", "if (failure != null && inFlight < 0) {")),
+    LOADING_SERVES_CLIENTS(patch("RingGate", "ring != null && ring.isLoading()", "ring == null")),
+    WATERMARK_WHILE_LOADING(patch("repair.PartitionRepair", "&& !ring.isLoading()", "")),
+    ARCHIVE_WHILE_LOADING(patch("backup.Archiver", " || ring.isLoading()", "")),
+    UPLOAD_OVERDUE_OBJECTS(patch("backup.Archiver", "context.queue().isOverdue()", "stopped")),
+    UPLOAD_OUT_OF_ORDER(patch(
+            "backup.ArchiveQueue", "failure = failed;", "failure = failed; requests.add(requests.removeFirst());")),
+    CHUNK_WITH_LATER_CURSOR(patch("backup.Chain", "covered.cursor(),", "position.cursor(),")),
+    CHAIN_DROPS_RECORDS(patch("backup.Chain", "long added = records.add(key, record);", "long added = 0;")),
+    BACKUP_READS_ONLY_HEADERS(patch("backup.BackupJob", "PlanWalk.records(", "PlanWalk.headers(")),
+    RETENTION_IGNORES_WINDOW(patch("backup.Retention", "markWindow();", "")),
+    RETENTION_IGNORES_NEWEST_POINT(patch("backup.Retention", "markNewestPoints();", "")),
+    RETENTION_IGNORES_MIN_AGE(patch(
+            "backup.Retention", "Math.min(windowStartMillis, nowMillis - MIN_AGE.toMillis())", "windowStartMillis")),
+    RETENTION_DROPS_EXPIRED_AT_ONCE(patch(
+            "backup.Retention",
+            "manifest.objects().forEach(",
+            "(manifest.expiresMillis() == 0 ? manifest.objects() : List.<Archive.Entry>of()).forEach(")),
+    RETENTION_DROPS_NEWEST_BACKUP(patch("backup.Retention", "!manifest.equals(newestIntactManifest)", "true")),
+    RETENTION_NEVER_DEFERS(patch("backup.Retention", "report.setDeferred(reason);", "")),
     POLL_REPORTS_RELEASE(patch("feed.journal.LoopPoll", "record.ownership() != KeyOwnership.RELEASED", "true")),
     WATERMARK_IGNORES_HOLD(patch("repair.WatermarkProgress", "Math.min(coveredWithAll(), hold)", "coveredWithAll()")),
 

@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Finds the source cluster of a restore in an archive, and builds the plan. All methods block. */
-final class RestorePlanner {
+public final class RestorePlanner {
     private static final int MAX_LISTED = 10;
     private static final Pattern CLUSTER_ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     private final Archive archive;
     private final PlanRestoreRequest request;
 
-    RestorePlanner(Archive archive, PlanRestoreRequest request) {
+    public RestorePlanner(Archive archive, PlanRestoreRequest request) {
         this.archive = archive;
         this.request = request;
     }
 
-    PlannedRestore plan(long nowMillis) throws IOException {
+    public PlannedRestore plan(long nowMillis) throws IOException {
         String clusterId = findCluster();
         PointSearch search = new PointSearch(archive, clusterId);
         List<RecoveryPoint> points = switch (request.getPointCase()) {

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** An archive in memory, which can be switched off. */
 public final class MemoryArchive implements Archive {
     private final TreeMap<String, byte[]> objects = new TreeMap<>();
     private boolean available = true;
+    private Predicate<String> refusesPut = _ -> false;
     private BooleanSupplier losesResponse = () -> false;
 
     public void setAvailable(boolean now) {
@@ -23,6 +25,11 @@ public final class MemoryArchive implements Archive {
         losesResponse = condition;
     }
 
+    /** @param condition decides by an object's name whether its put fails */
+    public void refusePutsIf(Predicate<String> condition) {
+        refusesPut = condition;
+    }
+
     /** The objects by name. Tests may modify them. */
     public Map<String, byte[]> objects() {
         return objects;
@@ -31,6 +38,9 @@ public final class MemoryArchive implements Archive {
     @Override
     public void put(String name, byte[] content) throws IOException {
         checkAvailable();
+        if (refusesPut.test(name)) {
+            throw new IOException("the put was refused");
+        }
         byte[] earlier = objects.put(name, content);
         if (earlier != null && !Arrays.equals(earlier, content)) {
             throw new AssertionError(name + " was overwritten");

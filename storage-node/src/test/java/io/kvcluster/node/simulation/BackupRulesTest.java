@@ -6,22 +6,28 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.backup.DamagedArchiveException;
+import io.kvcluster.node.backup.PointSearch;
 import io.kvcluster.node.backup.RecoveryPoint;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.proto.backup.ArchiveProblem;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.assertj.core.api.ThrowableAssert;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** One script for each safety rule of the archive, and a check that each fails without its rule. */
@@ -29,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BackupRulesTest {
     private static final String RESTORED = "the restored values";
     private static final String POINT = "the recovery point";
+    private static final String VERIFIED = "the verification";
     private static final String WATERMARK = "the watermark";
     private static final String COLLECTED = "the replicas that have collected the tombstone";
     private static final Duration LONG_HOLD = Duration.ofDays(1);
@@ -176,11 +183,7 @@ class BackupRulesTest {
         WatchScript cluster = backup.cluster;
         List<Key> keys = cluster.keys(2);
         cluster.put(keys.getFirst(), "in the snapshot");
-        backup.awaitUpload();
-        backup.archive.objects().clear();
-        cluster.replicas.forEach(SimMachine::kill);
-        cluster.replicas.forEach(SimMachine::boot);
-        backup.awaitUpload();
+        backup.restartWithEmptyArchive();
         cluster.put(keys.getLast(), "in the log");
         long millis = backup.awaitUpload();
         RecoveryPoint point = backup.find(millis).orElseThrow();
@@ -212,39 +215,179 @@ class BackupRulesTest {
                 .isEqualTo(Map.of(keys.getFirst(), "in the snapshot", keys.getLast(), "in the log"));
     }
 
-    static Stream<Arguments> faults() {
+    @Test
+    void anOutageLongerThanTheUploadDelayHasNoRecoveryPoints() throws IOException {
+        BackupScript backup = new BackupScript(LONG_HOLD, Duration.ofSeconds(5));
+        backup.archive.setAvailable(false);
+        backup.cluster.put(backup.cluster.key, "during the outage");
+        long during = backup.awaitUpload();
+        backup.cluster.runForMillis(3_000);
+        backup.archive.setAvailable(true);
+        long after = backup.awaitUpload();
+
+        assertThat(backup.find(during)).as(POINT).isEmpty();
+        assertThat(backup.restore(after)).isEqualTo(Map.of(backup.cluster.key, "during the outage"));
+        Matcher nearest = Pattern.compile("use (\\S+) or (\\S+), the nearest")
+                .matcher(String.valueOf(catchThrowable(() -> backup.pointsAt(during))));
+        assertThat(nearest.find()).isTrue();
+        assertThat(backup.pointsAt(Instant.parse(nearest.group(1)).toEpochMilli()))
+                .allMatch(point -> point.endMillis() < during);
+        assertThat(backup.pointsAt(Instant.parse(nearest.group(2)).toEpochMilli()))
+                .allMatch(point -> point.beginMillis() > during);
+    }
+
+    @Test
+    void noChunkIsUploadedBeforeItsParent() {
+        BackupScript backup = new BackupScript(LONG_HOLD);
+        String archiver = storeOf(backup.cluster.replicas.getFirst());
+        Set<String> stuck = new HashSet<>();
+        backup.archive.refusePutsIf(
+                name -> name.contains(archiver) && (stuck.isEmpty() ? stuck.add(name) : stuck.contains(name)));
+        long millis = backup.awaitUpload();
+
+        assertThat(catchThrowable(() -> {
+                    for (RecoveryPoint point : new PointSearch(backup.archive, SimOperator.CLUSTER_ID)
+                            .lastUntil(millis, 0, 0)
+                            .values()) {
+                        backup.read(point, (_, _) -> {});
+                    }
+                }))
+                .as(POINT)
+                .isNull();
+    }
+
+    @Test
+    void aSuccessorReadsTheChangesThatWereNotUploaded() throws IOException {
+        BackupScript backup = new BackupScript(LONG_HOLD);
+        WatchScript cluster = backup.cluster;
+        String archiver = storeOf(cluster.replicas.getFirst());
+        AtomicInteger allowed = new AtomicInteger();
+        backup.archive.refusePutsIf(name -> name.contains(archiver) && allowed.getAndDecrement() <= 0);
+        cluster.runForMillis(1_000);
+        cluster.put(cluster.key, "in a later chunk");
+        cluster.runForMillis(1_000);
+        allowed.set(1);
+        cluster.runForMillis(500);
+        cluster.replicas.getFirst().takeOffline();
+
+        assertThat(backup.restore(backup.awaitUpload()))
+                .as(RESTORED)
+                .isEqualTo(Map.of(cluster.key, "in a later chunk"));
+    }
+
+    private static String storeOf(SimMachine machine) {
+        return StrongScript.core(machine).store().identity().storeIdText();
+    }
+
+    @Test
+    void aSnapshotWithLaterWritesIsNotTheBaseOfAnEarlierRound() throws IOException {
+        BackupScript backup = new BackupScript(LONG_HOLD);
+        WatchScript cluster = backup.cluster;
+        Map<Long, String> expected = new TreeMap<>();
+        for (int i = 0; i < 5; i++) {
+            cluster.put(cluster.key, "value " + i);
+            backup.renewSnapshots(List.of(WatchScript.PARTITION));
+            cluster.runForMillis(250);
+            expected.put(backup.millis(), "value " + i);
+            cluster.runForMillis(10);
+        }
+        backup.awaitUpload();
+
+        assertThat(snapshots(backup)).isGreaterThan(5);
+        for (Map.Entry<Long, String> each : expected.entrySet()) {
+            assertThat(backup.restore(each.getKey())).as(RESTORED).isEqualTo(Map.of(cluster.key, each.getValue()));
+        }
+    }
+
+    @Test
+    void aBackupFailsOnAFlippedBitAndSucceedsAfterNewSnapshots() {
+        BackupScript backup = new BackupScript(LONG_HOLD);
+        backup.cluster.put(backup.cluster.key, "in the snapshot");
+        backup.restartWithEmptyArchive();
+        String part = backup.archive.objects().keySet().stream()
+                .filter(name -> name.endsWith(".0"))
+                .findFirst()
+                .orElseThrow();
+        byte[] content = Objects.requireNonNull(backup.archive.objects().get(part));
+        content[content.length - 1] ^= 1;
+
+        ArchiveProblem problem = backup.complete("first", 0).getProblem();
+        assertThat(problem.getMessage()).as(VERIFIED).contains(part);
+        assertThat(backup.archive.objects().keySet()).noneMatch(name -> name.contains("/backups/"));
+
+        backup.renewSnapshots(problem.getPartitionsList());
+        backup.awaitUpload();
+        assertThat(backup.complete("second", 0).getCompleted().getRecords()).isOne();
+    }
+
+    @Test
+    @Tag("lengthy")
+    void aBackupFailsIfTheArchiveLacksALiveKey() {
+        BackupScript backup = new BackupScript(LONG_HOLD);
+        WatchScript cluster = backup.cluster;
+        List<Key> keys = cluster.keys(2);
+        cluster.put(keys.getFirst(), "archived");
+        cluster.raiseWatermark();
+        assertThat(backup.complete("first", 0).getCompleted().getSampledKeys())
+                .as(VERIFIED)
+                .isOne();
+
+        PlantedFault.CHAIN_DROPS_RECORDS.apply(() -> {
+            cluster.put(keys.getLast(), "not archived");
+            return backup.awaitUpload();
+        });
+        cluster.raiseWatermark();
+        assertThat(backup.complete("second", 0).getProblem().getMessage())
+                .as(VERIFIED)
+                .contains("lacks the current value of key " + keys.getLast());
+    }
+
+    static Stream<FaultScript> faults() {
         BackupRulesTest scripts = new BackupRulesTest();
         return Stream.of(
-                fault(
+                new FaultScript(
+                        PlantedFault.UPLOAD_OVERDUE_OBJECTS,
+                        scripts::anOutageLongerThanTheUploadDelayHasNoRecoveryPoints,
+                        POINT),
+                new FaultScript(PlantedFault.UPLOAD_OUT_OF_ORDER, scripts::noChunkIsUploadedBeforeItsParent, POINT),
+                new FaultScript(
+                        PlantedFault.CHUNK_WITH_LATER_CURSOR,
+                        scripts::aSuccessorReadsTheChangesThatWereNotUploaded,
+                        RESTORED),
+                new FaultScript(
+                        PlantedFault.RESTORE_LATER_SNAPSHOT,
+                        scripts::aSnapshotWithLaterWritesIsNotTheBaseOfAnEarlierRound,
+                        RESTORED),
+                new FaultScript(
+                        PlantedFault.BACKUP_READS_ONLY_HEADERS,
+                        scripts::aBackupFailsOnAFlippedBitAndSucceedsAfterNewSnapshots,
+                        VERIFIED),
+                new FaultScript(
                         PlantedFault.RESTORE_WHOLE_CHUNK,
                         scripts::aRecoveryPointHasTheEarlierWritesAndNoLaterOne,
                         RESTORED),
-                fault(
+                new FaultScript(
                         PlantedFault.RESTORE_OLD_RECOVERY_POINT,
                         scripts::anOutageDelaysNoWriteAndHasNoRecoveryPoints,
                         POINT),
-                fault(PlantedFault.POLL_REPORTS_RELEASE, scripts::roundsDoNotPromoteAReleasedKeyAgain, COLLECTED),
-                fault(PlantedFault.WATERMARK_IGNORES_HOLD, scripts::aHoldKeepsATombstoneUntilItIsArchived, WATERMARK),
-                fault(
+                new FaultScript(
+                        PlantedFault.POLL_REPORTS_RELEASE, scripts::roundsDoNotPromoteAReleasedKeyAgain, COLLECTED),
+                new FaultScript(
+                        PlantedFault.WATERMARK_IGNORES_HOLD, scripts::aHoldKeepsATombstoneUntilItIsArchived, WATERMARK),
+                new FaultScript(
                         PlantedFault.CHAIN_SURVIVES_LOST_HISTORY,
                         scripts::aTombstoneThatIsCollectedAfterItLeftTheJournalsEndsTheChain,
                         RESTORED),
-                fault(
+                new FaultScript(
                         PlantedFault.CHAIN_IGNORES_COLLECTED_TOMBSTONE,
                         scripts::aTombstoneThatIsCollectedBeforeItIsReadEndsTheChain,
                         RESTORED));
     }
 
-    private static Arguments fault(PlantedFault fault, ThrowableAssert.ThrowingCallable script, String assertion) {
-        return Arguments.of(fault, script, assertion);
-    }
-
     @ParameterizedTest(name = "{0}")
     @MethodSource("faults")
     @Tag("lengthy")
-    void theScriptDetectsTheFault(PlantedFault fault, ThrowableAssert.ThrowingCallable script, String assertion) {
-        Throwable failure = fault.apply(() -> catchThrowable(script));
-
-        assertThat(failure).isInstanceOf(AssertionError.class).hasMessageContaining("[" + assertion + "]");
+    void theScriptDetectsTheFault(FaultScript script) {
+        script.assertDetected();
     }
 }

@@ -13,9 +13,13 @@ import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.seams.MemoryArchive;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.Sibling;
+import io.kvcluster.proto.backup.CompleteBackupRequest;
+import io.kvcluster.proto.backup.CompleteBackupResponse;
+import io.kvcluster.proto.backup.RenewSnapshotsRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -38,12 +42,68 @@ final class BackupScript implements BackupEvents {
     }
 
     BackupScript(Duration maxHold, Duration maxUploadDelay) {
-        BackupSettings settings = new BackupSettings(
-                RPO, Duration.ofMillis(100), 64 << 10, 20 << 20, Duration.ofDays(1), 1 << 20, maxHold, maxUploadDelay);
         cluster = new WatchScript(
-                NodeSetup.DEFAULT.with(WatchScript.SMALL).with(new Archiver.Target(archive, "test", settings, this)),
-                3);
+                NodeSetup.DEFAULT.with(WatchScript.SMALL).with(target(archive, maxHold, maxUploadDelay, this)), 3);
         awaitUpload();
+    }
+
+    static Archiver.Target target(Archive archive, Duration maxHold, Duration maxUploadDelay, BackupEvents events) {
+        return new Archiver.Target(
+                archive,
+                "test",
+                new BackupSettings(
+                        RPO,
+                        Duration.ofMillis(100),
+                        64 << 10,
+                        20 << 20,
+                        Duration.ofDays(30),
+                        1 << 20,
+                        maxHold,
+                        maxUploadDelay),
+                events);
+    }
+
+    /** Makes every partition start a new chain, whose snapshot has the current keys. */
+    void restartWithEmptyArchive() {
+        List<SimMachine> machines = cluster.script.cluster.machines;
+        machines.forEach(SimMachine::kill);
+        archive.objects().clear();
+        machines.forEach(SimMachine::boot);
+        awaitUpload();
+    }
+
+    /** Stops all machines for the given time. */
+    void restartAfter(Duration pause) {
+        List<SimMachine> machines = cluster.script.cluster.machines;
+        machines.forEach(SimMachine::kill);
+        machines.forEach(machine -> machine.clock.offsetMillis(machine.clock.offsetMillis() + pause.toMillis()));
+        machines.forEach(SimMachine::boot);
+    }
+
+    /** Repeats CompleteBackup until it has a result. */
+    CompleteBackupResponse complete(String name, long expiresMillis) {
+        CompleteBackupRequest request = CompleteBackupRequest.newBuilder()
+                .setName(name)
+                .setCreatedMillis(millis())
+                .setExpiresMillis(expiresMillis)
+                .build();
+        List<CompleteBackupResponse> results = new ArrayList<>();
+        cluster.script.await("the backup has a result", () -> {
+            StrongScript.core(cluster.observer).backups().completeBackup(request, results::add);
+            cluster.runForMillis(50);
+            results.removeIf(CompleteBackupResponse::hasProgress);
+            return !results.isEmpty();
+        });
+        return results.getFirst();
+    }
+
+    void renewSnapshots(List<Integer> partitions) {
+        RenewSnapshotsRequest request = RenewSnapshotsRequest.newBuilder()
+                .addAllPartitions(partitions)
+                .setDamagedBeforeMillis(millis())
+                .build();
+        cluster.script.cluster.machines.forEach(
+                machine -> StrongScript.core(machine).backups().renewSnapshots(request, _ -> {}));
     }
 
     @Override

@@ -19,12 +19,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the plans of {@link FeedSimulation} with archiving and an archive that fails. Recovery points at random times enter the
- * history as reads that last from the beginning to the end of their round.
+ * history as reads that last from the beginning to the end of their round. {@link RestoreSimulation} restores one of those times into another cluster.
  */
 final class BackupSimulation implements SimExtension, BackupEvents {
     private static final long MILLIS = 1_000_000;
@@ -141,9 +143,14 @@ final class BackupSimulation implements SimExtension, BackupEvents {
         cluster.await("every key was written again", () -> left.getAsInt() == 0, clients::lastFailure);
         awaitArchiveEqualsStore(ring, serving);
         List<SimOperation> history = new ArrayList<>(clients.operations);
+        OptionalLong restorable = OptionalLong.empty();
         for (int i = 0; i < SAMPLED_TIMES; i++) {
             long millis = SimClock.START_MILLIS + random.nextLong(loadEndNanos / MILLIS + 1);
-            for (RecoveryPoint point : find(ring, millis).values()) {
+            Collection<RecoveryPoint> points = find(ring, millis).values();
+            if (points.size() == ring.partitions()) {
+                restorable = OptionalLong.of(millis);
+            }
+            for (RecoveryPoint point : points) {
                 cluster.reached(Mark.ARCHIVE_RESTORED_TO_A_TIME);
                 restore(ring, point).stream()
                         .filter(read -> KeyKind.of(read.key).isLinearizable())
@@ -154,6 +161,16 @@ final class BackupSimulation implements SimExtension, BackupEvents {
         if (cluster.violation().isEmpty()) {
             checks.apply(history)
                     .ifPresent(problem -> cluster.reportViolation("with recovery points as reads: " + problem));
+        }
+        if (cluster.violation().isEmpty() && restorable.isPresent()) {
+            try {
+                new RestoreSimulation(archive, random, cluster)
+                        .run(
+                                restorable.getAsLong(),
+                                find(ring, restorable.getAsLong()).values());
+            } catch (IOException | AssertionError failure) {
+                cluster.reportViolation("in the restored cluster:", failure);
+            }
         }
     }
 

@@ -31,6 +31,9 @@ enum Mark {
     // backup
     ARCHIVE_CHAIN_ENDED,
     ARCHIVE_RESTORED_TO_A_TIME,
+    RESTORED_INTO_A_CLUSTER,
+    RESTORED_INTO_SINGLE_LEADER,
+    DISK_LOST_WHILE_LOADING,
     // operations
     READ_WROTE_BACK,
     READ_WITH_DIGEST_FETCHED_VALUES,
@@ -215,7 +218,12 @@ enum Mark {
 
     /** Returns the additional marks for runs with an archive. */
     static Set<Mark> backup() {
-        return EnumSet.of(ARCHIVE_CHAIN_ENDED, ARCHIVE_RESTORED_TO_A_TIME);
+        return EnumSet.of(
+                ARCHIVE_CHAIN_ENDED,
+                ARCHIVE_RESTORED_TO_A_TIME,
+                RESTORED_INTO_A_CLUSTER,
+                RESTORED_INTO_SINGLE_LEADER,
+                DISK_LOST_WHILE_LOADING);
     }
 
     /** Returns the marks for runs with a disaster. */

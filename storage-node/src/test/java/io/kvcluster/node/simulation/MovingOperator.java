@@ -149,6 +149,11 @@ final class MovingOperator {
         }
     }
 
+    /** For scripts: creates the ring that ends a restore. */
+    void finishLoading() {
+        ring = ((RingCheck.Valid) RingChange.next(Objects.requireNonNull(ring), table -> table.clearLoading())).ring();
+    }
+
     /** For scripts: pauses or resumes the creation of rings. */
     void setPaused(boolean now) {
         paused = now;

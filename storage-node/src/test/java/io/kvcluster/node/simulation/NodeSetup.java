@@ -3,7 +3,6 @@ package io.kvcluster.node.simulation;
 import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.feed.FeedSettings;
-import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.storage.log.Durability;
 import java.util.Optional;
 
@@ -13,7 +12,7 @@ record NodeSetup(
         GroupSettings groups,
         FeedSettings feed,
         Optional<Archiver.Target> backup,
-        Optional<Archive> restore) {
+        Optional<RestoreScript.Source> restore) {
     /** Raft logs are truncated early, so that short runs reach state transfers. */
     static final NodeSetup DEFAULT = new NodeSetup(
             new Durability.Fsync(),
@@ -39,8 +38,12 @@ record NodeSetup(
         return new NodeSetup(durability, groups, feed, Optional.of(other), restore);
     }
 
-    NodeSetup restoringFrom(Archive archive) {
-        return new NodeSetup(durability, groups, feed, backup, Optional.of(archive));
+    NodeSetup restoring(RestoreScript.Source source) {
+        return new NodeSetup(durability, groups, feed, backup, Optional.of(source));
+    }
+
+    int partitions() {
+        return restore.map(RestoreScript.Source::partitions).orElse(SimCluster.PARTITIONS);
     }
 
     /** 0 with durability Fsync. */

@@ -100,7 +100,7 @@ final class SimCluster {
                 network.join(machine, door),
                 Map.of(UnionResolver.NAME, new UnionResolver(resolverRandom)),
                 setup.backup(),
-                setup.restore());
+                setup.restore().map(RestoreScript.Source::archive));
     }
 
     /**
@@ -113,7 +113,7 @@ final class SimCluster {
                 name,
                 plan.loops(),
                 new StoreConfig(
-                        PARTITIONS,
+                        setup.partitions(),
                         setup.durability(),
                         SEGMENT_BYTES,
                         16 << 10,

@@ -105,6 +105,7 @@ final class SimMachine {
         this.cluster = cluster;
         this.name = name;
         this.clock = new SimClock(cluster.world);
+        cluster.setup.restore().ifPresent(source -> clock.offsetMillis(source.clockMillis() - SimClock.START_MILLIS));
         int drift = cluster.plan.driftPerMillion();
         clock.driftPerMillion(drift == 0 ? 0 : cluster.random.nextInt(-drift, drift + 1));
         this.disk = new SimulatedDisk(cluster.world.newRandom(name + " disk"));

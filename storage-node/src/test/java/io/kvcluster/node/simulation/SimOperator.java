@@ -2,6 +2,7 @@ package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.NodeCore;
 import io.kvcluster.node.membership.RingDecision;
+import io.kvcluster.proto.backup.PlannedRestore;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.ReplicationDelay;
 import io.kvcluster.ring.Ring;
@@ -10,6 +11,7 @@ import io.kvcluster.ring.change.RingChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -86,21 +88,27 @@ final class SimOperator {
     }
 
     static Ring first(SimCluster cluster, List<RingChange.NewMember> members, int copies, int read, int write) {
-        RingChange.Result made = RingChange.first(new RingChange.InitialRing(
+        Optional<PlannedRestore> plan = cluster.setup.restore().map(RestoreScript.Source::plan);
+        RingChange.InitialRing initial = new RingChange.InitialRing(
                 "sim",
-                CLUSTER_ID,
+                plan.isPresent() ? RestoreScript.CLUSTER_ID : CLUSTER_ID,
                 members,
                 copies,
                 read,
                 write,
-                SimCluster.PARTITIONS,
+                cluster.setup.partitions(),
                 delayed(cluster)
                         .setConsistency("eventual")
-                        .setConflictResolution(cluster.plan.policy().inFirstRing())
-                        .setResolver(cluster.plan.policy() == Policy.CUSTOM ? UnionResolver.NAME : "")
+                        .setConflictResolution(plan.map(PlannedRestore::getConflictResolution)
+                                .orElse(cluster.plan.policy().inFirstRing()))
+                        .setResolver(plan.map(PlannedRestore::getResolver)
+                                .orElse(cluster.plan.policy() == Policy.CUSTOM ? UnionResolver.NAME : ""))
                         .setDurability(cluster.setup.fsyncIntervalMillis() == 0 ? "Fsync" : "Periodic")
                         .setFsyncIntervalMillis(cluster.setup.fsyncIntervalMillis())
-                        .build()));
+                        .build());
+        RingChange.Result made = plan.isPresent()
+                ? RingChange.firstLoading(initial, plan.get().getPlanSha256())
+                : RingChange.first(initial);
         return switch (made) {
             case RingChange.Created(Ring first, int sets) -> first;
             case RingChange.Refused refused -> throw new IllegalStateException(refused.toString());

@@ -87,14 +87,14 @@ final class SimRuns {
                 return RecoverySimulation.run(seed, traced);
             }
         },
-        /** Watches, in each of the simulations without disasters. */
-        /** Archiving, in each of the simulations without disasters. */
+        /** Archiving and a restore, in each of the simulations without disasters. */
         BACKUP(Mark.backup()) {
             @Override
             Simulation.Result run(long seed, boolean traced) {
                 return BackupSimulation.run(seed, traced);
             }
         },
+        /** Watches, in each of the simulations without disasters. */
         FEED(Mark.feed()) {
             @Override
             Simulation.Result run(long seed, boolean traced) {
