@@ -10,8 +10,11 @@ import java.util.regex.Pattern;
 record ArchiveLayout(String clusterId) {
     private static final int TIME_DIGITS = 15;
     private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
-    private static final Pattern TIMED = Pattern.compile("[0-9]{15}(-.*)?");
-    private static final Pattern BACKUP = Pattern.compile(".*/[0-9]{15}-[0-9a-f]{16}-([^/]+)");
+
+    /** Exact, because some S3 servers list their temporary files, whose names start like those of objects. */
+    private static final Pattern TIMED = Pattern.compile("[0-9]{15}((-.+)?-[0-9a-f]{16}(\\.[0-9]+)?)?");
+
+    private static final Pattern BACKUP = Pattern.compile(".*/[0-9]{15}-([^/]+)-[0-9a-f]{16}");
 
     String descriptor() {
         return clusterId + "/cluster";
@@ -54,7 +57,7 @@ record ArchiveLayout(String clusterId) {
     }
 
     String backup(String name, long createdMillis, long random) {
-        return backupFolder() + "/" + time(createdMillis) + "-" + hex(random) + "-" + name;
+        return backupFolder() + "/" + time(createdMillis) + "-" + name + "-" + hex(random);
     }
 
     /** Empty if the object is not a backup's manifest. */

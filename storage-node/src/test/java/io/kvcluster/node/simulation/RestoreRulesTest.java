@@ -250,6 +250,18 @@ class RestoreRulesTest {
     }
 
     @Test
+    void foreignFilesAreIgnored() throws IOException {
+        PlannedRestore before = RestoreScript.plan(archive, RestoreScript.latest());
+        for (String name : List.copyOf(archive.objects().keySet())) {
+            archive.put(name + "-" + RestoreScript.CLUSTER_ID, new byte[1]);
+            archive.put(name.substring(0, name.lastIndexOf('/')) + "/README", new byte[1]);
+        }
+        archive.put("lost+found/file", new byte[1]);
+
+        assertThat(RestoreScript.plan(archive, RestoreScript.latest())).isEqualTo(before);
+    }
+
+    @Test
     void aRequestThatTheArchiveCannotServeNamesTheAlternatives() {
         assertRefused(
                 RestoreScript.latest().setCluster("other"),

@@ -67,8 +67,8 @@ final class RestoreSimulation {
         restore.script.awaitSettled();
         expected.forEach((key, record) -> assertThat(restore.records(key))
                 .as("the restored records of %s", key)
-                .extracting(KeyRecord::siblings)
-                .containsOnly(record.siblings()));
+                .map(stored -> policy.view(stored).siblings())
+                .containsOnly(policy.view(record).siblings()));
         restore.finish();
         if (policy.equals(ConflictPolicy.LAST_WRITER_WINS)) {
             if (machines == 3 && random.nextBoolean()) {

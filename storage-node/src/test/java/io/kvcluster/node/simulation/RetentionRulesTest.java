@@ -106,7 +106,7 @@ class RetentionRulesTest {
     @Test
     void aBackupLosesItsManifestOneRunBeforeItsObjects() throws IOException {
         String manifest = archive.objects().keySet().stream()
-                .filter(name -> name.endsWith("expired-1"))
+                .filter(name -> name.contains("expired-1"))
                 .findFirst()
                 .orElseThrow();
         run(DAY, today, false);
@@ -149,7 +149,7 @@ class RetentionRulesTest {
     @Test
     void nothingIsDeletedIfAManifestIsUnreadable() throws IOException {
         String manifest = archive.objects().keySet().stream()
-                .filter(name -> name.endsWith("kept"))
+                .filter(name -> name.contains("kept"))
                 .findFirst()
                 .orElseThrow();
         archive.objects().put(manifest, new byte[0]);
