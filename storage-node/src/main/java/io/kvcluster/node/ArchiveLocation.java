@@ -26,7 +26,7 @@ sealed interface ArchiveLocation {
         }
     }
 
-    /** @param group the common beginning of the variables' names */
+    /** Reads the variables whose names start with the group, such as KV_BACKUP. */
     static Optional<ArchiveLocation> read(Variables read, String group) {
         Path directory = read.path(group + "_DIR");
         Optional<S3Bucket> bucket = new S3Variables(read, group).bucket();
