@@ -32,4 +32,6 @@ public record KvBackupStatus(
 
         @JsonPropertyDescription("ID of the cluster, which names its directory in the archive.") @Nullable String clusterId,
 
-        @JsonPropertyDescription("Time after which retention may delete the backup, in RFC 3339 format.") @Nullable String expires) {}
+        @JsonPropertyDescription("Time after which retention may delete the backup, in RFC 3339 format.") @Nullable String expires) {
+    public static final KvBackupStatus EMPTY = new KvBackupStatus(null, null, null, null, null, null, null, null, null);
+}

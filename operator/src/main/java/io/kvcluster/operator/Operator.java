@@ -120,6 +120,7 @@ public final class Operator implements AutoCloseable {
                     new ClusterViews(
                             lastPasses,
                             nodes::states,
+                            backups::backups,
                             () -> role(started.getAsBoolean(), informers, leadership),
                             clock),
                     registry);

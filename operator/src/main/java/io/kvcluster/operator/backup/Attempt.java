@@ -104,12 +104,16 @@ record Attempt(Instant waitingSince, Optional<Blocked> blocked, long verifiedByt
     }
 
     private Decision problem(Request backup, ArchiveProblem problem, Instant now) {
-        if (problem.getKind() != ArchiveProblem.Kind.DAMAGED) {
-            return blockedBy(backup, problem.getMessage(), true, now);
-        }
-        String message = "verification failed: " + problem.getMessage()
-                + ". The nodes are taking new snapshots; create another KvBackup";
-        return new Decision(backup.with(BackupState.FAILED, message), this, Optional.of(problem));
+        return switch (problem.getKind()) {
+            case DAMAGED ->
+                new Decision(
+                        backup.with(BackupState.FAILED, "verification failed: " + problem.getMessage()),
+                        this,
+                        Optional.of(problem));
+            // The node rejects the request itself, so waiting cannot help.
+            case NOT_FOUND, NO_RECOVERY_POINT -> failed(backup, problem.getMessage());
+            default -> blockedBy(backup, problem.getMessage(), true, now);
+        };
     }
 
     private Decision progress(Request backup, Source.Ready source, BackupProgress progress, Instant now) {

@@ -88,11 +88,11 @@ final class FinishedBackups {
     }
 
     private static Optional<ArchivedBackup> manifest(Request backup, RetentionReport report) {
-        // The creation time is 0 if the manifest is unreadable.
+        // A name can be reused after its KvBackup was deleted.
         return report.getBackupsList().stream()
                 .filter(manifest -> manifest.getName().equals(backup.name()))
-                .filter(manifest -> manifest.getCreatedMillis() == 0
-                        || manifest.getCreatedMillis() == backup.created().toEpochMilli())
+                .filter(manifest ->
+                        manifest.getCreatedMillis() == backup.created().toEpochMilli())
                 .findFirst();
     }
 }

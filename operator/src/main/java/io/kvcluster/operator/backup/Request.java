@@ -22,8 +22,6 @@ record Request(KvBackup object) {
     static final Comparator<Request> OLDEST_FIRST =
             Comparator.comparing(Request::created).thenComparing(Request::name);
 
-    private static final KvBackupStatus NO_STATUS =
-            new KvBackupStatus(null, null, null, null, null, null, null, null, null);
     private static final List<String> UNITS = List.of("Ki", "Mi", "Gi", "Ti", "Pi", "Ei");
 
     String name() {
@@ -40,7 +38,7 @@ record Request(KvBackup object) {
     }
 
     KvBackupStatus status() {
-        return Objects.requireNonNullElse(object.getStatus(), NO_STATUS);
+        return Objects.requireNonNullElse(object.getStatus(), KvBackupStatus.EMPTY);
     }
 
     BackupState state() {

@@ -30,6 +30,9 @@ record Retention(
     /** The interval while the archive has no recovery point. */
     static final Duration INTERVAL_WITHOUT_WINDOW = Duration.ofMinutes(5);
 
+    /** The interval after a run that found damage or had to defer deletion. New snapshots need time to finish. */
+    static final Duration INTERVAL_AFTER_OBSTACLE = Duration.ofHours(6);
+
     static final Duration FIRST_BACKOFF = Duration.ofSeconds(5);
     /** A run lists the whole archive, so failed runs are not repeated often. */
     static final Duration MAX_BACKOFF = Duration.ofHours(1);
@@ -38,12 +41,23 @@ record Retention(
 
     record Failure(String message, Instant at, Duration backoff) {}
 
+    /** @param deferred why the node deleted nothing although the operator allowed it; empty if it could delete */
+    record Findings(String deferred, boolean damagedChains) {
+        static final Findings NONE = new Findings("", false);
+    }
+
     /**
      * @param annotation the current value of the annotation that requests a run
      * @param mayDelete whether a run would be allowed to delete
+     * @param previous the findings of the last runs
      */
     boolean isDue(
-            BackupStatus status, @Nullable String annotation, boolean recoverable, boolean mayDelete, Instant now) {
+            BackupStatus status,
+            @Nullable String annotation,
+            boolean recoverable,
+            boolean mayDelete,
+            Findings previous,
+            Instant now) {
         if (running) {
             return true;
         }
@@ -60,7 +74,12 @@ record Retention(
         if (last == null) {
             return recoverable;
         }
-        Duration interval = status.earliestRecoveryTime() == null && recoverable ? INTERVAL_WITHOUT_WINDOW : INTERVAL;
+        Duration interval = INTERVAL;
+        if (status.earliestRecoveryTime() == null && recoverable && !previous.damagedChains()) {
+            interval = INTERVAL_WITHOUT_WINDOW;
+        } else if (!previous.equals(Findings.NONE)) {
+            interval = INTERVAL_AFTER_OBSTACLE;
+        }
         return !now.isBefore(Instant.parse(last).plus(interval));
     }
 
@@ -77,8 +96,12 @@ record Retention(
     ApplyRetentionRequest call(Duration window) {
         return ApplyRetentionRequest.newBuilder()
                 .setWindowMillis(window.toMillis())
-                .setBackupRunning(deletionOwed || !unconfirmed.isEmpty())
+                .setBackupRunning(!allowsDeletion())
                 .build();
+    }
+
+    boolean allowsDeletion() {
+        return !deletionOwed && unconfirmed.isEmpty();
     }
 
     Retention failed(String message, Instant now) {

@@ -28,6 +28,7 @@ final class RetentionRunner {
     private final ClusterKey cluster;
     private final Effects effects;
     private Retention state = Retention.IDLE;
+    private Retention.Findings findings = Retention.Findings.NONE;
 
     RetentionRunner(ClusterKey cluster, Effects effects) {
         this.cluster = cluster;
@@ -41,11 +42,14 @@ final class RetentionRunner {
                             + why,
                     ClusterBackups.RBAC_REMEDY));
         }
+        String remedy = "correct the cause; the operator retries periodically, and when the annotation "
+                + Labels.APPLY_RETENTION + " changes";
         return state.failure()
-                .map(failure -> warning(
-                        "the last retention run did not finish: " + failure.message(),
-                        "correct the cause; the operator retries within an hour, and when the annotation "
-                                + Labels.APPLY_RETENTION + " changes"));
+                .map(failure -> "the last retention run did not finish: " + failure.message())
+                .or(() -> Optional.of(findings.deferred())
+                        .filter(why -> !why.isEmpty())
+                        .map(why -> "the last retention run deleted nothing: " + why))
+                .map(message -> warning(message, remedy));
     }
 
     private static Wait warning(String message, String remedy) {
@@ -63,7 +67,7 @@ final class RetentionRunner {
         Map<String, String> annotations = observation.cluster().getMetadata().getAnnotations();
         String annotation = annotations == null ? null : annotations.get(Labels.APPLY_RETENTION);
         boolean mayDelete = !observation.spec().paused() && !cached.mayHaveRunningBackup(cluster);
-        if (!state.isDue(status, annotation, source.isRecoverable(), mayDelete, now)) {
+        if (!state.isDue(status, annotation, source.isRecoverable(), mayDelete, findings, now)) {
             return status;
         }
         if (mayDelete && !state.running()) {
@@ -105,7 +109,10 @@ final class RetentionRunner {
                 cluster,
                 report.getDeletedObjects(),
                 report.getArchiveBytes());
-        if (report.getDamagedPartitionsCount() > 0) {
+        findings = new Retention.Findings(
+                state.allowsDeletion() ? report.getDeferred() : findings.deferred(),
+                report.getDamagedPartitionsCount() > 0);
+        if (findings.damagedChains()) {
             effects.renewSnapshots(source, report.getDamagedPartitionsList(), now);
         }
         Set<String> withoutManifest = FinishedBackups.withoutManifest(backups, source.clusterId(), report);

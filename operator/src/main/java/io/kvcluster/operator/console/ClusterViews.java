@@ -1,5 +1,7 @@
 package io.kvcluster.operator.console;
 
+import io.kvcluster.crd.KvBackup;
+import io.kvcluster.crd.KvBackupStatus;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.RingStatus;
 import io.kvcluster.operator.console.Problem.Reason;
@@ -20,6 +22,7 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -34,20 +37,27 @@ public final class ClusterViews {
     static final Duration STALE_AFTER = Duration.ofSeconds(30);
 
     static final int MOVES_SHOWN = 64;
+    static final int BACKUPS_SHOWN = 50;
 
     private final LatestReconciliations lastPasses;
     private final Function<ClusterKey, Map<String, WatchState>> states;
+    private final Function<ClusterKey, List<KvBackup>> backups;
     private final Supplier<OperatorRole> role;
     private final InstantSource clock;
 
-    /** @param states returns the live node states of a cluster, by pod UID */
+    /**
+     * @param states returns the live node states of a cluster, by pod UID
+     * @param backups returns the KvBackups of a cluster, newest first
+     */
     public ClusterViews(
             LatestReconciliations lastPasses,
             Function<ClusterKey, Map<String, WatchState>> states,
+            Function<ClusterKey, List<KvBackup>> backups,
             Supplier<OperatorRole> role,
             InstantSource clock) {
         this.lastPasses = lastPasses;
         this.states = states;
+        this.backups = backups;
         this.role = role;
         this.clock = clock;
     }
@@ -82,6 +92,7 @@ public final class ClusterViews {
         Optional<Observation> world = found.lastPass().observation();
         List<Responses.Move> moves =
                 world.flatMap(Observation::ring).map(ClusterViews::moves).orElse(List.of());
+        List<KvBackup> ownBackups = backups.apply(found.key());
         return ConsoleResponse.json(new Responses.Cluster(
                 found.seen(),
                 phase(found),
@@ -100,7 +111,14 @@ public final class ClusterViews {
                 status.map(KvClusterStatus::operation).orElse(null),
                 moves.stream().limit(MOVES_SHOWN).toList(),
                 moves.size(),
-                members(found).map(NodeViews::all).orElse(List.of())));
+                members(found).map(NodeViews::all).orElse(List.of()),
+                status.map(KvClusterStatus::backup).orElse(null),
+                status.map(KvClusterStatus::restore).orElse(null),
+                ownBackups.stream()
+                        .limit(BACKUPS_SHOWN)
+                        .map(ClusterViews::backup)
+                        .toList(),
+                ownBackups.size()));
     }
 
     ConsoleResponse nodes(Optional<ClusterKey> name) {
@@ -264,6 +282,13 @@ public final class ClusterViews {
                         names(ring.replicas(p)),
                         names(ring.target(p))))
                 .toList();
+    }
+
+    private static Responses.Backup backup(KvBackup backup) {
+        return new Responses.Backup(
+                backup.getMetadata().getName(),
+                backup.getMetadata().getCreationTimestamp(),
+                Objects.requireNonNullElse(backup.getStatus(), KvBackupStatus.EMPTY));
     }
 
     private static List<String> names(List<Member> members) {

@@ -3,8 +3,11 @@ package io.kvcluster.operator.console;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.kvcluster.crd.BackupStatus;
 import io.kvcluster.crd.Blocker;
+import io.kvcluster.crd.KvBackupStatus;
 import io.kvcluster.crd.Operation;
+import io.kvcluster.crd.RestoreStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +129,9 @@ final class Responses {
      * @param operation status.operation of the KvCluster
      * @param moves moves of the lowest-numbered partitions, at most {@link ClusterViews#MOVES_SHOWN}
      * @param movesInAll total number of moves
+     * @param recovery status.backup of the KvCluster
+     * @param restore status.restore of the KvCluster
+     * @param backups the newest KvBackups, at most {@link ClusterViews#BACKUPS_SHOWN}
      */
     @JsonInclude(Include.NON_NULL)
     record Cluster(
@@ -142,7 +148,15 @@ final class Responses {
             @Nullable Operation operation,
             List<Move> moves,
             int movesInAll,
-            List<Node> nodes) {}
+            List<Node> nodes,
+            @Nullable BackupStatus recovery,
+            @Nullable RestoreStatus restore,
+            List<Backup> backups,
+            int backupsInAll) {}
+
+    /** A KvBackup with its status, which is empty until the operator has written it. */
+    record Backup(
+            String name, String created, @JsonUnwrapped KvBackupStatus status) {}
 
     @JsonInclude(Include.NON_NULL)
     record Summary(

@@ -11,6 +11,7 @@ const SVG = 'http://www.w3.org/2000/svg';
 let chosen = clusterFromUrl(); // namespace/name
 let ring = null; // ring of the selected cluster: {key, epoch, table}
 let drawn = ''; // state of the last ring drawing, to skip unchanged redraws
+let listedBackups = ''; // state of the table of backups, to skip unchanged redraws
 let found = null; // {partition} of the key that was looked up
 let lastGood = null; // time of the last successful poll
 
@@ -171,6 +172,8 @@ function show(cluster) {
   members(cluster, colours, now);
   operation(cluster.operation, now);
   moves(cluster);
+  restore(cluster.restore);
+  recovery(cluster);
   conditions(cluster.conditions, now);
   draw(cluster, colours);
 }
@@ -213,12 +216,14 @@ function colouring(nodes) {
   return colours;
 }
 
+/** Returns a table cell. Narrow screens show its name in place of the table's header. */
+function cell(name, className, ...inside) {
+  const td = make('td', className, ...inside);
+  if (name) td.dataset.name = name;
+  return td;
+}
+
 function members(cluster, colours, now) {
-  const cell = (name, className, ...inside) => {
-    const td = make('td', className, ...inside);
-    if (name) td.dataset.name = name;
-    return td;
-  };
   const kinds = { UP: 'good', DOWN: 'bad', UNKNOWN: 'warn' };
   $('members').tBodies[0].replaceChildren(...cluster.nodes.map(node => {
     const swatch = make('span', 'swatch');
@@ -277,8 +282,59 @@ function moves(cluster) {
   $('moves').replaceChildren(...listed);
 }
 
+function restore(status) {
+  const box = $('restore');
+  box.hidden = !status;
+  if (!status) return;
+  const phase = box.querySelector('b');
+  phase.textContent = status.phase;
+  phase.className = { Completed: 'good', Failed: 'bad' }[status.phase] || 'warn';
+  box.querySelector('span').textContent = status.message || '';
+  const bar = box.querySelector('progress');
+  bar.hidden = status.percent === undefined || status.phase === 'Completed';
+  bar.value = status.percent ?? 0;
+  box.querySelector('p').textContent = [
+    status.partitions && (status.loadedPartitions ?? 0) + ' of ' + status.partitions + ' partitions',
+    status.completeUntil && 'complete until ' + status.completeUntil,
+    status.sourceClusterId && 'source cluster ' + status.sourceClusterId].filter(Boolean).join('; ');
+}
+
+/** Times stay in RFC 3339 format, so that they can be copied into a restore. */
+function describeWindow(status, recoverable) {
+  if (!recoverable) return 'The cluster has no archive now.';
+  const current = recoverable.status === 'True';
+  const range = status.earliestRecoveryTime
+    ? 'Point-in-time recovery from ' + status.earliestRecoveryTime + (current ? ' until now.' : '.')
+    : 'The earliest recovery point is not known yet.';
+  return range + (current ? '' : ' Recent writes may not be archived (' + recoverable.reason + ').')
+    + (status.nextScheduleTime ? ' Next scheduled backup: ' + status.nextScheduleTime + '.' : '');
+}
+
+function recovery(cluster) {
+  const recoverable = cluster.conditions.find(each => each.type === 'Recoverable');
+  $('recovery').hidden = !recoverable && cluster.backupsInAll === 0;
+  // Unchanged text is left in place, which keeps a selection.
+  const text = describeWindow(cluster.recovery || {}, recoverable);
+  if ($('window').textContent !== text) $('window').textContent = text;
+  const more = cluster.backupsInAll - cluster.backups.length;
+  $('backupsText').textContent = cluster.backupsInAll === 0 ? 'There are no KvBackups.' : more ? 'and ' + more + ' older ones' : '';
+  $('backups').hidden = cluster.backupsInAll === 0;
+  const state = JSON.stringify([cluster.backups, cluster.clusterId]);
+  if (state === listedBackups) return;
+  listedBackups = state;
+  const kinds = { Completed: 'good', Failed: 'bad', Damaged: 'bad' };
+  $('backups').tBodies[0].replaceChildren(...cluster.backups.map(backup => make('tr', '',
+    cell('', '', backup.name, make('small', '',
+      backup.clusterId && backup.clusterId !== cluster.clusterId ? 'of the earlier cluster ' + backup.clusterId : '')),
+    cell('', kinds[backup.state] || 'warn', (backup.state || 'Pending') + (backup.state === 'Verifying' ? ' ' + backup.percent + '%' : ''),
+      make('small', '', backup.state === 'Completed' ? '' : backup.message || '')),
+    cell('Recovery point', '', backup.time || '–'),
+    cell('Size', 'n', size(backup.bytes)),
+    cell('Expires', 'n', backup.expires || '–'))));
+}
+
 function conditions(list, now) {
-  const fine = { Available: 'True', Progressing: 'False', Degraded: 'False', Warning: 'False' };
+  const fine = { Ready: 'True', Recoverable: 'True', Restored: 'True', Available: 'True', Progressing: 'False', Degraded: 'False', Warning: 'False' };
   $('conditions').replaceChildren(...list.map(each => make('li', '',
     make('b', fine[each.type] === each.status ? 'good' : each.type === 'Available' ? 'bad' : 'warn', each.type + ' ' + each.status),
     each.reason, make('div', 'quiet', each.message + (each.since ? ' · for ' + ago(each.since, now) : '')))));

@@ -105,6 +105,26 @@ class ConsoleCheck {
     }
 
     @Test
+    void showsTheRecoveryWindowBackupsAndRestoreProgress() throws Exception {
+        console.publishObservation();
+        publishStatus();
+        visit();
+        assertThat(browser.count("#recovery[hidden], #restore[hidden]")).isEqualTo(2);
+
+        console.publishBackups();
+        soon().until(() -> browser.count("#backups tbody tr") == 3);
+        assertThat(browser.text("#window"))
+                .contains("2026-02-22T12:00:00Z", "Next scheduled backup: 2026-03-02T03:00:00Z");
+        assertThat(browser.text("#backups tbody")).contains("Pending", "<b>access</b> denied", "Completed", "1.5 MiB");
+        assertThat(browser.text("#restore")).contains("Loading", "16 of 64 partitions");
+        assertThat(browser.evaluate("document.querySelector('#restore progress').value")
+                        .asInt())
+                .isEqualTo(25);
+        browser.screenshot(SCREENSHOTS.resolve("backups.png"));
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    @Test
     void updatesWithoutAReload() {
         console.publishObservation();
         publishStatus();

@@ -2,6 +2,13 @@ package io.kvcluster.operator.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.kubernetes.api.model.Condition;
+import io.kvcluster.crd.BackupState;
+import io.kvcluster.crd.BackupStatus;
+import io.kvcluster.crd.KvBackup;
+import io.kvcluster.crd.KvBackupStatus;
+import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.crd.RestoreStatus;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.LatestReconciliations;
@@ -14,6 +21,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the console on a loopback port, backed by a mutable {@link FakeKubernetes}. */
 final class ConsoleFixture implements AutoCloseable {
@@ -24,6 +34,7 @@ final class ConsoleFixture implements AutoCloseable {
     final LatestReconciliations reconciliations = new LatestReconciliations();
     final PrometheusRegistry registry = new PrometheusRegistry();
     final FakeKubernetes world;
+    volatile List<KvBackup> backups = List.of();
     volatile boolean live = true;
     volatile boolean ready = true;
     volatile OperatorRole role = new OperatorRole.Leading(true);
@@ -46,7 +57,8 @@ final class ConsoleFixture implements AutoCloseable {
             console = Console.start(
                     new Console.Access("127.0.0.1", port, showsClusters, false),
                     new Console.Probes(() -> live, () -> ready),
-                    new ClusterViews(reconciliations, key -> world.nodes().states(key), () -> role, () -> now),
+                    new ClusterViews(
+                            reconciliations, key -> world.nodes().states(key), _ -> backups, () -> role, () -> now),
                     registry);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -68,6 +80,57 @@ final class ConsoleFixture implements AutoCloseable {
                         status, java.util.List.of(), false, new MoveProgress.Unknown()),
                 now);
         return this;
+    }
+
+    /** Adds a recovery window, a restore in progress, and backups in three states to the published status. */
+    ConsoleFixture publishBackups() {
+        ClusterKey key = new ClusterKey("ns", "demo");
+        KvClusterStatus s = reconciliations.latest().get(key).status().orElseThrow();
+        String time = FakeKubernetes.NOW.toString();
+        List<Condition> conditions = new ArrayList<>(s.conditions());
+        conditions.add(new Condition(time, "every partition is archived", 1L, "Archiving", "True", "Recoverable"));
+        RestoreStatus restore = new RestoreStatus(RestoreStatus.LOADING, "importing", "source-id", time, 64, 16, 25);
+        BackupStatus window =
+                new BackupStatus("2026-02-22T12:00:00Z", "nightly", time, time, "1", "2026-03-02T03:00:00Z");
+        reconciliations.reported(
+                key,
+                new KvClusterStatus(
+                        s.observedGeneration(),
+                        s.phase(),
+                        s.replicas(),
+                        s.readyReplicas(),
+                        s.ready(),
+                        s.quorums(),
+                        s.leader(),
+                        s.selector(),
+                        s.version(),
+                        s.ring(),
+                        s.operation(),
+                        restore,
+                        window,
+                        s.members(),
+                        conditions,
+                        s.blockedBy()),
+                now);
+        backups = List.of(
+                backup("new", null),
+                backup(
+                        "manual",
+                        new KvBackupStatus(
+                                BackupState.FAILED, "<b>access</b> denied", null, null, null, null, null, "id", time)),
+                backup(
+                        "nightly",
+                        new KvBackupStatus(
+                                BackupState.COMPLETED, "verified", time, "1.5Mi", 3L << 19, 70L, 100, "id", time)));
+        return this;
+    }
+
+    private static KvBackup backup(String name, @Nullable KvBackupStatus status) {
+        KvBackup backup = new KvBackup();
+        backup.getMetadata().setName(name);
+        backup.getMetadata().setCreationTimestamp(FakeKubernetes.NOW.toString());
+        backup.setStatus(status);
+        return backup;
     }
 
     int port() {

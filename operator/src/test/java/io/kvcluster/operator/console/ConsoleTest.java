@@ -21,6 +21,7 @@ import io.prometheus.metrics.core.metrics.Counter;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,21 @@ class ConsoleTest {
     private static final String CLUSTER_PATH = "/clusters/ns/demo";
 
     private ConsoleFixture console = new ConsoleFixture("{replicas: 3}");
+
+    @Test
+    void showsTheRecoveryWindowTheRestoreAndTheNewestBackups() {
+        console.publishObservation().publishOtherCluster("ns", "demo").publishBackups();
+        JsonNode cluster = console.json("/clusters/ns/demo");
+        assertThat(cluster.at("/recovery/earliestRecoveryTime").textValue()).isEqualTo("2026-02-22T12:00:00Z");
+        assertThat(cluster.at("/restore/percent").intValue()).isEqualTo(25);
+        assertThat(cluster.get("backups").findValuesAsText("name")).containsExactly("new", "manual", "nightly");
+        assertThat(cluster.at("/backups/2/state").textValue()).isEqualTo("Completed");
+
+        console.backups = Collections.nCopies(80, console.backups.getLast());
+        cluster = console.json("/clusters/ns/demo");
+        assertThat(cluster.get("backups")).hasSize(ClusterViews.BACKUPS_SHOWN);
+        assertThat(cluster.get("backupsInAll").intValue()).isEqualTo(80);
+    }
 
     @AfterEach
     void stop() {

@@ -1,0 +1,54 @@
+package io.kvcluster.operator.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.proto.backup.ArchiveProblem;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class BackupMetricsTest {
+    private final PrometheusRegistry registry = new PrometheusRegistry();
+    private final BackupMetrics metrics = new BackupMetrics(registry);
+    private final BackupFixture fixture = new BackupFixture();
+
+    @Test
+    void aFailureIsReportedUntilTheNextBackupCompletes() {
+        fixture.onBackup = _ -> BackupFixture.problem(ArchiveProblem.Kind.DAMAGED, "corrupt");
+        assertThat(afterBackup("first"))
+                .containsEntry("kvcluster_last_backup_failed", 1.0)
+                .containsEntry("kvcluster_backups Failed", 1.0)
+                .doesNotContainKey("kvcluster_last_backup_timestamp_seconds");
+
+        fixture.onBackup = fixture::complete;
+        assertThat(afterBackup("second"))
+                .containsEntry("kvcluster_last_backup_failed", 0.0)
+                .containsEntry("kvcluster_backups Completed", 1.0)
+                .containsEntry("kvcluster_backups Damaged", 0.0)
+                .containsEntry("kvcluster_last_backup_timestamp_seconds", (double)
+                        Instant.parse(fixture.status("second").time()).getEpochSecond());
+
+        metrics.forget(BackupFixture.KEY);
+        assertThat(values()).isEmpty();
+    }
+
+    private Map<String, Double> afterBackup(String name) {
+        fixture.create(name);
+        fixture.run(3);
+        metrics.update(BackupFixture.KEY, fixture.store.list("ns").of(BackupFixture.KEY), fixture.summary());
+        return values();
+    }
+
+    private Map<String, Double> values() {
+        Map<String, Double> values = new HashMap<>();
+        registry.scrape()
+                .forEach(metric -> ((GaugeSnapshot) metric).getDataPoints().forEach(point -> {
+                    String state = point.getLabels().get("state");
+                    values.put(metric.getMetadata().getName() + (state == null ? "" : " " + state), point.getValue());
+                }));
+        return values;
+    }
+}
