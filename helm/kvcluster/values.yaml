@@ -35,8 +35,8 @@ leaderElection: true
 watchNamespaces: []
 
 crd:
-  # -- Allow the operator to update the CRD at startup. Helm only creates the CRD. If false, apply the CRD yourself
-  # before each upgrade. See docs/guides/install.md.
+  # -- Allow the operator to create and update the CRDs at startup. Helm creates them only at the first install. If
+  # false, apply them yourself before each upgrade. See docs/guides/install.md.
   upgrade: true
 
 podTemplates:
@@ -55,7 +55,7 @@ serviceAccount:
 rbac:
   # -- Create the operator's roles and role bindings.
   create: true
-  # -- With `watchNamespaces`, also create a small ClusterRole that can update the CRD and read and patch KvClusters.
+  # -- With `watchNamespaces`, also create a small ClusterRole that can update the CRDs and read and patch KvClusters.
   # Without it, a watched namespace that contains a KvCluster cannot be deleted, because its Role is deleted first.
   # Unset means true for a new release; an upgrade keeps the previous setting, which is false for a release that
   # predates this value.

@@ -203,6 +203,30 @@ groups:
           summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} is close to its limit of 1,000 watches"
           description: "At the limit, the node rejects new watches with OVERLOADED. Watch prefixes instead of single keys, or spread the clients over more nodes."
           runbook_url: "docs/guides/troubleshooting.md#kvwatchesnearlimit"
+      - alert: KvArchiveLagging
+        expr: kvstore_archive_lag_seconds > 3 * kvstore_archive_rpo_seconds
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} is behind with archiving"
+          description: "Its newest recovery point is older than three times spec.backup.rpo, so a restore would lack recent writes. The Recoverable condition gives the cause and the remedy: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}."
+          runbook_url: "docs/guides/troubleshooting.md#kvarchivelagging"
+      - alert: KvBackupFailed
+        expr: kvcluster_last_backup_failed > 0
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: "The latest backup of cluster {{ $labels.namespace }}/{{ $labels.cluster }} failed"
+          description: "Its message gives the cause and the remedy: kubectl get kvb -n {{ $labels.namespace }} -o wide."
+          runbook_url: "docs/guides/troubleshooting.md#kvbackupfailed"
+      - alert: KvBackupDamaged
+        expr: kvcluster_backups{state="Damaged"} > 0
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: "A completed backup of cluster {{ $labels.namespace }}/{{ $labels.cluster }} can no longer be restored"
+          description: "An object in the archive is missing or has changed. The backup's message names it: kubectl get kvb -n {{ $labels.namespace }} -o wide."
+          runbook_url: "docs/guides/troubleshooting.md#kvbackupdamaged"
       - alert: KvClusterUnavailable
         expr: kvcluster_operator_available == 0 unless kvcluster_operator_stopped > 0
         for: 1m

@@ -169,7 +169,7 @@ class KvBackupTest {
                 apiVersion: kvcluster.io/v1beta1
                 kind: KvCluster
                 metadata: {name: demo, namespace: default}
-                spec: {backup: {volume: {claimName: backups}, schedule: {cron: "%s"}}}
+                spec: {backup: {s3: {bucket: backups}, schedule: {cron: "%s"}}}
                 """.formatted(cron)).create();
     }
 

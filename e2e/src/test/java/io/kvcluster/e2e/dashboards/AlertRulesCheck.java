@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks which clusters the alerts fire for, given fixed metrics. Needs Prometheus, like {@link DashboardsCheck}. */
 final class AlertRulesCheck {
@@ -79,14 +81,15 @@ final class AlertRulesCheck {
         }
     }
 
-    /** Outages that last for hours, in the simulated time of promtool, which is installed beside Prometheus. */
-    @Test
-    void theOutageAlertFollowsItsTimelines() throws IOException, InterruptedException {
+    /** Failures that last for hours, in the simulated time of promtool, which is installed beside Prometheus. */
+    @ParameterizedTest
+    @ValueSource(strings = {"cluster-down.yaml", "backup.yaml"})
+    void alertsFollowTheirTimelines(String file) throws IOException, InterruptedException {
         Process promtool = new ProcessBuilder(
                         Prometheus.binary().resolveSibling("promtool").toString(),
                         "test",
                         "rules",
-                        "src/test/resources/alerts/cluster-down.yaml")
+                        "src/test/resources/alerts/" + file)
                 .redirectErrorStream(true)
                 .start();
         String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

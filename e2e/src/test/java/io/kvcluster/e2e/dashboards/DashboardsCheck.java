@@ -39,8 +39,10 @@ final class DashboardsCheck {
     @Test
     void everyQueryReturnsData(@TempDir Path folder) throws IOException {
         Cluster cluster = Cluster.shared(target);
-        try (Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("watched"));
+        try (BackedUpCluster backedUp = new BackedUpCluster(target);
+                Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("watched"));
                 Prometheus prometheus = Prometheus.start(folder, scraped(cluster))) {
+            backedUp.awaitBackup();
             List<Observability.Query> empty = new ArrayList<>(Observability.panels());
             await("every query has data")
                     .atMost(SCRAPES)
@@ -183,7 +185,7 @@ final class DashboardsCheck {
         for (Observability.Query alert : Observability.alerts()) {
             prometheus.query(alert.text());
             alert.metrics().stream()
-                    .filter(metric -> target.operatorConsole().isPresent() || !metric.startsWith("kvcluster_operator_"))
+                    .filter(metric -> target.operatorConsole().isPresent() || !metric.startsWith("kvcluster_"))
                     .forEach(metric -> assertThat(prometheus.query("count(" + metric + ")"))
                             .as(alert + " reads " + metric)
                             .isNotEmpty());

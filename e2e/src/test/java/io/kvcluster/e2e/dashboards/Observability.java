@@ -19,7 +19,7 @@ final class Observability {
     private static final Path CHART = Path.of("../helm/kvcluster");
     private static final Path DOCUMENT = Path.of("../docs/reference/metrics.md");
     private static final Pattern METRIC =
-            Pattern.compile("\\b(?:kvstore|kvcluster_operator|process|jvm)_[a-z_]*[a-z](?=[^a-z_])");
+            Pattern.compile("\\b(?:kvstore|kvcluster|process|jvm)_[a-z_]*[a-z](?=[^a-z_])");
 
     private Observability() {}
 

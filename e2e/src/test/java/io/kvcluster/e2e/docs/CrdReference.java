@@ -11,30 +11,33 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Generates the KvCluster reference from the CRD, with one section per object in the schema. */
+/** Generates the reference of a resource from its CRD, with one section per object in the schema. */
 final class CrdReference {
-    private final Markdown page = new Markdown("KvCluster reference", "the CRD");
+    private final Markdown page;
 
-    private CrdReference() {}
+    private CrdReference(String kind) {
+        page = new Markdown(kind + " reference", "the CRD");
+    }
 
     /** @throws IllegalArgumentException if a field has no description */
-    static String generate(String crdYaml) throws IOException {
+    static String generate(String crdYaml, String seeAlso) throws IOException {
         JsonNode crd = new YAMLMapper().readTree(crdYaml).get("spec");
         JsonNode version = crd.at("/versions/0");
         JsonNode schema = version.at("/schema/openAPIV3Schema");
-        CrdReference reference = new CrdReference();
+        String kind = crd.at("/names/kind").asText();
+        CrdReference reference = new CrdReference(kind);
         Markdown page = reference.page;
-        page.paragraph(description("KvCluster", schema));
+        page.paragraph(description(kind, schema));
         page.table(
                 List.of("API version", "Kind", "Short names", "Scope"),
                 List.of(List.of(
                         code(crd.get("group").asText() + "/"
                                 + version.get("name").asText()),
-                        code(crd.at("/names/kind").asText()),
+                        code(kind),
                         codeList(crd.at("/names/shortNames")),
                         crd.get("scope").asText())));
-        page.paragraph("`kubectl explain kvcluster.spec` shows the same descriptions. "
-                + "The [status reference](status.md) explains conditions and blockers.");
+        page.paragraph("`kubectl explain " + crd.at("/names/singular").asText() + ".spec` shows the same descriptions. "
+                + seeAlso);
         reference.rules(rules(schema));
         schema.get("properties").forEachEntry(reference::section);
         return page.toString();

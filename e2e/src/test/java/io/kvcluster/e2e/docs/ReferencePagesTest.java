@@ -17,7 +17,19 @@ class ReferencePagesTest {
 
     @Test
     void kvClusterReferenceIsCurrent() throws IOException {
-        assertCurrent("kvcluster.md", CrdReference.generate(Files.readString(CRD)));
+        assertCurrent(
+                "kvcluster.md",
+                CrdReference.generate(
+                        Files.readString(CRD), "The [status reference](status.md) explains conditions and blockers."));
+    }
+
+    @Test
+    void kvBackupReferenceIsCurrent() throws IOException {
+        assertCurrent(
+                "kvbackup.md",
+                CrdReference.generate(
+                        Files.readString(CRD.resolveSibling("kvbackups.yaml")),
+                        "The [backup guide](../guides/backup.md) describes how to create and restore backups."));
     }
 
     @Test
@@ -42,7 +54,7 @@ class ReferencePagesTest {
     @Test
     void undocumentedCrdFieldIsRejected() throws IOException {
         String crd = Files.readString(CRD).replace("description: Number of partitions.", "title: None");
-        assertThatThrownBy(() -> CrdReference.generate(crd))
+        assertThatThrownBy(() -> CrdReference.generate(crd, ""))
                 .hasMessageContaining("status.ring.partitions has no description");
     }
 

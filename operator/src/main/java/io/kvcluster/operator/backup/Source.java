@@ -3,9 +3,11 @@ package io.kvcluster.operator.backup;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
+import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.LatestReconciliations;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
+import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.NodeStatefulSet;
 import io.kvcluster.ring.Ring;
@@ -22,7 +24,7 @@ sealed interface Source {
     record Unavailable(String problem) implements Source {}
 
     /**
-     * @param nodes the members that serve and archive; never empty. Pods with the current settings come first.
+     * @param nodes the members that serve and use the archive of the spec; never empty. Pods that await a restart come last.
      * @param recoverable the condition Recoverable
      */
     record Ready(String clusterId, int partitions, List<NodeTarget> nodes, Optional<Condition> recoverable)
@@ -60,6 +62,10 @@ sealed interface Source {
             return new Unavailable(cluster + " is still loading a restore; check its status.restore");
         }
         List<NodeTarget> nodes = archivers(observation, ring);
+        Optional<Wait> volume = new Archives(observation).backupVolumeProblem();
+        if (nodes.isEmpty() && volume.isPresent()) {
+            return new Unavailable(volume.get().message() + "; " + volume.get().remedy());
+        }
         if (!nodes.isEmpty()) {
             Optional<Condition> recoverable = latest.status().stream()
                     .flatMap(status -> status.conditions().stream())
@@ -73,7 +79,7 @@ sealed interface Source {
         return ring.members().stream().anyMatch(observation::isServing)
                 ? new Unavailable(
                         "no node of " + cluster
-                                + " archives yet. Its pods restart after spec.backup is set; if this persists, check its status.blockedBy and upgrade the node image")
+                                + " archives yet. Its pods restart after spec.backup changes; if this persists, check its status.blockedBy and upgrade the node image")
                 : new Unavailable("no node of " + cluster + " is serving; check its Available condition");
     }
 
@@ -84,6 +90,7 @@ sealed interface Source {
                 .filter(member ->
                         observation.report(member).flatMap(NodeReport::archive).isPresent())
                 .flatMap(member -> observation.pod(member.getName()).stream())
+                .filter(pod -> new Archives(observation).areCurrentIn(pod.pod().getMetadata()))
                 .sorted(Comparator.comparing((PodView pod) -> !current.equals(pod.podHash()))
                         .thenComparing(PodView::name))
                 .flatMap(pod -> pod.target().stream())

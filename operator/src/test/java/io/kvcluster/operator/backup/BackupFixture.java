@@ -3,6 +3,7 @@ package io.kvcluster.operator.backup;
 import com.google.protobuf.Message;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.kvcluster.crd.BackupStatus;
 import io.kvcluster.crd.KvBackup;
 import io.kvcluster.crd.KvBackupSpec;
@@ -10,6 +11,7 @@ import io.kvcluster.crd.KvBackupStatus;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.operator.nodeadmin.CallResult;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
+import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.LatestReconciliations.Reconciliation;
 import io.kvcluster.operator.resources.ClusterKey;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs {@link ClusterBackups} in virtual time for the three-node cluster ns/demo, with scripted nodes. */
 final class BackupFixture {
     static final ClusterKey KEY = new ClusterKey("ns", "demo");
-    static final String SPEC = "{backup: {volume: {claimName: backups}}}";
+    static final String SPEC = "{backup: {s3: {bucket: backups}}}";
     static final Instant EARLIEST = Instant.parse("2026-02-01T00:00:00Z");
 
     record Call<T>(String pod, T request) {}
@@ -69,15 +71,19 @@ final class BackupFixture {
 
     BackupFixture(String spec) {
         world = FakeKubernetes.settled(spec);
-        archiveOnAllNodes();
+        Map<String, String> hashes = new Archives(world.observe()).mounted().hashes();
+        for (String name : world.expectedPods()) {
+            world.pod(
+                    name,
+                    pod -> new PodBuilder(pod)
+                            .editMetadata()
+                            .addToAnnotations(hashes)
+                            .endMetadata()
+                            .build());
+            world.edit(name, node -> node.archive = Optional.of(ArchiveStatus.getDefaultInstance()));
+        }
         world.nodes().onBackupCall(this::respond);
         restartOperator();
-    }
-
-    void archiveOnAllNodes() {
-        world.expectedPods()
-                .forEach(
-                        pod -> world.edit(pod, node -> node.archive = Optional.of(ArchiveStatus.getDefaultInstance())));
     }
 
     /** Discards everything except the statuses. */

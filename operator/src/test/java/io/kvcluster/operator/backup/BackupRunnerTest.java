@@ -132,6 +132,15 @@ class BackupRunnerTest {
     }
 
     @Test
+    void usesNoPodThatStillHasThePreviousArchive() {
+        fixture.world.withSpec("{backup: {s3: {bucket: other}}}");
+        fixture.create("b");
+
+        assertPending("Its pods restart after spec.backup changes");
+        assertThat(calledPods()).isEmpty();
+    }
+
+    @Test
     void namesEachObstacleInTheCluster() {
         fixture.create("b");
         fixture.observed = false;
@@ -139,9 +148,11 @@ class BackupRunnerTest {
         fixture.observed = true;
         fixture.world.withSpec("{}");
         assertPending("set its spec.backup");
-        fixture.world.withSpec("{stopped: true, backup: {volume: {claimName: backups}}}");
+        fixture.world.withSpec("{stopped: true, backup: {s3: {bucket: backups}}}");
         assertPending("set its spec.stopped to false");
-        fixture.world.withSpec(BackupFixture.SPEC).serveAll();
+        fixture.world.withSpec("{backup: {volume: {claimName: absent}}}").serveAll();
+        assertPending("PVC absent of spec.backup does not exist");
+        fixture.world.withSpec(BackupFixture.SPEC);
         assertPending("no node of KvCluster demo archives yet");
         fixture.world.dead("demo-0").dead("demo-1").dead("demo-2");
         assertPending("no node of KvCluster demo is serving");

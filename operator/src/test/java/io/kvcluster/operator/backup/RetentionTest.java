@@ -147,7 +147,7 @@ class RetentionTest {
 
     @Test
     void deletesNothingWhileTheClusterIsPaused() {
-        fixture.world.withSpec("{paused: true, backup: {volume: {claimName: backups}}}");
+        fixture.world.withSpec("{paused: true, backup: {s3: {bucket: backups}}}");
         fixture.run(10);
 
         assertThat(calls()).containsExactly(true);

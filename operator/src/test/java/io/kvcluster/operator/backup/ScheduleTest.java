@@ -22,7 +22,7 @@ class ScheduleTest {
     private final BackupFixture fixture = new BackupFixture(spec("0 3 * * *", "Europe/Berlin"));
 
     private static String spec(String cron, String zone) {
-        return "{backup: {volume: {claimName: backups}, schedule: {cron: '%s', timeZone: '%s', keepFor: 240h}}}"
+        return "{backup: {s3: {bucket: backups}, schedule: {cron: '%s', timeZone: '%s', keepFor: 240h}}}"
                 .formatted(cron, zone);
     }
 
