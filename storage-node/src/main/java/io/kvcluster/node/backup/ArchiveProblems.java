@@ -22,12 +22,4 @@ final class ArchiveProblems {
         };
         return of(kind, Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
     }
-
-    /** @param damageRemedy appended if an object is missing or corrupt */
-    static ArchiveProblem of(IOException failure, String damageRemedy) {
-        ArchiveProblem problem = of(failure);
-        return problem.getKind() == ArchiveProblem.Kind.DAMAGED
-                ? of(problem.getKind(), problem.getMessage() + "; " + damageRemedy)
-                : problem;
-    }
 }

@@ -5,16 +5,9 @@ import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.Hlc;
-import io.kvcluster.proto.backup.ArchiveStatus;
-import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,10 +22,7 @@ import org.slf4j.LoggerFactory;
 /** Archives the partitions of which this node is the first live replica. Confined to the loop of its feeds. */
 public final class Archiver {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
-    /** The memory that a queued chunk takes besides its records. */
-    private static final int CHUNK_OVERHEAD_BYTES = 1 << 10;
 
-    private static final int SEALS_PER_RPO = 3;
     private static final long NO_HOLD = Long.MAX_VALUE;
 
     /**
@@ -42,38 +32,10 @@ public final class Archiver {
      */
     public record Target(Archive archive, String namespace, BackupSettings settings, BackupEvents events) {}
 
-    /**
-     * The state of archiving on this node.
-     *
-     * @param lag the age of the oldest among the partitions' newest uploaded recovery points
-     * @param status empty while the node has no ring, or the ring is loading
-     */
-    public record Report(Duration lag, long bufferedBytes, Optional<ArchiveStatus> status) {}
-
     /** Delays the collection of tombstones. */
     public interface Holds {
         /** Keeps the partition's watermark at or below the HLC timestamp. Thread-safe. */
         void hold(int partition, long hlc);
-    }
-
-    /** One partition for which this node is responsible. */
-    private static final class Assignment {
-        /** False until the archive was searched for a chain to continue. */
-        boolean searched;
-
-        @Nullable Chain chain;
-
-        long uploadedFloor;
-
-        /** When the newest uploaded round began; 0 if none is known. */
-        long uploadedBeginMillis;
-
-        long damagedBeforeMillis;
-        final long assignedMillis;
-
-        Assignment(long assignedMillis) {
-            this.assignedMillis = assignedMillis;
-        }
     }
 
     private final ArchiverContext context;
@@ -81,6 +43,7 @@ public final class Archiver {
     private final Loop loop;
     private final int partitions;
     private final Map<Integer, Assignment> assignments = new TreeMap<>();
+    private final LogSealer sealer;
     private @Nullable SnapshotWriter snapshot;
 
     /** The partition of the running or the latest snapshot. */
@@ -88,14 +51,10 @@ public final class Archiver {
 
     private boolean descriptorChecked;
     private boolean searching;
-    private long sealedNanos;
-    private long unsealedBytes;
+
     private boolean stopped;
 
-    /** The ring's defaults when the unsealed rounds ran. */
-    private @Nullable Defaults defaults;
-
-    private volatile Report report = new Report(Duration.ZERO, 0, Optional.empty());
+    private volatile ArchiveReport report = ArchiveReport.NOT_STARTED;
 
     Archiver(Target target, BackupServices services, Holds holds) {
         this.loop = services.loop();
@@ -111,11 +70,11 @@ public final class Archiver {
                 services.environment().newRandom("archive"));
         this.holds = holds;
         this.partitions = services.partitions();
-        this.sealedNanos = node.clock().nanos();
+        this.sealer = new LogSealer(context, assignments.values(), this::resume);
     }
 
     /** Thread-safe. */
-    public Report report() {
+    public ArchiveReport report() {
         return report;
     }
 
@@ -126,7 +85,7 @@ public final class Archiver {
      */
     public void flush(Runnable done) {
         loop.post(() -> {
-            Optional.ofNullable(context.node().rings().get()).ifPresent(this::seal);
+            Optional.ofNullable(context.node().rings().get()).ifPresent(sealer::seal);
             context.queue().add(_ -> done);
         });
     }
@@ -176,11 +135,8 @@ public final class Archiver {
                 .forEach(responsible::set);
         boolean anyChainEnds = assignments.entrySet().stream()
                 .anyMatch(each -> endsChain(each.getValue(), responsible.get(each.getKey())));
-        if (anyChainEnds
-                || !ring.defaults().equals(defaults)
-                || context.node().clock().nanos() - sealedNanos
-                        >= context.settings().rpo().toNanos() / SEALS_PER_RPO) {
-            seal(ring);
+        if (anyChainEnds || sealer.isDue(ring)) {
+            sealer.seal(ring);
         }
         IntStream.range(0, partitions).forEach(partition -> updateAssignment(partition, responsible.get(partition)));
         checkDescriptor(ring);
@@ -188,7 +144,7 @@ public final class Archiver {
         startSnapshot(ring);
         resume();
         chains().forEach(chain -> chain.startRound(ring));
-        publishReport();
+        report = ArchiveReport.of(context, assignments);
     }
 
     /** <b>Must</b>: an object is never uploaded much later than its name says, because retention may have deleted its parent. */
@@ -205,7 +161,6 @@ public final class Archiver {
         context.queue().clear();
         descriptorChecked = false;
         searching = false;
-        unsealedBytes = 0;
     }
 
     private void checkDescriptor(Ring ring) {
@@ -218,26 +173,6 @@ public final class Archiver {
                 return () -> {};
             });
         }
-    }
-
-    private void publishReport() {
-        ArchiveStatus.Builder status = ArchiveStatus.newBuilder();
-        long now = context.millis();
-        long oldest = now;
-        for (Map.Entry<Integer, Assignment> each : assignments.entrySet()) {
-            long uploaded = each.getValue().uploadedBeginMillis;
-            oldest = Math.min(oldest, uploaded == 0 ? each.getValue().assignedMillis : uploaded);
-            if (now - uploaded <= context.settings().rpo().toMillis()) {
-                status.addCurrent(each.getKey());
-            } else if (uploaded == 0 || each.getValue().chain == null) {
-                status.addSnapshotPending(each.getKey());
-            } else {
-                status.addBehind(each.getKey());
-            }
-        }
-        context.queue().failure().map(ArchiveProblems::of).ifPresent(status::setProblem);
-        report = new Report(
-                Duration.ofMillis(now - oldest), context.queue().bufferedBytes(), Optional.of(status.build()));
     }
 
     private List<Chain> chains() {
@@ -318,7 +253,7 @@ public final class Archiver {
                     Assignment assignment = Objects.requireNonNull(wanted.get(partition));
                     assignment.uploadedFloor = head.position().floor();
                     assignment.uploadedBeginMillis = head.lastBeginMillis();
-                    assignment.chain = new Chain(context, head, this::sealIfLarge);
+                    assignment.chain = new Chain(context, head, sealer::onBuffered);
                 });
             };
         });
@@ -360,7 +295,7 @@ public final class Archiver {
                 assignment.chain = new Chain(
                         context,
                         new Chain.Head("", name, manifest, 0, position, manifest.endMillis(), 0),
-                        Archiver.this::sealIfLarge);
+                        sealer::onBuffered);
             } else {
                 assignment.chain.useSnapshot(name, manifest);
             }
@@ -371,63 +306,5 @@ public final class Archiver {
         public void onSnapshotFailed() {
             snapshot = null;
         }
-    }
-
-    // --- log objects
-
-    private void sealIfLarge(long addedBytes) {
-        unsealedBytes += addedBytes;
-        Ring ring = context.node().rings().get();
-        if (ring != null && unsealedBytes >= context.settings().objectBytes()) {
-            seal(ring);
-        }
-    }
-
-    private void seal(Ring ring) {
-        Defaults during = Objects.requireNonNullElse(defaults, ring.defaults());
-        defaults = ring.defaults();
-        sealedNanos = context.node().clock().nanos();
-        unsealedBytes = 0;
-        String name = new ArchiveLayout(ring.clusterId())
-                .log(
-                        context.millis(),
-                        context.node().storeId(),
-                        context.random().nextLong());
-        Map<Assignment, Chain.Sealed> sealed = new LinkedHashMap<>();
-        for (Assignment assignment : assignments.values()) {
-            if (assignment.chain != null) {
-                assignment.chain.seal(name).ifPresent(chunk -> sealed.put(assignment, chunk));
-            }
-        }
-        if (sealed.isEmpty()) {
-            return;
-        }
-        context.queue().reserve((long) CHUNK_OVERHEAD_BYTES * sealed.size());
-        context.queue().add(archive -> {
-            archive.put(name, encode(sealed.values(), during));
-            return () -> {
-                sealed.forEach((assignment, chunk) -> {
-                    assignment.uploadedFloor = chunk.floor();
-                    assignment.uploadedBeginMillis = Math.max(assignment.uploadedBeginMillis, chunk.lastBeginMillis());
-                    context.queue()
-                            .release(CHUNK_OVERHEAD_BYTES + chunk.records().bytes());
-                });
-                resume();
-            };
-        });
-    }
-
-    private byte[] encode(Collection<Chain.Sealed> sealed, Defaults policy) throws IOException {
-        ObjectFormat.Writer object = new ObjectFormat.Writer();
-        List<Chunk> chunks = new ArrayList<>();
-        for (Chain.Sealed chunk : sealed) {
-            chunks.add(chunk.header().apply(object.add(chunk.records())));
-        }
-        return object.finish(new Chunk.Header(
-                partitions,
-                context.settings().rpo().toMillis(),
-                policy.getConflictResolution(),
-                policy.getResolver(),
-                chunks));
     }
 }

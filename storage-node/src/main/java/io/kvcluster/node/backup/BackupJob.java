@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * was found in them. A successful upload does not prove that a restore works.
  */
 final class BackupJob implements PlanWalk.Visitor {
-    private static final String DAMAGE_REMEDY =
-            "the nodes take new snapshots, so create another backup later, and find out why the archive changed";
 
     private interface Step {
         void run() throws IOException;
@@ -80,7 +78,7 @@ final class BackupJob implements PlanWalk.Visitor {
             try {
                 step.run();
             } catch (IOException failure) {
-                fail(ArchiveProblems.of(failure, DAMAGE_REMEDY));
+                fail(ArchiveProblems.of(failure));
             }
         });
         if (!started) {
@@ -126,8 +124,7 @@ final class BackupJob implements PlanWalk.Visitor {
         Optional<String> missing = live.firstMissing();
         if (missing.isPresent()) {
             fail(ArchiveProblems.of(
-                    ArchiveProblem.Kind.DAMAGED,
-                    "the archive lacks the current value of key " + missing.get() + "; " + DAMAGE_REMEDY));
+                    ArchiveProblem.Kind.DAMAGED, "the archive lacks the current value of key " + missing.get()));
             return;
         }
         BackupManifest manifest = new BackupManifest(request.getExpiresMillis(), plan, records, live.size(), objects);
@@ -164,6 +161,7 @@ final class BackupJob implements PlanWalk.Visitor {
     private void fail(ArchiveProblem problem) {
         ArchiveProblem.Builder reported = problem.toBuilder();
         if (problem.getKind() == ArchiveProblem.Kind.DAMAGED) {
+
             IntStream.range(0, ring.partitions()).forEach(reported::addPartitions);
         }
         done.accept(CompleteBackupResponse.newBuilder().setProblem(reported).build());

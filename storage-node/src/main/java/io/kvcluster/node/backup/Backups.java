@@ -110,8 +110,7 @@ public final class Backups {
                     .setPlanned(new RestorePlanner(archive, request).plan(services.millis()))
                     .build();
         } catch (IOException failure) {
-            return planProblem(
-                    ArchiveProblems.of(failure, "put an intact copy in its place, or restore another backup or time"));
+            return planProblem(ArchiveProblems.of(failure));
         }
     }
 

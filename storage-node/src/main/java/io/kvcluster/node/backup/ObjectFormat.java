@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
-import io.kvcluster.node.coordinator.RecordImporter;
 import io.kvcluster.node.seams.Archive;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,7 +13,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
-import java.util.function.Consumer;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -44,12 +42,7 @@ final class ObjectFormat {
 
         Section add(RecordBuffer records) throws IOException {
             byte[] deflated = records.deflate();
-            Section section = new Section(
-                    body.size(),
-                    deflated.length,
-                    deflated.length == 0
-                            ? ""
-                            : Hashing.sha256().hashBytes(deflated).toString());
+            Section section = new Section(body.size(), deflated.length, sha256(deflated));
             body.writeBytes(deflated);
             return section;
         }
@@ -74,18 +67,18 @@ final class ObjectFormat {
      * @param start the bytes that were read with the header
      */
     record Opened<T>(Archive archive, String name, T header, int bodyOffset, ByteBuffer start) {
-        /** Verifies the whole section, and then passes its first {@code limit} records to the consumer. */
-        void read(Section section, int limit, Consumer<RecordImporter.Item> consumer) throws IOException {
-            if (section.length() > 0) {
-                long from = bodyOffset + section.offset();
-                byte[] deflated = from + section.length() <= start.limit()
-                        ? Arrays.copyOfRange(start.array(), (int) from, (int) from + section.length())
-                        : get(archive, name, from, section.length());
-                if (!Hashing.sha256().hashBytes(deflated).toString().equals(section.sha256())) {
-                    throw new DamagedArchiveException(name, "has records with a wrong checksum");
-                }
-                RecordBuffer.inflate(name, deflated, limit, consumer);
+        /** Verifies the whole section, and returns a reader of its first {@code limit} records. */
+        SectionReader section(Section section, int limit) throws IOException {
+            long from = bodyOffset + section.offset();
+            byte[] deflated = section.length() == 0
+                    ? new byte[0]
+                    : from + section.length() <= start.limit()
+                            ? Arrays.copyOfRange(start.array(), (int) from, (int) from + section.length())
+                            : get(archive, name, from, section.length());
+            if (!sha256(deflated).equals(section.sha256())) {
+                throw new DamagedArchiveException(name, "has records with a wrong checksum");
             }
+            return new SectionReader(name, deflated, limit);
         }
     }
 
@@ -129,6 +122,11 @@ final class ObjectFormat {
             throw new DamagedArchiveException(name, "has no valid header");
         }
         return PREFIX_BYTES + length + CHECKSUM_BYTES;
+    }
+
+    /** Empty for an empty section, which keeps the headers of an idle cluster small. */
+    private static String sha256(byte[] section) {
+        return section.length == 0 ? "" : Hashing.sha256().hashBytes(section).toString();
     }
 
     private static byte[] checksum(byte[] bytes, int length) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Imports some partitions of a plan. A worker reads the next batch while the current one is imported. Confined to one loop. */
 final class PartitionLoader {
     private static final long BATCH_BYTES = 4 << 20;
-    private static final int BATCH_STEPS = 200;
+    private static final int BATCH_STEPS = 1_000;
     private static final int RECORD_OVERHEAD_BYTES = 300;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** A shorter delay is normal while members start or the ring changes. */
@@ -129,9 +129,7 @@ final class PartitionLoader {
             });
         } catch (IOException failure) {
             services.loop().post(() -> {
-                readProblem = ArchiveProblems.of(
-                        failure,
-                        "put an intact copy in its place, or delete this cluster and its volumes and restore another backup or time");
+                readProblem = ArchiveProblems.of(failure);
                 services.loop().schedule(RETRY_NANOS, () -> read(batch));
             });
         }

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Visits the objects of a plan: the log objects, newest first, and then the snapshots. Its memory does not depend on the number of objects.
@@ -18,7 +19,7 @@ public final class PlanWalk {
     /** Reading this much with the header saves requests for the sections of small objects. */
     private static final int READ_AHEAD_BYTES = 1 << 20;
 
-    /** Receives the contents. After a failed step, it may receive that step's contents again. */
+    /** Receives the contents. */
     public interface Visitor {
         default void onObject(String name, long bytes) {}
 
@@ -33,6 +34,11 @@ public final class PlanWalk {
     /** A chunk to read: its first {@code records} records, and then its ancestors up to but excluding {@code stop}. */
     private record Pending(int partition, int records, String stop) {}
 
+    /** A verified section whose records are not all decoded yet. */
+    private record Unread(
+            int partition, int bytes, @Nullable SectionReader records) {}
+
+    private final ArrayDeque<Unread> unread = new ArrayDeque<>();
     private final Archive archive;
     private final boolean withRecords;
     private final ArrayDeque<RestorePlan.Part> unstarted;
@@ -69,12 +75,18 @@ public final class PlanWalk {
     }
 
     /**
-     * Reads the next object. Blocks. A failed step can be repeated.
+     * Reads the next object, or decodes its next records. Blocks. A failed step can be repeated.
      *
      * @throws DamagedArchiveException if the object is missing or corrupt
      */
     void step(Visitor visitor) throws IOException {
-        if (!unstarted.isEmpty()) {
+        if (!unread.isEmpty()) {
+            Unread section = unread.getFirst();
+            if (section.records() == null || !section.records().read(visitor::onRecord)) {
+                visitor.onSection(section.partition(), section.bytes());
+                unread.removeFirst();
+            }
+        } else if (!unstarted.isEmpty()) {
             RestorePlan.Part part = unstarted.getFirst();
             String stop = ObjectFormat.open(archive, part.snapshot(), Snapshot.class)
                     .header()
@@ -98,13 +110,15 @@ public final class PlanWalk {
 
     private void readLog(String name, List<Pending> wanted, Visitor visitor) throws IOException {
         ObjectFormat.Opened<Chunk.Header> object = open(name, Chunk.Header.class);
+        List<Unread> sections = new ArrayList<>();
         for (Pending pending : wanted) {
             Chunk chunk = object.header().chunk(name, pending.partition());
             if (chunk.parent().isEmpty() && !pending.stop().isEmpty()) {
                 throw new DamagedArchiveException(name, "starts a chain that lacks " + pending.stop());
             }
-            read(object, pending.partition(), chunk.data(), pending.records(), visitor);
+            sections.add(read(object, pending.partition(), chunk.data(), pending.records()));
         }
+        unread.addAll(sections);
         visitor.onObject(name, object.bodyOffset() + object.header().bodyBytes());
         logs.remove(name);
         for (Pending pending : wanted) {
@@ -118,12 +132,11 @@ public final class PlanWalk {
         ObjectFormat.Opened<Snapshot> manifest = ObjectFormat.open(archive, plan.snapshot(), Snapshot.class);
         if (nextPart < manifest.header().parts()) {
             ObjectFormat.Opened<Section> part = open(ArchiveLayout.part(plan.snapshot(), nextPart), Section.class);
-            read(part, plan.point().partition(), part.header(), Integer.MAX_VALUE, visitor);
+            unread.add(read(part, plan.point().partition(), part.header(), Integer.MAX_VALUE));
             visitor.onObject(
                     part.name(), (long) part.bodyOffset() + part.header().length());
             nextPart++;
-        }
-        if (nextPart == manifest.header().parts()) {
+        } else {
             visitor.onObject(plan.snapshot(), manifest.bodyOffset());
             visitor.onPartitionEnd(plan.point().partition());
             snapshots.removeFirst();
@@ -137,11 +150,7 @@ public final class PlanWalk {
                 : ObjectFormat.open(archive, name, type);
     }
 
-    private void read(ObjectFormat.Opened<?> object, int partition, Section section, int limit, Visitor visitor)
-            throws IOException {
-        if (withRecords) {
-            object.read(section, limit, visitor::onRecord);
-        }
-        visitor.onSection(partition, section.length());
+    private Unread read(ObjectFormat.Opened<?> object, int partition, Section section, int limit) throws IOException {
+        return new Unread(partition, section.length(), withRecords ? object.section(section, limit) : null);
     }
 }

@@ -1,26 +1,16 @@
 package io.kvcluster.node.backup;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.coordinator.RecordImporter;
-import io.kvcluster.node.peer.MalformedMessageException;
-import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.PushbackInputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
-import java.util.zip.InflaterInputStream;
 
 /** A sequence of keys with their records, as a {@link Section} stores it before compression. */
 final class RecordBuffer {
@@ -62,25 +52,5 @@ final class RecordBuffer {
             }
         }
         return deflated.toByteArray();
-    }
-
-    /** Passes at most {@code limit} records to the consumer. The caller must have verified the checksum. */
-    static void inflate(String object, byte[] deflated, int limit, Consumer<RecordImporter.Item> consumer)
-            throws IOException {
-        if (deflated.length == 0) {
-            return;
-        }
-        try (PushbackInputStream source = new PushbackInputStream(
-                new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(deflated))))) {
-            DataInputStream in = new DataInputStream(source);
-            for (int count = 0, next; count < limit && (next = source.read()) >= 0; count++) {
-                source.unread(next);
-                Key key = PeerValueDecoder.key(UnsafeByteOperations.unsafeWrap(in.readNBytes(in.readInt())));
-                byte[] encoded = in.readNBytes(in.readInt());
-                consumer.accept(new RecordImporter.Item(key, PeerValueDecoder.record(encoded), encoded));
-            }
-        } catch (MalformedMessageException malformed) {
-            throw new DamagedArchiveException(object, "has an invalid record: " + malformed.getMessage());
-        }
     }
 }

@@ -4,7 +4,7 @@
  *
  * <ul>
  *   <li>Archiving: {@code Archiver} decides which partitions this node archives. For each, a {@code SnapshotWriter}
- *       starts a {@code Chain}, or {@code ChainHeads} finds one to continue. {@code ArchiveQueue} uploads the objects in
+ *       starts a {@code Chain}, or {@code ChainHeads} finds one to continue. {@code LogSealer} builds the log objects. {@code ArchiveQueue} uploads the objects in
  *       order, and pauses the feeds if it falls behind.
  *   <li>Format: {@code ArchiveLayout}, {@code ObjectFormat}, {@code Chunk}, {@code Snapshot} and
  *       {@code BackupManifest}. {@code ClusterArchive} lists and opens the objects.

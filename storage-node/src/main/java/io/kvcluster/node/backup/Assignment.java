@@ -1,0 +1,25 @@
+package io.kvcluster.node.backup;
+
+import org.jspecify.annotations.Nullable;
+
+/** The state of one partition that this node archives. */
+final class Assignment {
+    final long assignedMillis;
+
+    /** False until the archive was searched for a chain to continue. */
+    boolean searched;
+
+    @Nullable Chain chain;
+
+    long uploadedFloor;
+
+    /** When the newest uploaded round began; 0 if none is known. */
+    long uploadedBeginMillis;
+
+    /** Objects that were written earlier may be damaged. */
+    long damagedBeforeMillis;
+
+    Assignment(long assignedMillis) {
+        this.assignedMillis = assignedMillis;
+    }
+}
