@@ -1,6 +1,7 @@
 package io.kvcluster.operator.observation;
 
 import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,21 +63,10 @@ public final class ApiServerLookup implements KubernetesLookup {
     /** Only the newest event counts, so a later successful pod creation clears the failure. */
     @Override
     public Optional<String> podCreationError(StatefulSet set) {
-        try {
-            return client
-                    .v1()
-                    .events()
-                    .inNamespace(set.getMetadata().getNamespace())
-                    .withField("involvedObject.uid", set.getMetadata().getUid())
-                    .list()
-                    .getItems()
-                    .stream()
-                    .max(Comparator.comparing(ApiServerLookup::time).thenComparing(ApiServerLookup::isFailedCreate))
-                    .filter(ApiServerLookup::isFailedCreate)
-                    .map(Event::getMessage);
-        } catch (KubernetesClientException _) {
-            return Optional.empty();
-        }
+        return events(set).stream()
+                .max(Comparator.comparing(ApiServerLookup::time).thenComparing(ApiServerLookup::isFailedCreate))
+                .filter(ApiServerLookup::isFailedCreate)
+                .map(Event::getMessage);
     }
 
     @Override
@@ -94,15 +85,21 @@ public final class ApiServerLookup implements KubernetesLookup {
 
     /** The operator may not read StorageClasses, so an event is the only sign of their binding mode. */
     private boolean waitsForPod(PersistentVolumeClaim claim) {
-        return client
-                .v1()
-                .events()
-                .inNamespace(claim.getMetadata().getNamespace())
-                .withField("involvedObject.uid", claim.getMetadata().getUid())
-                .list()
-                .getItems()
-                .stream()
-                .anyMatch(event -> "WaitForFirstConsumer".equals(event.getReason()));
+        return events(claim).stream().anyMatch(event -> "WaitForFirstConsumer".equals(event.getReason()));
+    }
+
+    /** Returns no events if they cannot be read. */
+    private List<Event> events(HasMetadata object) {
+        try {
+            return client.v1()
+                    .events()
+                    .inNamespace(object.getMetadata().getNamespace())
+                    .withField("involvedObject.uid", object.getMetadata().getUid())
+                    .list()
+                    .getItems();
+        } catch (KubernetesClientException _) {
+            return List.of();
+        }
     }
 
     private static boolean isFailedCreate(Event event) {

@@ -91,6 +91,7 @@ public record Archives(Observation observation) {
     private boolean isNewCluster() {
         return observation.record() instanceof RingRecord.None
                 && observation.claims().stream()
+                        .filter(claim -> claim.getMetadata().getDeletionTimestamp() == null)
                         .noneMatch(claim -> claim.getMetadata().getLabels().containsKey(Labels.CLUSTER_ID))
                 && observation.pods().values().stream()
                         .flatMap(pod -> pod.report().stream())

@@ -11,8 +11,10 @@ import io.kvcluster.operator.observation.ArchiveClaim;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.PodSettings;
+import io.kvcluster.operator.restore.StoredPlan;
 import io.kvcluster.proto.backup.ArchiveProblem;
 import io.kvcluster.proto.backup.PlanRestoreRequest;
+import io.kvcluster.proto.backup.PlannedRestore;
 import io.kvcluster.ring.Ring;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The restore of a new cluster. {@link ClusterSimulator} checks that clients are admitted only to complete data. */
@@ -171,6 +174,7 @@ class RestoreTest {
     }
 
     @Test
+    @Tag("lengthy")
     void theOperatorCanCrashAfterAnyWrite() {
         int writes =
                 finish(ClusterSimulator.justApplied(spec(S3, ""))).executedSteps.size();
@@ -284,6 +288,19 @@ class RestoreTest {
     }
 
     @Test
+    void aLoadingRingUsesNoOtherPlan() {
+        ClusterSimulator cluster = loading(spec(S3, ""));
+        StoredPlan plan = StoredPlan.of(cluster.world.observe()).orElseThrow();
+        PlannedRestore other = plan.planned().toBuilder()
+                .setPlan("other")
+                .setPlanSha256(SimulatedImport.sha256("other"))
+                .build();
+        cluster.world.put(new StoredPlan(other, plan.point(), plan.inputs(), plan.clusterId())
+                .toConfigMap(cluster.world.observe()));
+        assertThat(cluster.run().waits()).containsExactly("RestorePlanLost ConfigMap/demo-restore");
+    }
+
+    @Test
     void anExistingClusterIsLeftAlone() {
         ClusterSimulator cluster = ClusterSimulator.settled("{partitions: 32}").run();
         cluster.executedSteps.clear();
@@ -298,6 +315,24 @@ class RestoreTest {
         assertThat(restore(cluster.reconcileTimes(1)).phase()).isEqualTo("Skipped");
         assertSkipped(cluster.run());
         assertThat(cluster.imports.plans).isEmpty();
+    }
+
+    @Test
+    void volumesThatAreBeingDeletedDelayARestoreWithoutSkippingIt() {
+        ClusterSimulator cluster = ClusterSimulator.justApplied(spec(S3, ""));
+        cluster.world
+                .retainedClaim("demo-0", "")
+                .claim(
+                        "demo-0",
+                        claim -> claim.edit()
+                                .editMetadata()
+                                .withDeletionTimestamp(FakeKubernetes.NOW.toString())
+                                .endMetadata()
+                                .build());
+        assertThat(restore(cluster.run()).phase()).isEqualTo("Planning");
+        assertThat(cluster.imports.plans).isEmpty();
+        cluster.world.claimGone("demo-0");
+        finish(cluster.kill("demo-0"));
     }
 
     @Test
