@@ -56,13 +56,11 @@ public final class Import {
     }
 
     /**
-     * Returns whether the ring may clear {@code loading}. <b>Must</b>: every member still has its store and no partition
-     * is moving. A store that was lost after the import may have held the only replica.
+     * Returns whether the ring may clear {@code loading}. <b>Must</b>: every member still has its store, because one
+     * that was lost after the import may have held the only replica.
      */
     public boolean isComplete() {
-        return loadedPartitions() == partitions
-                && ring.moving().isEmpty()
-                && absentMembers().isEmpty();
+        return loadedPartitions() == partitions && absentMembers().isEmpty();
     }
 
     /** Returns the names of the members that are not serving. */

@@ -197,6 +197,16 @@ class RestoreTest {
     }
 
     @Test
+    void theClusterCanBeScaledDuringLoading() {
+        assertThat(finish(loading(spec(S3, "")).applySpec(spec(S3, "replicas: 5")))
+                        .members())
+                .hasSize(5);
+        assertThat(finish(loading(spec(S3, "replicas: 5")).applySpec(spec(S3, "")))
+                        .members())
+                .hasSize(3);
+    }
+
+    @Test
     void aMemberThatLostItsVolumeIsReplacedDuringLoading() {
         ClusterSimulator cluster = loading(spec(S3, ""));
         String lost = cluster.storeOf("demo-1");
