@@ -199,6 +199,17 @@ bench-watch: comparison-classes ## Measure the latency and the cost of watches (
 #> OTHER=DIR  a built checkout without watches, as the baseline for throughput
 	@OTHER=$(OTHER) build/bench-watch $(BENCH)
 
+BACKUP_PARTS = throughput restore
+BACKUP_BENCH_throughput = ThroughputBench
+BACKUP_BENCH_restore = RestoreBench
+.PHONY: bench-backup
+bench-backup: linux jdk ## Measure the cost of archiving and the speed of a restore (docs/results/backup.md)
+#> BACKUP_PARTS="throughput restore"  parts to run
+#> WARM=40 ROUND=20  throughput: seconds of warm-up, and per round
+#> KEYS=1000000  restore: number of keys
+	$(E2E) -q '-Dit.test=$(foreach part,$(or $(BACKUP_PARTS),none),$(or $(BACKUP_BENCH_$(part)),$(error BACKUP_PARTS has "$(part)", but each part must be throughput or restore)),)' \
+	  -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)' '-De2e.bench.keys=$(KEYS)'
+
 .PHONY: bench-growth
 bench-growth: package ## Measure CPU time at 3 to 9 nodes and 10k to 1M keys (client/target/growth)
 #> BENCH="600 20 30"  op/s per node, seconds of warm-up per node and of measurement
@@ -304,12 +315,20 @@ FREE_DISK ?=
 CLOCK ?=
 NODE_KILL ?=
 NODE_START ?=
+# This machine's address as pods reach it, for the S3 server of the backup scenarios, and a storage class with ReadWriteMany volumes.
+S3_HOST ?=
+SHARED_STORAGE_CLASS ?=
+# The MinIO server binary, which then replaces S3Proxy.
+MINIO ?=
 E2E_RESULTS ?= $(CURDIR)/e2e/target/results
 NO_KUBECTL = $(if $(KUBECTL),, | needs-kubectl)
 NO_AUDIT_LOG = $(if $(AUDIT_LOG),, | needs-read-audit-log)
 NO_API_DOWN = $(if $(API_DOWN),, | needs-stop-api-server)
 NO_PARTITION = $(if $(PARTITION),, | needs-partition)
 NO_NODE_KILL = $(if $(NODE_KILL),, | needs-node-loss)
+NO_S3 = $(if $(S3_HOST),, | needs-s3)
+NO_SHARED_VOLUME = $(if $(SHARED_STORAGE_CLASS),, | needs-shared-volume)
+NO_CLOCK = $(if $(CLOCK),, | needs-clock-offset)
 K8S = -De2e.target=kubernetes -De2e.kubeconfig=$(KUBECONFIG) \
 	  -De2e.operatorImage=$(OPERATOR_IMAGE) -De2e.nodeImage=$(NODE_IMAGE) -De2e.chart=$(CURDIR)/helm/kvcluster \
 	  '-De2e.hook.apiDown=$(API_DOWN)' '-De2e.hook.apiUp=$(API_UP)' '-De2e.hook.kill9=$(KILL9)' \
@@ -320,10 +339,19 @@ K8S = -De2e.target=kubernetes -De2e.kubeconfig=$(KUBECONFIG) \
 .PHONY: e2e
 e2e: jdk ## Run all local scenarios and the lengthy tests of all modules
 #> KUBECTL=kubectl  also run the scenarios that need kubectl
+#> MINIO=PATH  repeat the backup scenarios with this MinIO server binary
 #> E2E_ARGS="-De2e.NAME=VALUE"  properties listed in e2e/README.md
 	$(MVN) verify -De2e.skip=true -Dgroups=lengthy -Dtest.groups.excluded=timing
 	$(E2E) '-Dtest.groups.excluded=timing | chaos | experiment | needs-read-audit-log | needs-kill-operator$(NO_KUBECTL)' -De2e.history.seconds=300 -De2e.results=$(E2E_RESULTS) \
 	  -De2e.kubectl=$(KUBECTL)
+	$(BACKUP_E2E) -Dit.test=$(if $(MINIO),$(BACKUP_SCENARIOS),BackupKillsE2E)
+
+BACKUP_SCENARIOS = RestoreE2E,BackupKillsE2E,ArchiveOutageE2E,BackupErrorsE2E,RetentionE2E
+BACKUP_E2E = $(E2E) -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) -De2e.local.operator=process '-De2e.minio=$(MINIO)' -De2e.results=$(E2E_RESULTS)
+.PHONY: e2e-backup
+e2e-backup: jdk ## Run only the backup and restore scenarios
+#> MINIO=PATH  use this MinIO server binary instead of S3Proxy
+	$(BACKUP_E2E) -Dit.test=$(BACKUP_SCENARIOS)
 
 .PHONY: operator-killed
 operator-killed: jdk ## Kill the operator every 20 s during scaling and replacement
@@ -371,11 +399,13 @@ OTHER_NODE_IMAGE ?=
 e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
 #> KUBECONFIG=FILE  Kubernetes to use; e2e/README.md lists the fault commands
 #> OPERATOR_IMAGE= NODE_IMAGE=  images available on its machines
+#> S3_HOST=ADDRESS SHARED_STORAGE_CLASS=NAME  also run the backup scenarios
 #> SUITE=chaos  run the chaos suite instead (also for e2e-k3d)
 	$(SUITE_$(SUITE))
 
 SUITE_scenarios = $(E2E) $(K8S) \
-	  '-Dtest.groups.excluded=timing | chaos | experiment | large | needs-restart-everything$(NO_API_DOWN)$(NO_AUDIT_LOG)$(NO_KUBECTL)$(NO_PARTITION)$(NO_NODE_KILL)' \
+	  '-Dtest.groups.excluded=timing | chaos | experiment | large | needs-restart-everything$(NO_API_DOWN)$(NO_AUDIT_LOG)$(NO_KUBECTL)$(NO_PARTITION)$(NO_NODE_KILL)$(NO_S3)$(NO_SHARED_VOLUME)$(NO_CLOCK)' \
+	  -De2e.s3.host=$(S3_HOST) -De2e.sharedStorageClass=$(SHARED_STORAGE_CLASS) '-De2e.minio=$(MINIO)' \
 	  -De2e.kubectl=$(KUBECTL) -De2e.auditLog=$(AUDIT_LOG) -De2e.results=$(E2E_RESULTS)
 
 .PHONY: e2e-k3d

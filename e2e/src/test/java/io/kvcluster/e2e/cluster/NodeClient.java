@@ -75,6 +75,14 @@ public record NodeClient(String name, PodAddress address) {
                 Map.of("X-KV-Context", context));
     }
 
+    public Response putIfMatch(String key, String value, long version) {
+        return send(
+                "PUT",
+                kv(key, ""),
+                JSON.createObjectNode().put("value", value).toString().getBytes(StandardCharsets.UTF_8),
+                Map.of("If-Match", "\"" + version + "\""));
+    }
+
     public Response putBytes(String key, byte[] value, String parameters) {
         return send("PUT", kv(key, parameters), value, Map.of("Content-Type", "application/octet-stream"));
     }

@@ -1,5 +1,7 @@
 package io.kvcluster.e2e.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.e2e.testbed.Target;
 import java.util.LinkedHashMap;
@@ -29,6 +31,17 @@ public record Spec(Map<String, Object> fields) {
         Map<String, Object> more = new LinkedHashMap<>(fields);
         more.put(field, value);
         return new Spec(more);
+    }
+
+    /** Adds an environment variable to the storage container of the pod template. */
+    public Spec withEnv(String name, String value) {
+        JsonNode template = new ObjectMapper().valueToTree(fields.get("podTemplate"));
+        template.withObject("/spec/containers/0")
+                .withArrayProperty("env")
+                .addObject()
+                .put("name", name)
+                .put("value", value);
+        return with("podTemplate", template);
     }
 
     public Spec without(String field) {

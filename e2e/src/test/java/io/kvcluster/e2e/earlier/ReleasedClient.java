@@ -6,14 +6,16 @@ import io.kvcluster.client.KvClient;
 import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
+import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
 /** The Java client of another release. Its classes have the same names as today's, so it is called by reflection. */
-final class ReleasedClient implements AutoCloseable {
+public final class ReleasedClient implements AutoCloseable {
     private final ClassLoader classes;
     private final Object client;
 
@@ -34,8 +36,14 @@ final class ReleasedClient implements AutoCloseable {
                 .invoke(null, config.getMethod("of", addresses.getClass()).invoke(null, addresses));
     }
 
+    /** @param folder receives the release's jar, and must exist until the client is closed */
+    public static ReleasedClient of(String commit, Path folder, List<Address> seeds)
+            throws IOException, ReflectiveOperationException {
+        return new ReleasedClient(Release.of(commit, folder), seeds);
+    }
+
     /** @throws AssertionError unless the write is applied */
-    void put(String key, String value, Level level) throws ReflectiveOperationException {
+    public void put(String key, String value, Level level) throws ReflectiveOperationException {
         Object outcome =
                 call(client, "put", ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), options(level));
         if (!outcome.getClass().getSimpleName().equals("Applied")) {
@@ -44,7 +52,7 @@ final class ReleasedClient implements AutoCloseable {
     }
 
     /** @return an empty string if the key does not exist */
-    String get(String key, Level level) throws ReflectiveOperationException {
+    public String get(String key, Level level) throws ReflectiveOperationException {
         Object outcome = call(client, "get", ByteString.copyFromUtf8(key), options(level));
         return switch (outcome.getClass().getSimpleName()) {
             case "Found" -> ((ByteString) call(outcome, "value")).toStringUtf8();

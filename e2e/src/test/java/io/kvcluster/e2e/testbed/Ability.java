@@ -37,7 +37,11 @@ public enum Ability {
     /** Stop a pod's machine, and restart it with its disk. */
     NODE_LOSS,
     /** Cut the power of machines, so that they lose unsynced writes, and damage the log on a volume. */
-    DISK_FAULTS;
+    DISK_FAULTS,
+    /** Provision a ReadWriteMany volume. */
+    SHARED_VOLUME,
+    /** Run an S3 server on this machine that the pods can reach. */
+    S3;
 
     public static final String NEEDS_KILL_9 = "needs-kill-9";
     public static final String NEEDS_PAUSE = "needs-pause";
@@ -54,6 +58,8 @@ public enum Ability {
     public static final String NEEDS_CLOCK_OFFSET = "needs-clock-offset";
     public static final String NEEDS_NODE_LOSS = "needs-node-loss";
     public static final String NEEDS_DISK_FAULTS = "needs-disk-faults";
+    public static final String NEEDS_SHARED_VOLUME = "needs-shared-volume";
+    public static final String NEEDS_S3 = "needs-s3";
 
     public String tag() {
         return "needs-" + name().toLowerCase(Locale.ROOT).replace('_', '-');

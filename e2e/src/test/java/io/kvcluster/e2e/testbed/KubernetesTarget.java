@@ -90,6 +90,12 @@ class KubernetesTarget implements Target {
             abilities.add(Ability.STOP_API_SERVER);
         }
         abilities.addAll(hooks.abilities());
+        if (Settings.text("sharedStorageClass").isPresent()) {
+            abilities.add(Ability.SHARED_VOLUME);
+        }
+        if (Settings.text("s3.host").isPresent()) {
+            abilities.add(Ability.S3);
+        }
         if (Settings.auditLog().isPresent()) {
             abilities.add(Ability.READ_AUDIT_LOG);
         }

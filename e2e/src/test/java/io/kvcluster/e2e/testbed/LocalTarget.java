@@ -109,7 +109,9 @@ final class LocalTarget implements Target {
                 Ability.FULL_DISK,
                 Ability.NODE_LOSS,
                 Ability.DISK_FAULTS,
-                Ability.CLOCK_OFFSET);
+                Ability.CLOCK_OFFSET,
+                Ability.SHARED_VOLUME,
+                Ability.S3);
         if (isOperatorSeparateProcess()) {
             abilities.add(Ability.KILL_OPERATOR);
         }

@@ -1,0 +1,102 @@
+package io.kvcluster.e2e.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.NodeClient;
+import io.kvcluster.e2e.cluster.Spec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Starts and observes the node processes of a benchmark in local mode. */
+final class BenchNodes {
+    private static final String MARKER = "-Dbench.cluster=";
+    private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
+    private static final Duration IDLE_CPU_PER_SECOND = Duration.ofMillis(400);
+
+    private BenchNodes() {}
+
+    /** Three members with the default partition count, the optimizing compiler and 512 MiB each. */
+    static Spec spec(String cluster) {
+        Map<String, Object> container = Map.of(
+                "name", Cluster.CONTAINER,
+                "resources", Map.of("limits", Map.of("memory", "512Mi")),
+                "env", List.of(Map.of("name", "JAVA_OPTS", "value", MARKER + cluster)));
+        return new Spec(Map.of(
+                "storage", Map.of("size", "10Gi", "reclaim", "Delete"),
+                "podTemplate", Map.of("spec", Map.of("containers", List.of(container)))));
+    }
+
+    private static List<ProcessHandle> processes(Cluster cluster) {
+        List<ProcessHandle> nodes = ProcessHandle.current()
+                .descendants()
+                .filter(process -> arguments(process).contains(MARKER + cluster.name()))
+                .sorted()
+                .toList();
+        assertThat(nodes).as("node processes of %s", cluster.name()).isNotEmpty();
+        return nodes;
+    }
+
+    /** {@link ProcessHandle.Info#arguments} omits long command lines. */
+    private static List<String> arguments(ProcessHandle process) {
+        try {
+            return List.of(Files.readString(Path.of("/proc", Long.toString(process.pid()), "cmdline"))
+                    .split("\0"));
+        } catch (IOException _) {
+            return List.of(); // The process has exited.
+        }
+    }
+
+    static Duration cpuTime(Cluster cluster) {
+        return processes(cluster).stream()
+                .map(process -> process.info().totalCpuDuration().orElseThrow())
+                .reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /** Waits for compaction and snapshots to end, so that they do not slow down the next measurement. */
+    static void awaitIdle(Cluster cluster) {
+        AtomicReference<Duration> last = new AtomicReference<>(cpuTime(cluster));
+        await(cluster.name() + " is idle")
+                .atMost(Duration.ofMinutes(10))
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> {
+                    Duration now = cpuTime(cluster);
+                    return now.minus(last.getAndSet(now)).compareTo(IDLE_CPU_PER_SECOND) < 0;
+                });
+    }
+
+    /** Returns the first node's heap usage after a full garbage collection. */
+    static long liveHeapBytes(Cluster cluster) throws IOException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        Process process = new ProcessBuilder(
+                        jcmd,
+                        "-J-XX:TieredStopAtLevel=1",
+                        Long.toString(processes(cluster).getFirst().pid()),
+                        "GC.class_histogram")
+                .redirectErrorStream(true)
+                .start();
+        String histogram = new String(process.getInputStream().readAllBytes(), UTF_8);
+        Matcher total = HISTOGRAM_TOTAL.matcher(histogram);
+        assertThat(total.find()).as("jcmd: %s", histogram).isTrue();
+        return Long.parseLong(total.group(1));
+    }
+
+    /** Returns the greatest value of the metric on the nodes. */
+    static double greatest(List<NodeClient> nodes, String metric) {
+        return nodes.stream()
+                .flatMap(node -> node.getPath("/metrics").text().lines())
+                .filter(line -> line.startsWith(metric + " ") || line.startsWith(metric + "{"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .max()
+                .orElseThrow(() -> new AssertionError("no node reports " + metric));
+    }
+}

@@ -1,0 +1,42 @@
+package io.kvcluster.e2e.backup;
+
+import com.google.errorprone.annotations.FormatMethod;
+import io.kvcluster.e2e.result.Machine;
+import io.kvcluster.e2e.testbed.Settings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Locale;
+
+/** Prints Markdown tables and keeps them in {@code e2e/target/bench-backup-PART.md}. */
+final class BenchReport {
+    private final Path file;
+
+    BenchReport(String part) throws IOException {
+        this.file = Path.of("target", "bench-backup-" + part + ".md");
+        Files.deleteIfExists(file);
+        line("%nMachine: %s%n", Machine.describe());
+    }
+
+    @FormatMethod
+    void line(String format, Object... values) throws IOException {
+        String text = String.format(Locale.ROOT, format, values) + "\n";
+        System.out.print(text);
+        Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+
+    static String verdict(boolean met) {
+        return met ? "met" : "MISSED";
+    }
+
+    /** Returns a setting of the benchmark, which the user passes to make under the given name. */
+    static int setting(String property, String variable, int otherwise, int least) {
+        String text = Settings.text("bench." + property).orElse(Integer.toString(otherwise));
+        if (!text.matches("\\d{1,9}") || Integer.parseInt(text) < least) {
+            throw new IllegalArgumentException(
+                    variable + " is '" + text + "', but must be an integer from " + least + " to 999999999");
+        }
+        return Integer.parseInt(text);
+    }
+}

@@ -1,0 +1,54 @@
+package io.kvcluster.e2e.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kvcluster.e2e.testbed.Target;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Runs {@code bin/kv} against a target. */
+record Kv(Target target, Path directory) {
+    private static final long LIMIT_MINUTES = 30;
+
+    /** Runs a command that uses the Kubernetes API, and returns its JSON output. */
+    JsonNode manage(String... arguments) throws IOException, InterruptedException {
+        Path kubeconfig = Files.writeString(directory.resolve("kubeconfig"), target.kubeconfig());
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of(
+                "--kubeconfig",
+                kubeconfig.toString(),
+                "-n",
+                target.namespace(),
+                "--limit",
+                target.patience().toSeconds() + "s"));
+        return run(all);
+    }
+
+    /** Asserts that the command succeeds, and returns its JSON output. */
+    JsonNode run(List<String> arguments) throws IOException, InterruptedException {
+        Path out = directory.resolve("kv.out");
+        Path err = directory.resolve("kv.err");
+        ProcessBuilder kv =
+                new ProcessBuilder("../bin/kv").redirectOutput(out.toFile()).redirectError(err.toFile());
+        kv.command().addAll(arguments);
+        kv.command().addAll(List.of("-o", "json"));
+        Process process = kv.start();
+        try {
+            assertThat(process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES))
+                    .as("kv %s exits", arguments)
+                    .isTrue();
+            assertThat(process.exitValue())
+                    .as("kv %s: %s%s", arguments, Files.readString(out), Files.readString(err))
+                    .isZero();
+            return new ObjectMapper().readTree(out.toFile());
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}
