@@ -76,7 +76,7 @@ public final class BackupController implements AutoCloseable {
         this.holdsLease = holdsLease;
     }
 
-    /** @param active whether this replica leads and has started to reconcile clusters */
+    /** Starts the threads. They work while {@code active} reports that this replica leads and reconciles clusters. */
     public void start(BooleanSupplier active) {
         for (BackupCache cache : caches) {
             threads.execute(() -> run(cache, active));

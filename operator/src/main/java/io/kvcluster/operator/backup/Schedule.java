@@ -23,7 +23,7 @@ import java.util.Optional;
 sealed interface Schedule {
     BackupSchedule spec();
 
-    /** @param problem names the field, the value and the rule */
+    /** A schedule that cannot run. {@code problem} names the field, the value and the rule. */
     record Invalid(BackupSchedule spec, String problem) implements Schedule {}
 
     record Valid(BackupSchedule spec, ExecutionTime times, ZoneId zone) implements Schedule {

@@ -20,10 +20,12 @@ sealed interface Source {
     /** This process has not observed the cluster or its nodes yet. */
     record Unknown() implements Source {}
 
-    /** @param problem the cause and the remedy */
+    /** The cluster cannot run a backup now. {@code problem} names the cause and the remedy. */
     record Unavailable(String problem) implements Source {}
 
     /**
+     * The cluster can run backups and retention.
+     *
      * @param nodes the members that serve and use the archive of the spec; never empty. Pods that await a restart come last.
      * @param recoverable the condition Recoverable
      */
