@@ -1,13 +1,13 @@
 # Continuous backup to S3, and a verified backup every night. The bucket must exist.
-# These values are for local mode with an S3 server on the same machine. For Amazon S3, remove endpoint and pathStyle,
-# and set your own bucket, region and keys.
+# These values are for local mode with the S3 server that "build/s3-server DIRECTORY" starts.
+# For Amazon S3, remove endpoint and pathStyle, and set your own bucket, region and keys.
 apiVersion: v1
 kind: Secret
 metadata:
   name: s3-keys
 stringData:
-  accessKeyId: example-access-key
-  secretAccessKey: example-secret-key
+  accessKeyId: local-key
+  secretAccessKey: local-secret
 ---
 apiVersion: kvcluster.io/v1beta1
 kind: KvCluster
@@ -20,7 +20,7 @@ spec:
     size: 1Gi
   backup:
     s3:
-      bucket: kv-backups
+      bucket: backups
       prefix: prod
       region: us-east-1
       secretName: s3-keys
