@@ -6,9 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -47,11 +45,10 @@ final class ArchiveOptions {
     private @Nullable String secret;
 
     void validate() {
-        if (Stream.of(directory, volume, bucket).filter(Objects::nonNull).count() > 1) {
+        if (directory != null ? volume != null || bucket != null : volume != null && bucket != null) {
             throw new IllegalArgumentException("only one of --directory, --volume and --s3-bucket may be set");
         }
-        if (bucket == null
-                && (pathStyle || Stream.of(prefix, region, endpoint, secret).anyMatch(Objects::nonNull))) {
+        if (bucket == null && (pathStyle || prefix != null || region != null || endpoint != null || secret != null)) {
             throw new IllegalArgumentException("the --s3 options require --s3-bucket");
         }
     }

@@ -40,7 +40,7 @@ record HostDirectory(LocalApi api, Path path) {
         Path parent = path.getParent();
         return parent == null || Files.exists(path)
                 ? path.toRealPath()
-                : resolve(parent).resolve(path.getFileName()).normalize();
+                : resolve(parent).resolve(String.valueOf(path.getFileName())).normalize();
     }
 
     /** Returns the names of the namespace's PVCs that are bound to the directory. */

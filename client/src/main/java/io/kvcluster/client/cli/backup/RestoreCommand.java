@@ -164,6 +164,17 @@ public final class RestoreCommand implements Callable<Integer> {
         output.result(manifest, out -> out.print(yaml));
     }
 
+    private void hintAfterFailure(String created, RestoreProgress progress) {
+        if (progress.phase().equals("Skipped")) {
+            output.hint("KvCluster " + created
+                    + " runs with the data of its existing volumes. To restore, choose another --name.");
+            return;
+        }
+        // The hint omits the PVCs, because they may belong to an earlier cluster with this name.
+        output.hint("The operator keeps retrying. Correct the cause, or delete the new cluster: kubectl delete kvc "
+                + created + kubernetes.hint());
+    }
+
     private int report(RestoreProgress progress, boolean local) {
         ObjectNode json = progress.json();
         String created = json.path("cluster").asText();
@@ -186,8 +197,7 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         if (progress.hasFailed()) {
             output.error(created + " was not restored: " + progress.message());
-            output.hint("KvCluster " + created + " still exists. To remove it: kubectl delete kvc " + created
-                    + kubernetes.hint());
+            hintAfterFailure(created, progress);
             return ExitCode.FAILED;
         }
         if (waiting.waits()) {

@@ -59,7 +59,7 @@ final class WaitOptions {
         JsonNode object = created;
         long begin = System.nanoTime();
         long lastRead = begin;
-        try (ProgressLine _ = ProgressLine.start(err, line::get)) {
+        try (ProgressLine _ = ProgressLine.start(err, () -> String.valueOf(line.get()))) {
             while (!finished.test(object) && since(begin).compareTo(limit) < 0) {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 Optional<JsonNode> current;
