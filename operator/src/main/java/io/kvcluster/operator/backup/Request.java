@@ -119,8 +119,10 @@ record Request(KvBackup object) {
     KvBackupStatus completed(CompletedBackup result) {
         return new KvBackupStatus(
                 BackupState.COMPLETED,
-                "read back " + result.getRecords() + " records and found all " + result.getSampledKeys()
-                        + " sampled keys",
+                "read back " + result.getRecords() + " records"
+                        + (result.getSampledKeys() == 0
+                                ? "; no live key was old enough for a comparison with the cluster"
+                                : " and found all " + result.getSampledKeys() + " sampled keys"),
                 Instant.ofEpochMilli(result.getTimeMillis())
                         .truncatedTo(ChronoUnit.SECONDS)
                         .toString(),

@@ -33,7 +33,6 @@ import io.kvcluster.operator.status.StatusCalculator;
 import io.kvcluster.proto.backup.PlanRestoreRequest;
 import io.kvcluster.proto.backup.RestorePartitionsRequest;
 import io.kvcluster.proto.ring.Member;
-import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;

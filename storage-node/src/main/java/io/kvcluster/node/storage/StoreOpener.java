@@ -150,6 +150,12 @@ final class StoreOpener {
             return newStore();
         }
         StoreFile file = found.get();
+        if (file.partitions() != config.partitions() && file.clusterId().isEmpty()) {
+            // Without a ring, the store has received no records. A failed restore leaves such stores behind.
+            SmallFile.delete(disk, SuspectPartitions.NAME);
+            file = new StoreFile(file.formatVersion(), file.storeId(), "", file.secret(), config.partitions());
+            SmallFile.write(disk, StoreFiles.STORE, file);
+        }
         if (file.partitions() != config.partitions()) {
             throw new StoreException(
                     Kind.DAMAGED,

@@ -128,8 +128,19 @@ class StoreLifecycleTest {
     void anotherNumberOfPartitionsIsRefused() throws Exception {
         writeAndClose();
         StoreFile file = SmallFile.read(disk, StoreFiles.STORE, StoreFile.class).orElseThrow();
-        SmallFile.write(disk, StoreFiles.STORE, new StoreFile(1, file.storeId(), "", file.secret(), 8));
+        SmallFile.write(disk, StoreFiles.STORE, new StoreFile(1, file.storeId(), "a cluster", file.secret(), 8));
         assertOpenFails(StoreException.Kind.DAMAGED, "partitions 4 is invalid: this store was created with 8");
+    }
+
+    @Test
+    void aStoreThatNeverHadARingTakesAnotherNumberOfPartitions() throws Exception {
+        SimulatedStore.openReady(disk).close();
+        StoreFile file = SmallFile.read(disk, StoreFiles.STORE, StoreFile.class).orElseThrow();
+        SmallFile.write(disk, StoreFiles.STORE, new StoreFile(1, file.storeId(), "", file.secret(), 8));
+
+        writeAndClose();
+
+        assertThat(SmallFile.read(disk, StoreFiles.STORE, StoreFile.class)).contains(file);
     }
 
     @Test
