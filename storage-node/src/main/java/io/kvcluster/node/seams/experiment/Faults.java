@@ -31,7 +31,7 @@ record Faults(
         Set<String> hosts,
         OptionalLong freeBytes,
         OptionalLong powerCuts) {
-    private static final long MAX_OFFSET_MILLIS = 86_400_000;
+    private static final long MAX_OFFSET_MILLIS = 30 * 86_400_000L;
     private static final long MAX_DRIFT_PPM = 500_000;
     private static final long MAX_DELAY_MILLIS = 60_000;
 
