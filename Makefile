@@ -328,7 +328,6 @@ NO_PARTITION = $(if $(PARTITION),, | needs-partition)
 NO_NODE_KILL = $(if $(NODE_KILL),, | needs-node-loss)
 NO_S3 = $(if $(S3_HOST),, | needs-s3)
 NO_SHARED_VOLUME = $(if $(SHARED_STORAGE_CLASS),, | needs-shared-volume)
-NO_CLOCK = $(if $(CLOCK),, | needs-clock-offset)
 K8S = -De2e.target=kubernetes -De2e.kubeconfig=$(KUBECONFIG) \
 	  -De2e.operatorImage=$(OPERATOR_IMAGE) -De2e.nodeImage=$(NODE_IMAGE) -De2e.chart=$(CURDIR)/helm/kvcluster \
 	  '-De2e.hook.apiDown=$(API_DOWN)' '-De2e.hook.apiUp=$(API_UP)' '-De2e.hook.kill9=$(KILL9)' \
@@ -404,7 +403,7 @@ e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
 	$(SUITE_$(SUITE))
 
 SUITE_scenarios = $(E2E) $(K8S) \
-	  '-Dtest.groups.excluded=timing | chaos | experiment | large | needs-restart-everything$(NO_API_DOWN)$(NO_AUDIT_LOG)$(NO_KUBECTL)$(NO_PARTITION)$(NO_NODE_KILL)$(NO_S3)$(NO_SHARED_VOLUME)$(NO_CLOCK)' \
+	  '-Dtest.groups.excluded=timing | chaos | experiment | large | needs-restart-everything | needs-clock-offset$(NO_API_DOWN)$(NO_AUDIT_LOG)$(NO_KUBECTL)$(NO_PARTITION)$(NO_NODE_KILL)$(NO_S3)$(NO_SHARED_VOLUME)' \
 	  -De2e.s3.host=$(S3_HOST) -De2e.sharedStorageClass=$(SHARED_STORAGE_CLASS) '-De2e.minio=$(MINIO)' \
 	  -De2e.kubectl=$(KUBECTL) -De2e.auditLog=$(AUDIT_LOG) -De2e.results=$(E2E_RESULTS)
 

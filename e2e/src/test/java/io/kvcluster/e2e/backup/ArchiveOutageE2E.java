@@ -2,6 +2,7 @@ package io.kvcluster.e2e.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
@@ -78,7 +79,9 @@ final class ArchiveOutageE2E {
                     "in-outage",
                     backups.restoring(Backups.oneMember(target), source, Map.of("time", inside.toString())));
             String message = Restore.awaitFailed(refused);
-            assertThat(refused.ringMap()).as("the ring of a refused restore").isEmpty();
+            assertThat(refused.status().map(KvClusterStatus::ring))
+                    .as("the ring of a refused restore")
+                    .isEmpty();
             assertThat(times(message))
                     .as("the nearest usable times in: %s", message)
                     .anyMatch(time -> time.isAfter(before) && time.isBefore(inside.minusSeconds(1)))

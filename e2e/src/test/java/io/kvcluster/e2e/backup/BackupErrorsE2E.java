@@ -7,6 +7,7 @@ import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
+import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.testbed.Ability;
@@ -123,7 +124,7 @@ final class BackupErrorsE2E {
             existing.apply(backups.restoring(Backups.oneMember(target), source, Map.of()));
             Restore.awaitEnd(existing, "Skipped");
             assertThat(existing.condition("Restored").orElseThrow().getReason()).isEqualTo("RestoreSkipped");
-            existing.awaitSettled();
+            existing.awaitStatus("ready", _ -> existing.has("Ready", "True"));
             assertThat(existing.nodes()
                             .getFirst()
                             .get("key", "consistency=quorum")
@@ -137,7 +138,9 @@ final class BackupErrorsE2E {
                 "reporting " + cause,
                 _ -> Backups.status(cluster).at("/restore/message").asText().contains(cause));
         assertThat(cluster.has("Restored", "False")).as("Restored is False").isTrue();
-        assertThat(cluster.ringMap()).as("the ring of a restore without a plan").isEmpty();
+        assertThat(cluster.status().map(KvClusterStatus::ring))
+                .as("the ring of a restore without a plan")
+                .isEmpty();
     }
 
     /** Stores the cluster's name under "key". */

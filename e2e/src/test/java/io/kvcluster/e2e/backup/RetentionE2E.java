@@ -48,6 +48,7 @@ final class RetentionE2E {
                 workload.run(Duration.ZERO, 300);
                 kept = backups.backUp(source, "aged-kept");
                 keptCompleted = Instant.now();
+                workload.run(Backups.RPO, 200);
                 for (int step = 1; step <= STEPS; step++) {
                     Instant shifted = Instant.now().plus(STEP.multipliedBy(step));
                     target.shiftClock(source.podNames().getFirst(), STEP.multipliedBy(step));
