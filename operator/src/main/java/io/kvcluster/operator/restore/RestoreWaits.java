@@ -26,13 +26,14 @@ public final class RestoreWaits {
         String remedy = switch (problem.getKind()) {
             case DENIED -> Archives.accessRemedy(FIELD, source, true);
             case UNREACHABLE -> Archives.accessRemedy(FIELD, source, false);
-            case DAMAGED, NOT_FOUND, NO_RECOVERY_POINT ->
-                loading
-                        ? "put an intact copy of the object into the archive; or " + START_OVER
-                                + " with another backup or time"
-                        : "correct " + FIELD + "; nothing has been imported yet";
+            case DAMAGED ->
+                "put an intact copy of the object into the archive; or "
+                        + (loading
+                                ? START_OVER + " with another backup or time"
+                                : "choose another backup or time in " + FIELD);
+            case NOT_FOUND, NO_RECOVERY_POINT -> "correct " + FIELD + "; nothing has been imported yet";
             case NOT_READY, KIND_UNSPECIFIED, UNRECOGNIZED ->
-                "make sure that all pods are running and can reach each other";
+                "remove the cause if it persists; the restore then continues";
         };
         boolean failed = switch (problem.getKind()) {
             case DENIED, DAMAGED, NOT_FOUND, NO_RECOVERY_POINT -> true;

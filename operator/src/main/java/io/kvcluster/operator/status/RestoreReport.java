@@ -58,7 +58,9 @@ final class RestoreReport {
                 : ring.isPresent() ? RestoreStatus.LOADING : RestoreStatus.PLANNING;
         String message = failure.or(() -> waits.stream()
                         .filter(wait -> !wait.has(Check.Effect.WARNING))
-                        .min(Comparator.comparing(Wait::isRoutine)))
+                        // Missing members are usually the consequence of another wait.
+                        .min(Comparator.comparing(Wait::isRoutine)
+                                .thenComparing(wait -> wait.check() == Check.WAITING_FOR_MEMBERS)))
                 .map(RestoreReport::text)
                 .orElse(ring.isPresent() ? "all partitions are imported" : "choosing the objects to import");
         return ring.flatMap(known -> StoredPlan.of(observation, known).map(plan -> {

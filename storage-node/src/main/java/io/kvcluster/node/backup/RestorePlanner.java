@@ -61,7 +61,8 @@ public final class RestorePlanner {
                     + request.getBackup() + "' in the archive; "
                     + (names.isEmpty()
                             ? "it has no backups, so restore to a time or to the latest point"
-                            : "use one of " + listed(names)));
+                            : "use one of " + listed(names))
+                    + ". If the backup belongs to an earlier cluster of this name, set clusterId to that cluster's ID");
         }
         return cluster.manifest(manifests.getLast()).plan().parts().stream()
                 .map(RestorePlan.Part::point)

@@ -33,11 +33,11 @@ public final class Retention {
     private final long windowStartMillis;
 
     /** Every later time stays restorable. */
-    private final long horizonMillis;
+    private long horizonMillis;
 
     private final RetentionReport.Builder report = RetentionReport.newBuilder();
 
-    /** The name and size of each object. */
+    /** The name of each object, and its name with its size. */
     private final Fingerprints existing = new Fingerprints();
 
     private final Fingerprints neededByBackups = new Fingerprints();
@@ -52,14 +52,17 @@ public final class Retention {
         this.nowMillis = nowMillis;
         this.windowStartMillis = nowMillis - window.toMillis();
         this.horizonMillis = Math.min(windowStartMillis, nowMillis - MIN_AGE.toMillis());
-        this.keepLogsFromMillis = horizonMillis - MARGIN_MILLIS;
     }
 
     /** @param backupRunning evaluated just before the first deletion */
     public RetentionReport run(BooleanSupplier backupRunning) throws IOException {
+        // A window that was made longer does not bring back deleted objects.
+        horizonMillis = Math.max(horizonMillis, cluster.horizonMillis());
+        keepLogsFromMillis = horizonMillis - MARGIN_MILLIS;
         // A manifest is written after its objects, so the manifests are listed first.
         List<Archive.Entry> manifests = cluster.list(cluster.layout().backupFolder());
         forEachObject(object -> {
+            existing.add(object.name());
             existing.add(object.toString());
             report.setArchiveBytes(report.getArchiveBytes() + object.bytes());
         });
@@ -146,6 +149,9 @@ public final class Retention {
         Map<Integer, String> marked = new TreeMap<>();
         cluster.logsFrom(horizonMillis - MARGIN_MILLIS, log -> {
             for (Chunk chunk : cluster.log(log.name()).chunks()) {
+                if (!chunk.parent().isEmpty()) {
+                    requireExisting(chunk.parent(), Chunk.Header.class);
+                }
                 if (!chunk.snapshot().equals(marked.get(chunk.partition()))) {
                     markSnapshot(chunk.snapshot());
                     for (RecoveryPoint point : RecoveryPoint.of(log.name(), chunk)) {
@@ -164,11 +170,22 @@ public final class Retention {
 
     /** Keeps the snapshot and the log since its start. */
     private void markSnapshot(String name) throws IOException {
-        String preceding = cluster.snapshot(name).preceding();
+        Snapshot snapshot = cluster.snapshot(name);
+        for (int part = 0; part < snapshot.parts(); part++) {
+            requireExisting(ArchiveLayout.part(name, part), Section.class);
+        }
+        String preceding = snapshot.preceding();
         keepLogsFromMillis = Math.min(
                 keepLogsFromMillis, ArchiveLayout.millisOf(preceding.isEmpty() ? name : preceding) - MARGIN_MILLIS);
         if (ArchiveLayout.millisOf(name) < horizonMillis) {
             neededSnapshots.add(name);
+        }
+    }
+
+    /** An object that the listing lacks may have been uploaded since. */
+    private void requireExisting(String object, Class<? extends Record> header) throws IOException {
+        if (!existing.contains(object)) {
+            ObjectFormat.open(cluster.archive(), object, header);
         }
     }
 

@@ -227,7 +227,8 @@ public final class RecordImporter {
                 failure = "member " + holder.getName()
                         + (diskFull
                                 ? " has a full disk; increase spec.storage.size"
-                                : " did not store a record (" + cause + "); a restore needs every member");
+                                : " did not store a record (" + cause
+                                        + "); make sure that all pods are running and can reach each other");
                 onResult();
             }
         }

@@ -27,7 +27,10 @@ final class DirectoryFailure {
                     start + "the volume is read-only. Mount or export it with write access", failure);
         }
         if (reason.contains("No space left") || reason.contains("uota exceeded")) {
-            return new IOException(start + "the volume is full. Expand it, or shorten spec.backup.retention", failure);
+            return new IOException(
+                    start
+                            + "the volume is full. Expand it; a shorter spec.backup.retention frees only objects older than 48 hours",
+                    failure);
         }
         return new IOException(start + reason + ". Check the volume", failure);
     }

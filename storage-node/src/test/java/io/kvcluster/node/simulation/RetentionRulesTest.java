@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The safety rules of retention, on the archive of a cluster that has run for a few seconds on each of eight days. */
 @Tag("slow")
@@ -173,6 +174,31 @@ class RetentionRulesTest {
         assertThat(run(DAY, today, true).getBackups(0).getDamage()).contains(base);
         archive.objects().remove(base);
         assertThat(run(DAY, today, true).getBackups(0).getDamage()).contains(base);
+    }
+
+    @Test
+    void aLongerWindowDoesNotReachBackBeforeEarlierDeletions() throws IOException {
+        long earliest = run(DAY.multipliedBy(2), today, false).getEarliestMillis();
+        run(DAY.multipliedBy(2), today, false);
+        RetentionReport report = run(DAY.multipliedBy(30), today, false);
+
+        assertThat(report.getDeferred()).isEmpty();
+        assertThat(report.getEarliestMillis()).isEqualTo(earliest);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".*/snapshots/.*\\.0", ".*/log/.*"})
+    void aWindowThatLacksAnObjectIsNotReported(String kind) throws IOException {
+        String lost = archive.objects().keySet().stream()
+                .filter(name -> name.matches(kind))
+                .skip(3)
+                .findFirst()
+                .orElseThrow();
+        archive.objects().remove(lost);
+        RetentionReport report = run(DAY.multipliedBy(30), today, false);
+
+        assertThat(report.getDeferred()).contains(lost);
+        assertThat(report.getEarliestMillis()).isZero();
     }
 
     @Test

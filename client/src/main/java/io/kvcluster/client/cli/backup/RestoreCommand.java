@@ -166,13 +166,17 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private void hintAfterFailure(String created, RestoreProgress progress) {
         if (progress.phase().equals("Skipped")) {
-            output.hint("KvCluster " + created
-                    + " runs with the data of its existing volumes. To restore, choose another --name.");
+            output.hint(
+                    "KvCluster " + created
+                            + " has the volumes of an earlier cluster or restore with this name. Choose another --name, or delete this KvCluster and its PVCs if you no longer need their data.");
             return;
         }
-        // The hint omits the PVCs, because they may belong to an earlier cluster with this name.
+        // Before the import begins, the PVCs may belong to an earlier cluster with this name.
+        String volumes = progress.hasBegunImport()
+                ? " && kubectl delete pvc -l kvcluster.io/cluster=" + created + kubernetes.hint()
+                : "";
         output.hint("The operator keeps retrying. Correct the cause, or delete the new cluster: kubectl delete kvc "
-                + created + kubernetes.hint());
+                + created + kubernetes.hint() + volumes);
     }
 
     private int report(RestoreProgress progress, boolean local) {

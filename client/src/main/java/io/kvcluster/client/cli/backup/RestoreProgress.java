@@ -17,6 +17,10 @@ record RestoreProgress(JsonNode cluster) {
         return phase().equals("Completed") && Statuses.isTrue(cluster, "Ready");
     }
 
+    boolean hasBegunImport() {
+        return cluster.at("/status/restore").has("sourceClusterId");
+    }
+
     boolean hasFailed() {
         return phase().equals("Failed") || phase().equals("Skipped") || isInvalid();
     }
