@@ -75,7 +75,7 @@ record Retention(
             return recoverable;
         }
         Duration interval = INTERVAL;
-        if (status.earliestRecoveryTime() == null && recoverable && !previous.damagedChains()) {
+        if (status.earliestRecoveryTime() == null && recoverable && previous.equals(Findings.NONE)) {
             interval = INTERVAL_WITHOUT_WINDOW;
         } else if (!previous.equals(Findings.NONE)) {
             interval = INTERVAL_AFTER_OBSTACLE;

@@ -243,7 +243,20 @@ class RetentionTest {
     }
 
     @Test
-    void warnsIfTheNodeDefersDeletionAndSoonLooksForAMissingWindow() {
+    void soonLooksForAMissingWindow() {
+        var finish = fixture.onRetention;
+        fixture.onRetention = () -> ApplyRetentionResponse.newBuilder()
+                .setReport(RetentionReport.getDefaultInstance())
+                .build();
+        fixture.run(1);
+
+        fixture.onRetention = finish;
+        fixture.run(5, Duration.ofMinutes(1));
+        assertThat(fixture.summary().earliestRecoveryTime()).isNotNull();
+    }
+
+    @Test
+    void warnsIfTheNodeDefersDeletionAndDoesNotScanADamagedArchiveOften() {
         var finish = fixture.onRetention;
         fixture.onRetention = () -> ApplyRetentionResponse.newBuilder()
                 .setReport(RetentionReport.newBuilder().setDeferred("object backups/x is corrupt"))
@@ -252,7 +265,10 @@ class RetentionTest {
         assertThat(fixture.report.warnings().toString()).contains("deleted nothing: object backups/x is corrupt");
 
         fixture.onRetention = finish;
-        fixture.run(5, Duration.ofMinutes(1));
+        fixture.run(5, HOUR);
+        assertThat(calls()).hasSize(1);
+
+        fixture.run(1, HOUR);
         assertThat(fixture.summary().earliestRecoveryTime()).isNotNull();
         assertThat(fixture.report.warnings()).isEmpty();
     }
