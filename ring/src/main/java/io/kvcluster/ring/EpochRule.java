@@ -96,10 +96,11 @@ public final class EpochRule {
             }
         }
         if (candidate.isLoading()
-                && !candidate.table().getLoading().equals(current.table().getLoading())) {
+                && !(current.isLoading()
+                        && candidate.table().getLoading().equals(current.table().getLoading()))) {
             return Optional.of("the ring starts to load another restore plan, but only the first ring may set loading");
         }
-        return recoveryIncompatibility(current, candidate);
+        return LinkRules.incompatibility(current, candidate).or(() -> recoveryIncompatibility(current, candidate));
     }
 
     private static Optional<String> recoveryIncompatibility(Ring current, Ring candidate) {

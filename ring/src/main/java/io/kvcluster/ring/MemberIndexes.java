@@ -10,23 +10,27 @@ public final class MemberIndexes {
     /** The number of distinct timestamp suffixes, which equals the maximum number of members. */
     public static final int TIMESTAMP_SUFFIXES = RingRules.MAX_MEMBERS;
 
+    /** Each of two linked clusters uses one half of the suffixes. */
+    static final int LINKED_SUFFIXES = TIMESTAMP_SUFFIXES / 2;
+
     private MemberIndexes() {}
 
     /**
-     * Returns the first index from {@code next} upwards whose suffix is unused.
+     * Returns the first index from {@code next} upwards whose suffix is unused, if possible also in a linked cluster.
      *
      * @param taken indexes of the existing members
      */
     public static int nextFree(int next, Collection<Integer> taken) {
+        int suffixes = taken.size() < LINKED_SUFFIXES ? LINKED_SUFFIXES : TIMESTAMP_SUFFIXES;
         int index = next;
         // If all suffixes are in use, the ring has too many members and fails validation.
-        for (int skipped = 0; skipped < TIMESTAMP_SUFFIXES && isSuffixTaken(index, taken); skipped++) {
+        for (int skipped = 0; skipped < suffixes && isSuffixTaken(index, taken, suffixes); skipped++) {
             index++;
         }
         return index;
     }
 
-    private static boolean isSuffixTaken(int index, Collection<Integer> taken) {
-        return taken.stream().anyMatch(other -> other % TIMESTAMP_SUFFIXES == index % TIMESTAMP_SUFFIXES);
+    private static boolean isSuffixTaken(int index, Collection<Integer> taken, int suffixes) {
+        return taken.stream().anyMatch(other -> other % suffixes == index % suffixes);
     }
 }

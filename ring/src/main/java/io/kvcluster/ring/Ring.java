@@ -25,12 +25,14 @@ public final class Ring {
     private final Map<String, Member> memberByStoreId;
     private final List<List<Member>> replicasByPartition;
     private final List<MoveMembers> moveMembersByPartition;
+    private final RingLink link;
 
     /** The member lists of a moving partition. All three equal the replica list if the partition is not moving. */
     private record MoveMembers(List<Member> target, List<Member> holders, List<Member> readers) {}
 
     private Ring(RingTable table) {
         this.table = table;
+        this.link = new RingLink(table.getLink());
         this.partitions = table.getPartitionsList().toArray(Partition[]::new);
         this.memberByStoreId = LinkedHashMap.newLinkedHashMap(table.getMembersCount());
         Map<Integer, Member> byIndex = new LinkedHashMap<>();
@@ -122,9 +124,7 @@ public final class Ring {
      */
     public OptionalInt stampEnding(String storeId) {
         Member member = memberByStoreId.get(storeId);
-        return member == null
-                ? OptionalInt.empty()
-                : OptionalInt.of(member.getIndex() % MemberIndexes.TIMESTAMP_SUFFIXES);
+        return member == null ? OptionalInt.empty() : OptionalInt.of(link.timestampSuffix(member.getIndex()));
     }
 
     /** Returns the partition count, a power of two from 8 to 1024. */
@@ -315,6 +315,16 @@ public final class Ring {
     /** Whether the cluster is importing its initial data, and so serves no clients. */
     public boolean isLoading() {
         return table.hasLoading();
+    }
+
+    /** The link to another cluster, which may not {@linkplain RingLink#exists exist}. */
+    public RingLink link() {
+        return link;
+    }
+
+    /** Whether the cluster refuses all writes of clients. */
+    public boolean isReadOnly() {
+        return table.getReadOnly();
     }
 
     /** The epoch of the ring that applied the latest forced recovery; 0 if there was none. */

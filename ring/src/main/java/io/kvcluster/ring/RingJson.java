@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
+import io.kvcluster.proto.ring.ClusterLink;
 import io.kvcluster.proto.ring.Defaults;
+import io.kvcluster.proto.ring.LinkRole;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberDelay;
 import io.kvcluster.proto.ring.MemberState;
@@ -58,6 +60,10 @@ public final class RingJson {
             field(out.append("\"loading\": {"), "planSha256", table.getLoading().getPlanSha256())
                     .append("},\n");
         }
+        if (table.hasLink()) {
+            writeLink(out, table.getLink());
+        }
+        out.append(table.getReadOnly() ? "\"readOnly\": true,\n" : "");
         out.append("\"members\": [");
         for (int i = 0; i < table.getMembersCount(); i++) {
             out.append(i == 0 ? "\n" : ",\n");
@@ -142,6 +148,20 @@ public final class RingJson {
             quoted(out.append(i == 0 ? "" : ","), recovery.getExcludedStores(i));
         }
         out.append("]},\n");
+    }
+
+    private static void writeLink(StringBuilder out, ClusterLink link) {
+        field(out.append("\"link\": {"), "id", link.getId()).append(", ");
+        field(out, "role", link.getRole(), LinkRole.UNRECOGNIZED, link.getRoleValue());
+        out.append(", \"multiWriterPrefixes\": [");
+        for (int i = 0; i < link.getMultiWriterPrefixesCount(); i++) {
+            quoted(out.append(i == 0 ? "" : ","), link.getMultiWriterPrefixes(i));
+        }
+        field(out.append("], "), "remoteClusterId", link.getRemoteClusterId()).append(", ");
+        field(out, "address", link.getAddress()).append(", ");
+        field(out, "bytesPerSecond", link.getBytesPerSecond());
+        out.append(link.getSynchronous() ? ", \"synchronous\": true" : "");
+        out.append(link.getPaused() ? ", \"paused\": true},\n" : "},\n");
     }
 
     private static void writeDelay(StringBuilder out, ReplicationDelay delay) {

@@ -2,6 +2,7 @@ package io.kvcluster.ring;
 
 import com.google.protobuf.Message;
 import io.kvcluster.proto.ring.Defaults;
+import io.kvcluster.proto.ring.LinkRole;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberDelay;
 import io.kvcluster.proto.ring.MemberState;
@@ -18,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +37,9 @@ final class RingRules {
     static final int MAX_DELAY_MILLIS = 10_000;
 
     private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
-    private static final Pattern UUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+    static final Pattern UUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
     private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
-    private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
+
     private static final Pattern STORE_ID = Pattern.compile("[0-9a-f]{16}");
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9]([-.:A-Za-z0-9_]{0,251}[A-Za-z0-9])?");
     private static final Pattern LABEL_VALUE = Pattern.compile("([A-Za-z0-9]([-._A-Za-z0-9]{0,61}[A-Za-z0-9])?)?");
@@ -63,6 +65,10 @@ final class RingRules {
         }
         if (table.hasLoading()) {
             rules.checkLoading();
+        }
+        if (table.hasLink()) {
+            rules.rejectUnknownFields("link", table.getLink());
+            LinkRules.check(table, rules::require);
         }
         if (rules.problems.isEmpty()) {
             rules.checkCanonicalForm();
@@ -349,11 +355,12 @@ final class RingRules {
     private void checkLoading() {
         rejectUnknownFields("loading", table.getLoading());
         String plan = table.getLoading().getPlanSha256();
+        boolean secondary = table.getLink().getRole() == LinkRole.SECONDARY;
         require(
-                SHA_256.matcher(plan).matches(),
+                secondary ? plan.isEmpty() : SHA256.matcher(plan).matches(),
                 "loading.planSha256",
                 "'" + plan + "'",
-                "must be 64 lower-case hex digits");
+                secondary ? "must be empty on a secondary" : "must be 64 lower-case hex digits");
         require(
                 table.getMode() != Mode.SINGLE_LEADER,
                 "mode",

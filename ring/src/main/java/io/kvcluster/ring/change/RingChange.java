@@ -1,6 +1,7 @@
 package io.kvcluster.ring.change;
 
 import io.kvcluster.proto.ring.Defaults;
+import io.kvcluster.proto.ring.LinkRole;
 import io.kvcluster.proto.ring.Loading;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
@@ -95,6 +96,15 @@ public final class RingChange {
     public static Result firstLoading(InitialRing first, String planSha256) {
         return first(
                 first, RingTable.newBuilder().setLoading(Loading.newBuilder().setPlanSha256(planSha256)));
+    }
+
+    /** Like {@link #first(InitialRing)}, for a secondary that awaits its initial copy. It must be leaderless. */
+    public static Result firstSecondary(InitialRing first, DesiredLink link) {
+        return first(
+                first,
+                RingTable.newBuilder()
+                        .setLoading(Loading.getDefaultInstance())
+                        .setLink(link.unbound(LinkRole.SECONDARY)));
     }
 
     private static Result first(InitialRing first, RingTable.Builder table) {

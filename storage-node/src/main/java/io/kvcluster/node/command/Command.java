@@ -9,17 +9,15 @@ public sealed interface Command {
 
     /** Returns a copy that a follower in single-leader mode forwards to the leader instead of rejecting. */
     default Command forwardingToLeader() {
+        return this instanceof Get ? this : withRequest(request().forwardingToLeader());
+    }
+
+    /** Returns a copy with other options. */
+    default Command withRequest(RequestContext other) {
         return switch (this) {
-            case Get get -> get;
-            case Put put ->
-                new Put(
-                        put.key,
-                        put.value,
-                        put.contextToken,
-                        put.ttlMillis,
-                        put.expiresAtMillis,
-                        put.request.forwardingToLeader());
-            case Delete delete -> new Delete(delete.key, delete.contextToken, delete.request.forwardingToLeader());
+            case Get get -> new Get(get.key, other);
+            case Put put -> new Put(put.key, put.value, put.contextToken, put.ttlMillis, put.expiresAtMillis, other);
+            case Delete delete -> new Delete(delete.key, delete.contextToken, other);
         };
     }
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     again
  * @param condition the write's condition; null for none
  * @param forwardToLeader in single-leader mode, a follower forwards a write instead of rejecting it
+ * @param replication when a write reaches the linked cluster; null for the ring's default
  */
 public record RequestContext(
         @Nullable ConsistencyLevel level,
@@ -20,7 +21,18 @@ public record RequestContext(
         String requestId,
         boolean forwarded,
         @Nullable Condition condition,
-        boolean forwardToLeader) {
+        boolean forwardToLeader,
+        @Nullable ReplicationMode replication) {
+
+    public RequestContext(
+            @Nullable ConsistencyLevel level,
+            long deadlineNanos,
+            String requestId,
+            boolean forwarded,
+            @Nullable Condition condition,
+            boolean forwardToLeader) {
+        this(level, deadlineNanos, requestId, forwarded, condition, forwardToLeader, null);
+    }
 
     public RequestContext(
             @Nullable ConsistencyLevel level,
@@ -32,19 +44,27 @@ public record RequestContext(
     }
 
     RequestContext forwardingToLeader() {
-        return new RequestContext(level, deadlineNanos, requestId, forwarded, condition, true);
+        return new RequestContext(level, deadlineNanos, requestId, forwarded, condition, true, replication);
     }
 
     /** Returns a copy with the given condition, or this instance if the condition is null. */
     public RequestContext withCondition(@Nullable Condition newCondition) {
         return newCondition == null
                 ? this
-                : new RequestContext(level, deadlineNanos, requestId, forwarded, newCondition, forwardToLeader);
+                : new RequestContext(
+                        level, deadlineNanos, requestId, forwarded, newCondition, forwardToLeader, replication);
     }
 
     /** Returns a copy with another consistency level. */
     public RequestContext withLevel(ConsistencyLevel other) {
-        return new RequestContext(other, deadlineNanos, requestId, forwarded, condition, forwardToLeader);
+        return new RequestContext(other, deadlineNanos, requestId, forwarded, condition, forwardToLeader, replication);
+    }
+
+    /** Returns a copy with the given replication mode, or this instance if the mode is null. */
+    public RequestContext withReplication(@Nullable ReplicationMode mode) {
+        return mode == null
+                ? this
+                : new RequestContext(level, deadlineNanos, requestId, forwarded, condition, forwardToLeader, mode);
     }
 
     /** A precondition on the key that must hold for a write to be applied. */

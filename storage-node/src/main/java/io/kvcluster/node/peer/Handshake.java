@@ -20,9 +20,10 @@ final class Handshake {
      * <li>7: batched ReadIndex across Raft groups
      * <li>8: forced recovery, and the disk-full flag in heartbeats
      *   <li>9: the change feed
+     *   <li>10: linked clusters, and read-only rings
      * </ul>
      */
-    static final int PROTOCOL_MAX = 9;
+    static final int PROTOCOL_MAX = 10;
 
     /** First protocol with large messages. Older releases close the link when they receive one. */
     static final int PROTOCOL_LARGE_MESSAGES = 3;

@@ -40,10 +40,12 @@ final class StatusCodes {
             case HISTORY_GONE -> Status.Code.OUT_OF_RANGE;
             // A plain retry fails again. The client must first resolve the siblings, or contact a replica.
             case TOO_MANY_SIBLINGS -> Status.Code.ABORTED;
-            case NOT_A_REPLICA, VERSION_MISMATCH, NEEDS_LAST_WRITER_WINS, NOT_LEADER -> Status.Code.FAILED_PRECONDITION;
+            case NOT_A_REPLICA, VERSION_MISMATCH, NEEDS_LAST_WRITER_WINS, NOT_LEADER, MULTI_WRITER_KEY, READ_ONLY ->
+                Status.Code.FAILED_PRECONDITION;
             case OVERLOADED, DISK_FULL -> Status.Code.RESOURCE_EXHAUSTED;
             case NO_RING,
                     LOADING,
+                    LINK_DOWN,
                     NOT_ENOUGH_REPLICAS,
                     CLOCK_SKEW,
                     STARTING,
@@ -79,11 +81,11 @@ final class StatusCodes {
                     INVALID_OPERATION,
                     INVALID_REQUEST_ID -> 400;
             case VALUE_TOO_LARGE, BATCH_TOO_LARGE, BODY_TOO_LARGE -> 413;
-            case FOREIGN_ORIGIN, NOT_LEADER -> 403;
+            case FOREIGN_ORIGIN, NOT_LEADER, READ_ONLY -> 403;
             case UNKNOWN_PATH, NOT_FOUND -> 404;
             case METHOD_NOT_ALLOWED -> 405;
             case NOT_ACCEPTABLE -> 406;
-            case TOO_MANY_SIBLINGS, NEEDS_LAST_WRITER_WINS -> 409;
+            case TOO_MANY_SIBLINGS, NEEDS_LAST_WRITER_WINS, MULTI_WRITER_KEY -> 409;
             case HISTORY_GONE -> 410;
             case VERSION_MISMATCH -> 412;
             case UNSUPPORTED_MEDIA_TYPE -> 415;
@@ -92,6 +94,7 @@ final class StatusCodes {
             case NOT_BUILT -> 501;
             case NO_RING,
                     LOADING,
+                    LINK_DOWN,
                     NOT_ENOUGH_REPLICAS,
                     OVERLOADED,
                     CLOCK_SKEW,

@@ -1,0 +1,98 @@
+package io.kvcluster.ring.change;
+
+import io.kvcluster.proto.link.LinkStatus;
+import io.kvcluster.proto.ring.ClusterLink;
+import io.kvcluster.proto.ring.LinkRole;
+import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.RingCheck;
+import io.kvcluster.ring.RingLink;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Derives the rings that create, advance and remove a link (ADR 38). */
+public final class LinkChange {
+    private LinkChange() {}
+
+    public enum Kind {
+        /** The ring names the other cluster, and the initial copy can start. */
+        BIND,
+        /** The link is removed again, because Raft controls multi-writer keys. */
+        WITHDRAW,
+        /** The secondary has its initial copy and starts to serve requests. */
+        FINISH_COPY,
+        /** The address, the rate limit, the pause or the default for writes changes. */
+        UPDATE
+    }
+
+    public record Step(Kind kind, RingCheck next) {}
+
+    /**
+     * Makes the cluster the primary of a new link. Every member must support {@link RingLink#PROTOCOL}.
+     *
+     * @param linkId 16 random lower-case hex digits
+     */
+    public static RingCheck create(Ring ring, DesiredLink desired, String linkId) {
+        return RingChange.next(
+                ring, table -> table.setLink(desired.unbound(LinkRole.PRIMARY).setId(linkId)));
+    }
+
+    /** Removes the link, which promotes a secondary. The result is invalid while the secondary is loading. */
+    public static RingCheck remove(Ring ring) {
+        return RingChange.next(ring, RingTable.Builder::clearLink);
+    }
+
+    /**
+     * Returns the next step for a ring that has a link, or empty if there is none to take now.
+     *
+     * @param reports the latest status of each reachable store, by store ID
+     */
+    public static Optional<Step> advance(Ring ring, DesiredLink desired, Map<String, LinkStatus> reports) {
+        LinkReports reported = new LinkReports(ring, reports);
+        if (!ring.link().isBound() && reported.raftKeys() > 0) {
+            return Optional.of(new Step(Kind.WITHDRAW, remove(ring)));
+        }
+        return update(ring, desired, reported).or(() -> bind(ring, reported)).or(() -> finishCopy(ring, reported));
+    }
+
+    private static Optional<Step> update(Ring ring, DesiredLink desired, LinkReports reported) {
+        ClusterLink current = ring.link().table();
+        ClusterLink updated = current.toBuilder()
+                .setAddress(desired.address())
+                .setBytesPerSecond(desired.bytesPerSecond())
+                .setPaused(desired.paused())
+                .setSynchronous(desired.synchronous() && (current.getSynchronous() || reported.isCopyComplete()))
+                .build();
+        return updated.equals(current) ? Optional.empty() : step(Kind.UPDATE, ring, table -> table.setLink(updated));
+    }
+
+    /**
+     * <b>Must</b>: a primary is bound only after every member has adopted the link and passed the ownership check.
+     * Until then, a member may collect tombstones that were not sent, or let Raft control a multi-writer key.
+     */
+    private static Optional<Step> bind(Ring ring, LinkReports reported) {
+        boolean prepared = ring.link().isSecondary()
+                || (reported.unchecked().isEmpty() && ring.moving().isEmpty());
+        if (ring.link().isBound() || !prepared) {
+            return Optional.empty();
+        }
+        return reported.offer()
+                .flatMap(offer -> step(
+                        Kind.BIND,
+                        ring,
+                        table -> table.getLinkBuilder()
+                                .setId(offer.getOfferedLinkId())
+                                .setRemoteClusterId(offer.getOfferedClusterId())));
+    }
+
+    private static Optional<Step> finishCopy(Ring ring, LinkReports reported) {
+        return ring.link().isSecondary() && ring.isLoading() && reported.copiedPartitions() == ring.partitions()
+                ? step(Kind.FINISH_COPY, ring, RingTable.Builder::clearLoading)
+                : Optional.empty();
+    }
+
+    private static Optional<Step> step(Kind kind, Ring ring, Consumer<RingTable.Builder> edit) {
+        return Optional.of(new Step(kind, RingChange.next(ring, edit)));
+    }
+}
