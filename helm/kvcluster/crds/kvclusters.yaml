@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "9"
+    kvcluster.io/revision: "10"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -526,6 +526,82 @@ spec:
                 - IfNotPresent
                 - Never
                 type: string
+              link:
+                description: Replicates keys to or from another cluster. No change
+                  to it restarts a pod. Once the clusters have connected, removing
+                  it, or changing its role or multiWriterPrefixes, takes effect only
+                  with the annotation kvcluster.io/unlink set to status.link.id. Removing
+                  it from a secondary promotes that cluster.
+                properties:
+                  address:
+                    description: The client port of the other cluster, as host:port.
+                      It must be reachable from every storage pod, and may lead to
+                      any node.
+                    maxLength: 259
+                    minLength: 3
+                    pattern: ^([A-Za-z0-9][-.A-Za-z0-9_]{0,252}|\[[0-9A-Fa-f:.]{2,45}\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                    type: string
+                  bytesPerSecond:
+                    default: 20Mi
+                    description: Maximum rate at which each node sends the initial
+                      copy and later changes, as a quantity such as 20Mi or a number
+                      of bytes. From 1Ki to 1Ti.
+                    maxLength: 16
+                    minLength: 1
+                    pattern: ^[0-9]{1,13}(Ki|Mi|Gi|Ti|k|M|G|T)?$
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: spec.link.bytesPerSecond must be from 1Ki to 1Ti
+                      messageExpression: '''spec.link.bytesPerSecond is '' + string(self)
+                        + '' but must be from 1Ki to 1Ti'''
+                      reason: FieldValueInvalid
+                      rule: quantity(string(self)).compareTo(quantity('1Ki')) >= 0
+                        && quantity(string(self)).compareTo(quantity('1Ti')) <= 0
+                  multiWriterPrefixes:
+                    description: Both clusters accept writes of the keys with these
+                      prefixes, and neither offers level Strong or conditional writes
+                      for them. An empty string selects all keys. The list must be
+                      the same in both clusters, and cannot change while they are
+                      linked. At most 64 prefixes of at most 1024 bytes.
+                    items:
+                      maxLength: 1024
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-validations:
+                    - message: spec.link.multiWriterPrefixes may have at most 1024
+                        bytes each
+                      reason: FieldValueInvalid
+                      rule: self.all(prefix, size(bytes(prefix)) <= 1024)
+                  paused:
+                    default: false
+                    description: If true, the cluster neither sends nor accepts records,
+                      and synchronous writes fail. The clusters catch up when it is
+                      false again.
+                    type: boolean
+                  replication:
+                    default: Async
+                    description: 'Default for writes that do not specify one. Async:
+                      the other cluster receives a write after the response. Sync:
+                      before the response, so writes fail while the link is down.
+                      Sync takes effect once the initial copy is complete.'
+                    enum:
+                    - Async
+                    - Sync
+                    type: string
+                  role:
+                    description: 'Primary: the cluster sends all keys to the other
+                      cluster. Secondary: the cluster receives them, and accepts writes
+                      only under multiWriterPrefixes. Secondary can be set only when
+                      the cluster is created.'
+                    enum:
+                    - Primary
+                    - Secondary
+                    type: string
+                required:
+                - address
+                - role
+                type: object
               mode:
                 default: Leaderless
                 description: 'Replication mode. Leaderless: any replica coordinates
@@ -605,6 +681,12 @@ spec:
                     minimum: 1.0
                     type: integer
                 type: object
+              readOnly:
+                default: false
+                description: If true, the cluster refuses all writes of clients with
+                  READ_ONLY. On a primary, the condition Linked then reports Drained
+                  once the secondary has every write.
+                type: boolean
               replicas:
                 default: 3
                 description: Number of storage pods. Pods are distributed round-robin
@@ -862,6 +944,33 @@ spec:
               reason: FieldValueInvalid
               rule: self.defaultConsistency != 'Strong' || self.conflictResolution
                 == 'LastWriterWins'
+            - fieldPath: .link
+              message: spec.link.role cannot be Secondary together with spec.bootstrap.restore,
+                because a secondary receives all its data from its primary
+              reason: FieldValueInvalid
+              rule: '!has(self.link) || self.link.role != ''Secondary'' || !has(self.bootstrap)
+                || !has(self.bootstrap.restore)'
+            - fieldPath: .mode
+              message: spec.mode must be Leaderless on a primary with spec.link.multiWriterPrefixes,
+                because Raft cannot control keys that the other cluster writes
+              reason: FieldValueInvalid
+              rule: '!has(self.link) || self.link.role != ''Primary'' || !has(self.link.multiWriterPrefixes)
+                || size(self.link.multiWriterPrefixes) == 0 || self.mode == ''Leaderless'''
+            - fieldPath: .defaultConsistency
+              message: spec.defaultConsistency cannot be Strong on a primary with
+                spec.link.multiWriterPrefixes, because Raft cannot control keys that
+                the other cluster writes
+              reason: FieldValueInvalid
+              rule: '!has(self.link) || self.link.role != ''Primary'' || !has(self.link.multiWriterPrefixes)
+                || size(self.link.multiWriterPrefixes) == 0 || self.defaultConsistency
+                != ''Strong'''
+            - fieldPath: .durability
+              message: spec.durability must be Fsync on a primary with spec.link.multiWriterPrefixes,
+                because the other cluster does not resend acknowledged records
+              reason: FieldValueInvalid
+              rule: '!has(self.link) || self.link.role != ''Primary'' || !has(self.link.multiWriterPrefixes)
+                || size(self.link.multiWriterPrefixes) == 0 || self.durability ==
+                ''Fsync'''
           status:
             description: The observed state of the cluster, written by the operator.
             properties:
@@ -924,7 +1033,7 @@ spec:
               conditions:
                 description: 'Standard Kubernetes conditions: Ready, Available, Progressing,
                   Degraded and Warning; Recoverable with spec.backup; Restored with
-                  spec.bootstrap.restore.'
+                  spec.bootstrap.restore; Linked with a link.'
                 items:
                   properties:
                     lastTransitionTime:
@@ -957,6 +1066,61 @@ spec:
                 description: The pod that accepts writes in SingleLeader mode. Omitted
                   while there is no leader, and in Leaderless mode.
                 type: string
+              link:
+                description: The link to another cluster that is in effect. Omitted
+                  if there is none.
+                properties:
+                  address:
+                    description: The address at which the nodes contact the other
+                      cluster.
+                    type: string
+                  copiedPartitions:
+                    description: Number of partitions whose initial copy is complete.
+                      Omitted on a primary until all are.
+                    type: integer
+                  id:
+                    description: ID of the link, which is the same in both clusters.
+                      To confirm the removal of spec.link, set the annotation kvcluster.io/unlink
+                      to this value. Omitted on a secondary that has not reached its
+                      primary yet.
+                    type: string
+                  lagSeconds:
+                    description: Replication lag of the slowest partition in either
+                      direction, rounded down to 0, 5, 10 or 30 seconds, to 1, 2,
+                      5, 10 or 30 minutes, or to whole hours. The metric kvstore_link_lag_seconds
+                      has the exact value. Omitted until the initial copy is complete.
+                    type: integer
+                  multiWriterPrefixes:
+                    description: The key prefixes under which both clusters accept
+                      writes.
+                    items:
+                      type: string
+                    type: array
+                  partitions:
+                    description: Number of partitions.
+                    type: integer
+                  remoteCluster:
+                    description: Name of the cluster that last responded at the address.
+                    type: string
+                  remoteClusterId:
+                    description: ID of the other cluster. Omitted until the first
+                      successful handshake. Afterwards, the link accepts no other
+                      cluster.
+                    type: string
+                  replication:
+                    description: 'The current default for writes: Async or Sync. It
+                      is Async until the initial copy is complete.'
+                    enum:
+                    - Async
+                    - Sync
+                    type: string
+                  role:
+                    description: Primary or Secondary.
+                    enum:
+                    - Primary
+                    - Secondary
+                    type: string
+                type: object
               members:
                 description: The members of the ring, and the pods that have yet to
                   join it.
@@ -1060,9 +1224,9 @@ spec:
                     type: string
                 type: object
               phase:
-                description: 'One-word summary: Pending, Restoring, Ready, Updating,
-                  Degraded, Unavailable, Paused, Stopping, Stopped or Invalid. Automation
-                  should use conditions instead.'
+                description: 'One-word summary: Pending, Restoring, Copying, Ready,
+                  Updating, Degraded, Unavailable, Paused, Stopping, Stopped or Invalid.
+                  Automation should use conditions instead.'
                 type: string
               quorums:
                 description: Read and write quorums of consistency level Eventual,
@@ -1146,6 +1310,13 @@ spec:
             and consist of a-z, 0-9 and -, because Service names are derived from
             it
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
+        - fieldPath: .spec.link
+          message: spec.link.role can be Secondary only when the cluster is created,
+            because a secondary must start empty
+          reason: FieldValueForbidden
+          rule: '!has(self.spec.link) || self.spec.link.role != ''Secondary'' || (has(oldSelf.spec.link)
+            && oldSelf.spec.link.role == ''Secondary'') || (has(oldSelf.status) &&
+            has(oldSelf.status.link) && oldSelf.status.link.role == ''Secondary'')'
     served: true
     storage: true
     subresources:

@@ -28,6 +28,15 @@ import org.jspecify.annotations.Nullable;
         value = "self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
         message = "metadata.name must start with a letter, end with a letter or digit and consist of a-z, 0-9 and -,"
                 + " because Service names are derived from it")
+// The status shows whether a removal of spec.link is still unconfirmed, in which case it can be reverted.
+@ValidationRule(
+        value = "!has(self.spec.link) || self.spec.link.role != 'Secondary'"
+                + " || (has(oldSelf.spec.link) && oldSelf.spec.link.role == 'Secondary')"
+                + " || (has(oldSelf.status) && has(oldSelf.status.link) && oldSelf.status.link.role == 'Secondary')",
+        fieldPath = ".spec.link",
+        reason = "FieldValueForbidden",
+        message =
+                "spec.link.role can be Secondary only when the cluster is created, because a secondary must start empty")
 @AdditionalPrinterColumn(name = "READY", type = AdditionalPrinterColumn.Type.STRING, jsonPath = ".status.ready")
 @AdditionalPrinterColumn(name = "RF", type = AdditionalPrinterColumn.Type.INTEGER, jsonPath = ".spec.replicationFactor")
 @AdditionalPrinterColumn(name = "R/W", type = AdditionalPrinterColumn.Type.STRING, jsonPath = ".status.quorums")

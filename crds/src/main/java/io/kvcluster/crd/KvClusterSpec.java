@@ -105,6 +105,31 @@ import org.jspecify.annotations.Nullable;
         reason = "FieldValueInvalid",
         message =
                 "spec.defaultConsistency can be Strong only when spec.conflictResolution is LastWriterWins, because a Raft group stores one value per key")
+@ValidationRule(
+        value =
+                "!has(self.link) || self.link.role != 'Secondary' || !has(self.bootstrap) || !has(self.bootstrap.restore)",
+        fieldPath = ".link",
+        reason = "FieldValueInvalid",
+        message =
+                "spec.link.role cannot be Secondary together with spec.bootstrap.restore, because a secondary receives all its data from its primary")
+@ValidationRule(
+        value = KvClusterSpec.NO_MULTI_WRITER_PRIMARY + " || self.mode == 'Leaderless'",
+        fieldPath = ".mode",
+        reason = "FieldValueInvalid",
+        message =
+                "spec.mode must be Leaderless on a primary with spec.link.multiWriterPrefixes, because Raft cannot control keys that the other cluster writes")
+@ValidationRule(
+        value = KvClusterSpec.NO_MULTI_WRITER_PRIMARY + " || self.defaultConsistency != 'Strong'",
+        fieldPath = ".defaultConsistency",
+        reason = "FieldValueInvalid",
+        message =
+                "spec.defaultConsistency cannot be Strong on a primary with spec.link.multiWriterPrefixes, because Raft cannot control keys that the other cluster writes")
+@ValidationRule(
+        value = KvClusterSpec.NO_MULTI_WRITER_PRIMARY + " || self.durability == 'Fsync'",
+        fieldPath = ".durability",
+        reason = "FieldValueInvalid",
+        message =
+                "spec.durability must be Fsync on a primary with spec.link.multiWriterPrefixes, because the other cluster does not resend acknowledged records")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KvClusterSpec(
         @JsonPropertyDescription("Number of storage pods. Pods are distributed round-robin across the zones.")
@@ -211,6 +236,15 @@ public record KvClusterSpec(
         @Nullable Bootstrap bootstrap,
 
         @JsonPropertyDescription(
+                "Replicates keys to or from another cluster. No change to it restarts a pod. Once the clusters have connected, removing it, or changing its role or multiWriterPrefixes, takes effect only with the annotation kvcluster.io/unlink set to status.link.id. Removing it from a secondary promotes that cluster.")
+        @Nullable Link link,
+
+        @JsonPropertyDescription(
+                "If true, the cluster refuses all writes of clients with READ_ONLY. On a primary, the condition Linked then reports Drained once the secondary has every write.")
+        @Default("false")
+        Boolean readOnly,
+
+        @JsonPropertyDescription(
                 "If true, the operator keeps updating the status but makes no other changes. The cluster can still be deleted.")
         @Default("false")
         Boolean paused,
@@ -219,6 +253,9 @@ public record KvClusterSpec(
                 "If true, all storage pods are stopped. The volumes and the ring are kept, and no member is replaced. Set it to false to restart the pods with their data.")
         @Default("false")
         Boolean stopped) {
+    static final String NO_MULTI_WRITER_PRIMARY = "!has(self.link) || self.link.role != 'Primary'"
+            + " || !has(self.link.multiWriterPrefixes) || size(self.link.multiWriterPrefixes) == 0";
+
     private static final int DEFAULT_ELECTION_TIMEOUT_MILLIS = 500;
 
     @SuppressWarnings("ConstantValue") // Components are null in JSON that no API server has defaulted.
@@ -233,6 +270,7 @@ public record KvClusterSpec(
         storage = storage == null ? new Storage(null, null, null) : storage;
         durability = durability == null ? Durability.FSYNC : durability;
         healing = healing == null ? new Healing(null, null) : healing;
+        readOnly = readOnly == null ? Boolean.FALSE : readOnly;
         paused = paused == null ? Boolean.FALSE : paused;
         stopped = stopped == null ? Boolean.FALSE : stopped;
     }
@@ -266,6 +304,11 @@ public record KvClusterSpec(
     /** Returns {@code bootstrap.restore}. */
     public Optional<Restore> restoreSource() {
         return Optional.ofNullable(bootstrap).map(Bootstrap::restore);
+    }
+
+    /** Returns whether {@code link} is set and has this role. */
+    public boolean hasLinkRole(Link.Role role) {
+        return link != null && link.role() == role;
     }
 
     private int majority() {

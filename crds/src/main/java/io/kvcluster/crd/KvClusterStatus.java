@@ -16,7 +16,7 @@ public record KvClusterStatus(
         @JsonPropertyDescription("The metadata.generation that this status describes.") @Nullable Long observedGeneration,
 
         @JsonPropertyDescription(
-                "One-word summary: Pending, Restoring, Ready, Updating, Degraded, Unavailable, Paused, Stopping, Stopped or Invalid. Automation should use conditions instead.")
+                "One-word summary: Pending, Restoring, Copying, Ready, Updating, Degraded, Unavailable, Paused, Stopping, Stopped or Invalid. Automation should use conditions instead.")
         @Nullable String phase,
 
         @JsonPropertyDescription("Number of storage pods, excluding those being deleted.") @Nullable @StatusReplicas
@@ -51,11 +51,13 @@ public record KvClusterStatus(
 
         @JsonPropertyDescription("The recovery window and the latest backup. Omitted without spec.backup.") @Nullable BackupStatus backup,
 
+        @JsonPropertyDescription("The link to another cluster that is in effect. Omitted if there is none.") @Nullable LinkState link,
+
         @JsonPropertyDescription("The members of the ring, and the pods that have yet to join it.")
         List<MemberStatus> members,
 
         @JsonPropertyDescription(
-                "Standard Kubernetes conditions: Ready, Available, Progressing, Degraded and Warning; Recoverable with spec.backup; Restored with spec.bootstrap.restore.")
+                "Standard Kubernetes conditions: Ready, Available, Progressing, Degraded and Warning; Recoverable with spec.backup; Restored with spec.bootstrap.restore; Linked with a link.")
         List<Condition> conditions,
 
         @JsonPropertyDescription("Problems that block the operator's progress, each with a remedy.")
@@ -83,6 +85,7 @@ public record KvClusterStatus(
                 operation,
                 restore,
                 value,
+                link,
                 members,
                 conditions,
                 blockedBy);

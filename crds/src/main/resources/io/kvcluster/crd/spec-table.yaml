@@ -566,3 +566,97 @@ cases:
   spec: {bootstrap: {restore: {volume: {claimName: backups}, cluster: demo, backup: nightly-7, time: "2026-05-01T10:00:00Z"}}}
   verdict: refused
   message: ["spec.bootstrap.restore.time and spec.bootstrap.restore.backup cannot both be set"]
+- title: "a link gets its defaults"
+  spec: {link: {role: Primary, address: "west:50051"}}
+  verdict: accepted
+  defaulted: {"link.replication": "Async", "link.bytesPerSecond": "20Mi", "link.paused": false, "readOnly": false}
+- title: "a link with every field"
+  spec: {readOnly: true, link: {role: Primary, address: "[2001:db8::1]:65535", multiWriterPrefixes: [carts/, ""], replication: Sync, bytesPerSecond: 1024, paused: true}}
+  verdict: accepted
+- title: "a read-only cluster without a link"
+  spec: {readOnly: true}
+  verdict: accepted
+- title: "a single-leader primary without multi-writer prefixes"
+  spec: {mode: SingleLeader, defaultConsistency: Strong, link: {role: Primary, address: "west:50051"}}
+  verdict: accepted
+- title: "a secondary with settings that apply after its promotion"
+  spec: {mode: SingleLeader, defaultConsistency: Strong, durability: Periodic, fsyncIntervalMillis: 10, link: {role: Secondary, address: "west:50051", multiWriterPrefixes: [carts/]}}
+  verdict: accepted
+- title: "an existing cluster becomes a primary"
+  before: {}
+  spec: {link: {role: Primary, address: "west:50051"}}
+  verdict: accepted
+- title: "a secondary is paused"
+  before: {link: {role: Secondary, address: "west:50051"}}
+  spec: {link: {role: Secondary, address: "west:50051", paused: true}}
+  verdict: accepted
+- title: "a secondary becomes a primary in one edit"
+  before: {link: {role: Secondary, address: "west:50051"}}
+  spec: {link: {role: Primary, address: "west:50051"}}
+  verdict: accepted
+- title: "an existing cluster becomes a secondary"
+  before: {}
+  spec: {link: {role: Secondary, address: "west:50051"}}
+  verdict: refused
+  message: ["spec.link.role can be Secondary only when the cluster is created"]
+- title: "a primary becomes a secondary"
+  before: {link: {role: Primary, address: "west:50051"}}
+  spec: {link: {role: Secondary, address: "west:50051"}}
+  verdict: refused
+  message: ["spec.link.role can be Secondary only when the cluster is created"]
+- title: "a secondary with a restore"
+  spec: {bootstrap: {restore: {volume: {claimName: backups}, cluster: demo}}, link: {role: Secondary, address: "west:50051"}}
+  verdict: refused
+  message: ["spec.link.role cannot be Secondary together with spec.bootstrap.restore"]
+- title: "a link without a role"
+  spec: {link: {address: "west:50051"}}
+  verdict: refused
+  message: ["spec.link.role", "Required"]
+- title: "a link with an unknown role"
+  spec: {link: {role: Standby, address: "west:50051"}}
+  verdict: refused
+  message: ["spec.link.role", "Standby"]
+- title: "a link without an address"
+  spec: {link: {role: Primary}}
+  verdict: refused
+  message: ["spec.link.address", "Required"]
+- title: "a link address without a port"
+  spec: {link: {role: Primary, address: west}}
+  verdict: refused
+  message: ["spec.link.address", "west", "should match"]
+- title: "a link address with a port above 65535"
+  spec: {link: {role: Primary, address: "west:65536"}}
+  verdict: refused
+  message: ["spec.link.address", "west:65536", "should match"]
+- title: "an unknown replication"
+  spec: {link: {role: Primary, address: "west:50051", replication: sync}}
+  verdict: refused
+  message: ["spec.link.replication", "sync"]
+- title: "a link rate without its unit"
+  spec: {link: {role: Primary, address: "west:50051", bytesPerSecond: 20}}
+  verdict: refused
+  message: ["spec.link.bytesPerSecond is 20 but must be from 1Ki to 1Ti"]
+- title: "a link rate that is too high"
+  spec: {link: {role: Primary, address: "west:50051", bytesPerSecond: 2Ti}}
+  verdict: refused
+  message: ["spec.link.bytesPerSecond is 2Ti but must be from 1Ki to 1Ti"]
+- title: "too many multi-writer prefixes"
+  spec: {link: {role: Primary, address: "west:50051", multiWriterPrefixes: [p0, p1, p2, p3, p4, p5, p6, p7, p8, p9, p10, p11, p12, p13, p14, p15, p16, p17, p18, p19, p20, p21, p22, p23, p24, p25, p26, p27, p28, p29, p30, p31, p32, p33, p34, p35, p36, p37, p38, p39, p40, p41, p42, p43, p44, p45, p46, p47, p48, p49, p50, p51, p52, p53, p54, p55, p56, p57, p58, p59, p60, p61, p62, p63, p64]}}
+  verdict: refused
+  message: ["spec.link.multiWriterPrefixes", "at most 64"]
+- title: "a multi-writer prefix of 342 characters and 1026 bytes"
+  spec: {link: {role: Primary, address: "west:50051", multiWriterPrefixes: ["€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€"]}}
+  verdict: refused
+  message: ["spec.link.multiWriterPrefixes may have at most 1024 bytes each"]
+- title: "multi-writer prefixes in single-leader mode"
+  spec: {mode: SingleLeader, link: {role: Primary, address: "west:50051", multiWriterPrefixes: [carts/]}}
+  verdict: refused
+  message: ["spec.mode must be Leaderless on a primary with spec.link.multiWriterPrefixes"]
+- title: "multi-writer prefixes with the default level Strong"
+  spec: {defaultConsistency: Strong, link: {role: Primary, address: "west:50051", multiWriterPrefixes: [carts/]}}
+  verdict: refused
+  message: ["spec.defaultConsistency cannot be Strong on a primary with spec.link.multiWriterPrefixes"]
+- title: "multi-writer prefixes with periodic syncs"
+  spec: {durability: Periodic, fsyncIntervalMillis: 10, link: {role: Primary, address: "west:50051", multiWriterPrefixes: [carts/]}}
+  verdict: refused
+  message: ["spec.durability must be Fsync on a primary with spec.link.multiWriterPrefixes"]

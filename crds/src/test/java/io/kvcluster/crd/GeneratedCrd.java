@@ -115,10 +115,17 @@ final class GeneratedCrd {
         Map<String, JSONSchemaProps> spec = root.getProperties().get("spec").getProperties();
         for (JSONSchemaProps quantity : List.of(
                 spec.get("storage").getProperties().get("size"),
-                spec.get("backup").getProperties().get("bytesPerSecond"))) {
+                spec.get("backup").getProperties().get("bytesPerSecond"),
+                spec.get("link").getProperties().get("bytesPerSecond"))) {
             quantity.setType(null);
             quantity.setXKubernetesIntOrString(true);
         }
+        spec.get("link")
+                .getProperties()
+                .get("multiWriterPrefixes")
+                .getItems()
+                .getSchema()
+                .setMaxLength((long) Link.MAX_PREFIX_BYTES);
     }
 
     /**

@@ -60,6 +60,8 @@ final class PlanRequest {
                 now.faultInjection(),
                 now.backup(),
                 now.bootstrap(),
+                now.link(),
+                now.readOnly(),
                 now.paused(),
                 now.stopped());
     }

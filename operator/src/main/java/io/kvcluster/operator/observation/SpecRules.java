@@ -8,6 +8,8 @@ import io.kvcluster.crd.Durability;
 import io.kvcluster.crd.Healing;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterSpec;
+import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.crd.Link;
 import io.kvcluster.crd.Topology;
 import io.kvcluster.operator.resources.Durations;
 import io.kvcluster.operator.resources.Labels;
@@ -58,7 +60,8 @@ public final class SpecRules {
         KvClusterSpec applied = cluster.getSpec();
         Optional<KvClusterSpec> last =
                 lastValid(cluster).filter(spec -> refused.apply(spec).isEmpty());
-        List<String> problems = problems(cluster.getMetadata().getName(), applied, last.orElse(null));
+        List<String> problems =
+                problems(cluster.getMetadata().getName(), applied, last.orElse(null), mayBeSecondary(cluster));
         if (problems.isEmpty() && applied != null) {
             problems.addAll(refused.apply(applied));
         }
@@ -71,6 +74,11 @@ public final class SpecRules {
      * @param before the last valid spec, for checking immutable fields
      */
     public static List<String> problems(String name, @Nullable KvClusterSpec spec, @Nullable KvClusterSpec before) {
+        return problems(name, spec, before, false);
+    }
+
+    private static List<String> problems(
+            String name, @Nullable KvClusterSpec spec, @Nullable KvClusterSpec before, boolean mayBeSecondary) {
         SpecRules rules = new SpecRules();
         rules.require(name.length() <= 30, "metadata.name is " + name + " but may have at most 30 characters");
         rules.require(
@@ -89,6 +97,7 @@ public final class SpecRules {
         rules.resources(spec);
         rules.timing(spec);
         new ArchiveRules(rules).check(spec);
+        new LinkSpecRules(rules).check(spec);
         rules.require(
                 spec.faultInjection() == null || spec.ledByOne(),
                 "spec.faultInjection requires spec.mode SingleLeader, because it delays replication from the leader");
@@ -100,8 +109,19 @@ public final class SpecRules {
         }
         if (before != null) {
             rules.unchanged(spec, before);
+            rules.require(
+                    mayBeSecondary || !spec.hasLinkRole(Link.Role.SECONDARY) || before.hasLinkRole(Link.Role.SECONDARY),
+                    "spec.link.role can be Secondary only when the cluster is created, because a secondary must start empty");
         }
         return rules.problems;
+    }
+
+    /** Whether the cluster has no ring yet, or is still a secondary because the removal of its link is unconfirmed. */
+    private static boolean mayBeSecondary(KvCluster cluster) {
+        KvClusterStatus status = cluster.getStatus();
+        return status == null
+                || status.ring() == null
+                || (status.link() != null && status.link().role() == Link.Role.SECONDARY);
     }
 
     private static Optional<KvClusterSpec> lastValid(KvCluster cluster) {

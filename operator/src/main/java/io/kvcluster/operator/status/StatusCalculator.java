@@ -96,6 +96,7 @@ public final class StatusCalculator {
                 operation.orElse(null),
                 restore.orElse(null),
                 before == null ? null : before.backup(),
+                null,
                 members,
                 all,
                 blockers(before, waits, observation.now()));
@@ -124,6 +125,7 @@ public final class StatusCalculator {
                 null,
                 null,
                 before == null ? null : before.backup(),
+                null,
                 List.of(),
                 List.of(
                         conditions.ready(false, false, available, degraded, progressing),

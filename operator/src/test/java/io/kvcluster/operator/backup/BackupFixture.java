@@ -125,6 +125,7 @@ final class BackupFixture {
                 null,
                 null,
                 report.status(),
+                null,
                 List.of(),
                 List.of(recoverable),
                 List.of());

@@ -108,6 +108,7 @@ final class ConsoleFixture implements AutoCloseable {
                         s.operation(),
                         restore,
                         window,
+                        s.link(),
                         s.members(),
                         conditions,
                         s.blockedBy()),
