@@ -8,11 +8,14 @@ public final class ClientRing {
     private ClientRing() {}
 
     /**
-     * Released clients reject a ring with a field that they do not know, and verify its hash. Routing needs neither the loading state, which is always omitted,
-     * nor the recovery record, which is omitted unless requested. Then the hash covers the remaining fields.
+     * Released clients reject a ring with a field that they do not know, and verify its hash. Routing needs neither the
+     * recovery record nor the link with its loading and read-only states, so they are omitted unless requested. Then the hash covers the remaining fields.
      */
-    public static RingTable of(RingTable ring, boolean includeRecovery) {
-        RingTable.Builder known = ring.toBuilder().clearLoading();
+    public static RingTable of(RingTable ring, boolean includeRecovery, boolean includeLink) {
+        RingTable.Builder known = ring.toBuilder();
+        if (!includeLink) {
+            known.clearLoading().clearLink().clearReadOnly();
+        }
         if (!includeRecovery) {
             known.clearRecovery();
         }

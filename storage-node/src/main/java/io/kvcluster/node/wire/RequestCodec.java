@@ -51,7 +51,8 @@ public final class RequestCodec {
                 RequestRules.requestId("request_id", request.getRequestId()),
                 forwarded,
                 condition(request.hasIfVersion(), request.getIfVersion(), request.getIfExists()),
-                request.getForwardToLeader());
+                request.getForwardToLeader(),
+                ReplicationModes.decode(request.getReplication(), request.getReplicationValue()));
         long ttl = RequestRules.ttlMillis("ttl_millis", request.getTtlMillis());
         return new Command.Put(key, value, token, ttl, expiresAt(request), context);
     }
@@ -82,7 +83,8 @@ public final class RequestCodec {
                 RequestRules.requestId("request_id", request.getRequestId()),
                 forwarded,
                 condition(request.hasIfVersion(), request.getIfVersion(), request.getIfExists()),
-                request.getForwardToLeader());
+                request.getForwardToLeader(),
+                ReplicationModes.decode(request.getReplication(), request.getReplicationValue()));
         return new Command.Delete(key, token, context);
     }
 
@@ -96,6 +98,8 @@ public final class RequestCodec {
                 false,
                 null,
                 request.getForwardToLeader());
+        var writeContext = context.withReplication(
+                ReplicationModes.decode(request.getReplication(), request.getReplicationValue()));
         long bytes = 0;
         for (BatchOperation operation : request.getOperationsList()) {
             bytes += size(operation);
@@ -103,7 +107,8 @@ public final class RequestCodec {
         RequestRules.batchBytes(bytes);
         List<Command> commands = new ArrayList<>(request.getOperationsCount());
         for (int i = 0; i < request.getOperationsCount(); i++) {
-            commands.add(decode(request.getOperations(i), i, context));
+            BatchOperation operation = request.getOperations(i);
+            commands.add(decode(operation, i, operation.hasGet() ? context : writeContext));
         }
         return commands;
     }
@@ -141,6 +146,7 @@ public final class RequestCodec {
                 .setExpiresAtMillis(put.expiresAtMillis())
                 .setConsistency(Levels.encode(put.request().level()))
                 .setForwardToLeader(put.request().forwardToLeader())
+                .setReplication(ReplicationModes.encode(put.request().replication()))
                 .setRequestId(put.request().requestId());
         switch (put.request().condition()) {
             case null -> {}
@@ -156,6 +162,7 @@ public final class RequestCodec {
                 .setContext(wrap(delete.contextToken()))
                 .setConsistency(Levels.encode(delete.request().level()))
                 .setForwardToLeader(delete.request().forwardToLeader())
+                .setReplication(ReplicationModes.encode(delete.request().replication()))
                 .setRequestId(delete.request().requestId());
         switch (delete.request().condition()) {
             case null -> {}

@@ -30,7 +30,7 @@ final class GrpcCluster extends ClusterServiceGrpc.ClusterServiceImplBase {
     public void getRing(GetRingRequest request, StreamObserver<GetRingResponse> client) {
         respond(
                 cluster.ring()
-                        .map(ring -> ClientRing.of(ring, request.getIncludeRecovery()))
+                        .map(ring -> ClientRing.of(ring, request.getIncludeRecovery(), request.getIncludeLink()))
                         .map(ring -> GetRingResponse.newBuilder().setRing(ring).build()),
                 client);
     }

@@ -20,7 +20,7 @@ import java.util.Optional;
 
 /** Handles /batch. The operations are independent, and each has its own result. */
 final class HttpBatch {
-    private static final List<String> PARAMETERS = HttpParameters.withCommonParameters();
+    private static final List<String> PARAMETERS = HttpParameters.withWriteParameters();
     private static final List<String> FIELDS = List.of("operations");
     private static final List<String> PUT_FIELDS =
             List.of("type", "key", "keyEncoding", "value", "encoding", "context", "ttl", HttpCondition.JSON_FIELD);
@@ -39,14 +39,15 @@ final class HttpBatch {
     HttpReply post(HttpCall call) {
         HttpQuery.Parameters query = call.query().read(PARAMETERS);
         HttpCondition.rejectConditionalHeaders(call);
-        RequestContext context = HttpParameters.context(call, query);
+        RequestContext readContext = HttpParameters.context(call, query);
+        RequestContext writeContext = HttpParameters.writeContext(call, query);
         call.rejectContentRange();
         byte[] body = call.body().read(RpcLimits.BODY_BYTES, HttpBody::tooLarge);
         ArrayNode given = operations(HttpJson.object(call.mediaType().text(body), FIELDS));
         RequestRules.batchOperations(given.size());
         List<Command> commands = new ArrayList<>(given.size());
         for (int i = 0; i < given.size(); i++) {
-            commands.add(command("operations[" + i + "]", given.get(i), context));
+            commands.add(command("operations[" + i + "]", given.get(i), readContext, writeContext));
         }
         RequestRules.batchBytes(commands.stream().mapToLong(HttpBatch::size).sum());
         List<Outcome> outcomes = operations.run(commands, call.memory());
@@ -63,23 +64,24 @@ final class HttpBatch {
         throw HttpJson.invalid("body.operations", "", "an array", "body.operations is missing or is not an array");
     }
 
-    private static Command command(String jsonPath, JsonNode node, RequestContext context) {
+    private static Command command(
+            String jsonPath, JsonNode node, RequestContext readContext, RequestContext writeContext) {
         ObjectNode any = HttpJson.object(jsonPath, node, PUT_FIELDS);
         String type = HttpJson.requiredText(jsonPath, any, "type");
         return switch (type.toUpperCase(Locale.ROOT)) {
             case "GET" -> {
                 ObjectNode get = HttpJson.object(jsonPath, node, GET_FIELDS);
-                yield new Command.Get(key(jsonPath, get), context);
+                yield new Command.Get(key(jsonPath, get), readContext);
             }
             case "PUT" -> {
                 byte[] value = HttpKv.value(jsonPath, jsonPath + ".value", any);
                 long ttl = HttpParameters.ttlMillis(jsonPath + ".ttl", HttpJson.text(jsonPath, any, "ttl"));
-                RequestContext operationContext = context.withCondition(HttpCondition.of(jsonPath, any));
+                RequestContext operationContext = writeContext.withCondition(HttpCondition.of(jsonPath, any));
                 yield new Command.Put(key(jsonPath, any), value, contextToken(jsonPath, any), ttl, operationContext);
             }
             case "DELETE" -> {
                 ObjectNode delete = HttpJson.object(jsonPath, node, DELETE_FIELDS);
-                RequestContext operationContext = context.withCondition(HttpCondition.of(jsonPath, delete));
+                RequestContext operationContext = writeContext.withCondition(HttpCondition.of(jsonPath, delete));
                 yield new Command.Delete(key(jsonPath, delete), contextToken(jsonPath, delete), operationContext);
             }
             default ->

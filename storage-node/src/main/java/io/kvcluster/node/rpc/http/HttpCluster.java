@@ -8,7 +8,6 @@ import io.kvcluster.node.rpc.ClientRing;
 import io.kvcluster.node.rpc.ClusterView;
 import io.kvcluster.node.rpc.NodeInfo;
 import io.kvcluster.node.rpc.Problem;
-import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.proto.kv.GetMappingResponse;
 import io.kvcluster.proto.kv.MovingTo;
 import io.kvcluster.proto.kv.NodeView;
@@ -23,6 +22,7 @@ import java.util.Optional;
 final class HttpCluster {
     private static final String INCLUDE = "include";
     private static final String RECOVERY = "recovery";
+    private static final String LINK = "link";
 
     private final NodeInfo info;
     private final ClusterView cluster;
@@ -74,18 +74,13 @@ final class HttpCluster {
     HttpReply ring(HttpCall call) {
         String include = call.query().read(List.of(INCLUDE)).text(INCLUDE).orElse("");
         call.body().requireAbsent("GET");
-        if (!include.isEmpty() && !include.equals(RECOVERY)) {
-            throw new InvalidRequest(
-                            Reason.INVALID_PARAMETER,
-                            INCLUDE,
-                            InvalidRequest.shorten(include),
-                            RECOVERY,
-                            "query parameter 'include' is '" + InvalidRequest.shorten(include)
-                                    + "', but must be recovery")
-                    .toException();
+        List<String> parts = include.isEmpty() ? List.of() : List.of(include.split(",", -1));
+        if (!List.of(RECOVERY, LINK).containsAll(parts)) {
+            throw HttpParameters.refusal(
+                    Reason.INVALID_PARAMETER, INCLUDE, include, "recovery, link, or both separated by a comma");
         }
         return cluster.ring()
-                .map(ring -> ClientRing.of(ring, include.equals(RECOVERY)))
+                .map(ring -> ClientRing.of(ring, parts.contains(RECOVERY), parts.contains(LINK)))
                 .map(ring -> HttpReply.json(200, RingJson.write(ring).getBytes(StandardCharsets.UTF_8)))
                 .orElseGet(() -> HttpProblems.toResponse(Problem.noRing()));
     }

@@ -19,7 +19,7 @@ final class HttpCompatEndpoints {
     static final String READ_PREFIX = "/read/";
 
     private static final List<String> FIELDS = List.of("key", "value", "encoding", "keyEncoding");
-    private static final List<String> WRITE_PARAMETERS = HttpParameters.withCommonParameters();
+    private static final List<String> WRITE_PARAMETERS = HttpParameters.withWriteParameters();
     private static final List<String> READ_PARAMETERS =
             HttpParameters.withCommonParameters(HttpParameters.KEY_ENCODING);
     private static final List<String> FIND_PARAMETERS =
@@ -53,7 +53,7 @@ final class HttpCompatEndpoints {
     }
 
     private static Command.Put put(HttpCall call) {
-        RequestContext context = HttpParameters.context(call, call.query().read(WRITE_PARAMETERS));
+        RequestContext context = HttpParameters.writeContext(call, call.query().read(WRITE_PARAMETERS));
         call.rejectContentRange();
         byte[] bytes = call.body().read(RpcLimits.BODY_BYTES, HttpBody::tooLarge);
         ObjectNode body = HttpJson.object(call.mediaType().text(bytes), FIELDS);

@@ -18,10 +18,10 @@ final class HttpKv {
     static final String PREFIX = "/kv/";
 
     private static final List<String> GET_PARAMETERS = HttpParameters.withCommonParameters(HttpParameters.KEY_ENCODING);
-    private static final List<String> PUT_PARAMETERS = HttpParameters.withCommonParameters(
+    private static final List<String> PUT_PARAMETERS = HttpParameters.withWriteParameters(
             HttpParameters.KEY_ENCODING, HttpParameters.IF_VERSION, HttpParameters.TTL);
     private static final List<String> DELETE_PARAMETERS =
-            HttpParameters.withCommonParameters(HttpParameters.KEY_ENCODING, HttpParameters.IF_VERSION);
+            HttpParameters.withWriteParameters(HttpParameters.KEY_ENCODING, HttpParameters.IF_VERSION);
 
     private final HttpOperations operations;
     private final DeleteWarning deleteWarning;
@@ -56,7 +56,7 @@ final class HttpKv {
     HttpReply put(HttpCall call) {
         HttpQuery.Parameters query = call.query().read(PUT_PARAMETERS);
         Key key = key(call, query);
-        RequestContext context = HttpParameters.context(call, query);
+        RequestContext context = HttpParameters.writeContext(call, query);
         long ttl = HttpParameters.ttlMillis(HttpParameters.TTL, query.text(HttpParameters.TTL));
         call.rejectContentRange();
         HttpContent content = HttpContent.of(call);
@@ -72,7 +72,7 @@ final class HttpKv {
         HttpQuery.Parameters query = call.query().read(DELETE_PARAMETERS);
         call.body().requireAbsent("DELETE");
         Key key = key(call, query);
-        RequestContext context = HttpParameters.context(call, query);
+        RequestContext context = HttpParameters.writeContext(call, query);
         byte[] token = HttpParameters.contextToken(HttpCall.CONTEXT, call.header(HttpCall.CONTEXT));
         Outcome outcome = operations.write(call, context, attempt -> new Command.Delete(key, token, attempt));
         return outcome instanceof Outcome.Applied done

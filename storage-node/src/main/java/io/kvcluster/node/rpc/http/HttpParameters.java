@@ -9,6 +9,7 @@ import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.InvalidRequestException;
 import io.kvcluster.node.wire.Levels;
+import io.kvcluster.node.wire.ReplicationModes;
 import io.kvcluster.node.wire.RequestRules;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,20 @@ final class HttpParameters {
     /** Returns the common parameters followed by the endpoint's own. */
     static List<String> withCommonParameters(String... own) {
         return Stream.concat(COMMON_PARAMETERS.stream(), Stream.of(own)).toList();
+    }
+
+    /** Like {@link #withCommonParameters}, for an endpoint that writes. */
+    static List<String> withWriteParameters(String... own) {
+        return Stream.concat(withCommonParameters(own).stream(), Stream.of(ReplicationModes.FIELD))
+                .toList();
+    }
+
+    /** Like {@link #context}, with the options that apply only to writes. */
+    static RequestContext writeContext(HttpCall call, HttpQuery.Parameters query) {
+        return context(call, query)
+                .withReplication(query.text(ReplicationModes.FIELD)
+                        .map(ReplicationModes::parse)
+                        .orElse(null));
     }
 
     /** Parses the request options from the query and headers. */

@@ -103,7 +103,7 @@ class HttpNodeTest {
     void onlyTheRecoveryRecordCanBeIncludedInTheRing() throws Exception {
         assertThat(get("/ring?include=recovery").status()).isEqualTo(200);
         assertThat(get("/ring?include=all").json().get("detail").textValue())
-                .isEqualTo("query parameter 'include' is 'all', but must be recovery");
+                .isEqualTo("include 'all' is invalid: it must be recovery, link, or both separated by a comma");
     }
 
     @Test
