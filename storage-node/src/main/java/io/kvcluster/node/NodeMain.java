@@ -3,6 +3,7 @@ package io.kvcluster.node;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.telemetry.Logging;
 import java.io.IOException;
+import java.security.Security;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -22,6 +23,9 @@ public final class NodeMain {
     private NodeMain() {}
 
     public static void main(String[] args) {
+        // By default the JVM caches addresses for 30 s and failed lookups for 10 s, which would delay reconnects.
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
         Logging.install();
         NodeConfig config;
         try {

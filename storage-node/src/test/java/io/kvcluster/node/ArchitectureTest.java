@@ -64,7 +64,7 @@ class ArchitectureTest {
             Map.entry("feed", Set.of("coordinator", "replica", "peer", "version", "command", "ring", "proto")),
             Map.entry("backup", Set.of("feed", "coordinator", "peer", "version", "command", "ring", "proto")),
             Map.entry("membership", Set.of("ring", "peer", "proto")),
-            Map.entry("rpc", Set.of("coordinator", "command", "wire", "ring", "proto")),
+            Map.entry("rpc", Set.of("link", "coordinator", "command", "wire", "ring", "proto")),
             Map.entry(
                     "admin",
                     Set.of(

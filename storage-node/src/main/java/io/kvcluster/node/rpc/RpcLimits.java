@@ -21,10 +21,10 @@ public record RpcLimits(
     public static final int MESSAGE_BYTES = 8 * 1024 * 1024;
 
     /**
-     * Above this size, gRPC rejects a message with a generic error. A message between the two limits is read and
-     * rejected with a reason code and the limit.
+     * Above this size, gRPC rejects a message with a generic error. A client's message between the two limits is read and
+     * rejected with a reason code and the limit. The largest record of a linked cluster must fit, and gRPC has no limit per method.
      */
-    public static final int TRANSPORT_MESSAGE_BYTES = 2 * MESSAGE_BYTES;
+    public static final int TRANSPORT_MESSAGE_BYTES = Limits.PEER_MESSAGE_BYTES + 64 * 1024;
 
     /** Maximum size of gRPC metadata (the HTTP/2 header list). */
     public static final int METADATA_BYTES = 16 * 1024;

@@ -1,8 +1,10 @@
 package io.kvcluster.node.rpc.grpc;
 
 import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.kvcluster.node.command.CommandHandler;
+import io.kvcluster.node.link.ReplicationEndpoint;
 import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.ListenAddresses;
@@ -16,11 +18,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The gRPC server for clients: KvService, ClusterService, RepairService, RelayService, grpc.health.v1 and reflection.
+ * The gRPC server for clients: KvService, ClusterService, RepairService, RelayService, grpc.health.v1 and reflection. It also serves ReplicationService to a linked cluster.
  */
 public final class GrpcApiServer {
     /** At shutdown, the time for a client to read the end of its watches. */
@@ -64,15 +67,36 @@ public final class GrpcApiServer {
             Clock clock,
             RpcLimits limits)
             throws IOException {
+        return start(addresses, eventLoops, backend, repairs, Optional.empty(), clock, limits);
+    }
+
+    /** @param replication serves the nodes of a linked cluster; if empty, their calls fail with UNIMPLEMENTED */
+    public static GrpcApiServer start(
+            ListenAddresses addresses,
+            EventLoops eventLoops,
+            RpcBackend backend,
+            RepairAccess repairs,
+            Optional<ReplicationEndpoint> replication,
+            Clock clock,
+            RpcLimits limits)
+            throws IOException {
         GrpcApiServer started = new GrpcApiServer(eventLoops, backend, clock, limits);
-        started.listen(addresses.main(), backend, repairs);
+        List<ServerServiceDefinition> linkServices =
+                replication.map(endpoint -> new GrpcReplication(endpoint).bindService()).stream()
+                        .toList();
+        started.listen(addresses.main(), backend, repairs, linkServices);
         if (addresses.leader().isPresent()) {
-            started.listen(addresses.leader().get(), backend.forwardingToLeader(), repairs);
+            started.listen(addresses.leader().get(), backend.forwardingToLeader(), repairs, linkServices);
         }
         return started;
     }
 
-    private void listen(InetSocketAddress address, RpcBackend backend, RepairAccess repairs) throws IOException {
+    private void listen(
+            InetSocketAddress address,
+            RpcBackend backend,
+            RepairAccess repairs,
+            List<ServerServiceDefinition> linkServices)
+            throws IOException {
         CommandHandler handler = backend.handler();
         Deadlines deadlines = new Deadlines(clock);
         GrpcSessions sessions =
@@ -89,6 +113,7 @@ public final class GrpcApiServer {
                 .addService(gate.guard(new GrpcCluster(backend.info(), backend.cluster()).bindService()))
                 .addService(gate.guard(new GrpcRepair(repairs).bindService()))
                 .addService(gate.guard(relay.bindService()))
+                .addServices(linkServices)
                 .addServices(health.withReflection())
                 .addStreamTracerFactory(new UnsampledHealthChecks())
                 .maxInboundMessageSize(RpcLimits.TRANSPORT_MESSAGE_BYTES)

@@ -1,0 +1,56 @@
+package io.kvcluster.node.rpc.grpc;
+
+import com.google.common.base.Throwables;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.channel.ConnectTimeoutException;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Describes the failures of calls to another cluster for the link's status. Each text names the address. */
+final class RemoteFailures {
+    private static final int DETAIL_CHARACTERS = 200;
+
+    /** The decoration that Netty adds to the system's error text: the system call before it, and the IP address after. */
+    private static final Pattern DECORATION = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: |: \\S*/\\S+$");
+
+    private RemoteFailures() {}
+
+    static String describe(String address, Status status, long timeoutNanos) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "no response from " + address + " within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms";
+        }
+        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+            return "the cluster at " + address
+                    + " runs a release without links, or this is not its client port; upgrade it or correct the address";
+        }
+        Throwable failure = status.getCause();
+        for (Throwable cause : failure == null ? List.<Throwable>of() : Throwables.getCausalChain(failure)) {
+            if (cause instanceof UnknownHostException) {
+                return "cannot resolve the host name in " + address;
+            }
+            if (cause instanceof ConnectTimeoutException) {
+                return "cannot connect to " + address + ": the attempt timed out";
+            }
+            if (cause instanceof IOException) {
+                return "no connection to " + address + ": " + detail(cause.getMessage());
+            }
+            if (cause instanceof Http2Exception) {
+                return "the server at " + address
+                        + " does not speak gRPC; the address must name the cluster's client port";
+            }
+        }
+        return "a request to " + address + " failed with " + status.getCode() + ": "
+                + detail(failure == null ? status.getDescription() : failure.getMessage());
+    }
+
+    private static String detail(@Nullable String text) {
+        String line = text == null ? "" : text.lines().findFirst().orElse("");
+        String shortened = line.substring(0, Math.min(line.length(), DETAIL_CHARACTERS));
+        return line.isEmpty() ? "no details" : DECORATION.matcher(shortened).replaceAll("");
+    }
+}
