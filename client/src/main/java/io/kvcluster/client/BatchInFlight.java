@@ -62,6 +62,20 @@ final class BatchInFlight {
         return result;
     }
 
+    /** Fails the writes without sending them, and runs the reads. */
+    CompletableFuture<List<BatchOutcome>> startWithoutWrites(CallFailure refusal) {
+        List<Integer> reads = new ArrayList<>();
+        for (int i = 0; i < items.size(); i++) {
+            if (items.get(i) instanceof BatchItem.Get) {
+                reads.add(i);
+            } else {
+                outcomes.set(i, failedOutcome(i, refusal));
+            }
+        }
+        sendRound(reads);
+        return result;
+    }
+
     private void sendRound(List<Integer> pending) {
         if (pending.isEmpty()) {
             finish();
@@ -193,6 +207,7 @@ final class BatchInFlight {
         void send(Consumer<List<FailedItem>> callback) {
             BatchRequest.Builder request = BatchRequest.newBuilder()
                     .setConsistency(options.level().wire())
+                    .setReplication(options.replication().wire())
                     .setForwardToLeader(engine.nodes().forwardsToLeader())
                     .setRingEpoch(engine.nodes().topology().epoch());
             indexes.forEach(index -> request.addOperations(Messages.item(items.get(index))));

@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Discovery {
     static final long TICK_MILLIS = 500;
+    static final GetRingRequest RING_REQUEST =
+            GetRingRequest.newBuilder().setIncludeLink(true).build();
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long FAST_REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SLOW_REFRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -126,18 +128,12 @@ final class Discovery {
         if (running.compareAndSet(false, true)) {
             refreshRequested = false;
             lastQueried = node;
-            node.send(
-                    ClusterServiceGrpc.getGetRingMethod(),
-                    GetRingRequest.getDefaultInstance(),
-                    TIMEOUT_NANOS,
-                    answer -> {
-                        switch (answer) {
-                            case UnaryCall.CallResult.Success(var response, Node at) ->
-                                fetchNodes(response.getRing(), at);
-                            case UnaryCall.CallResult.Failed(CallFailure failure, Node at) ->
-                                onRefreshFailure(failure, at);
-                        }
-                    });
+            node.send(ClusterServiceGrpc.getGetRingMethod(), RING_REQUEST, TIMEOUT_NANOS, answer -> {
+                switch (answer) {
+                    case UnaryCall.CallResult.Success(var response, Node at) -> fetchNodes(response.getRing(), at);
+                    case UnaryCall.CallResult.Failed(CallFailure failure, Node at) -> onRefreshFailure(failure, at);
+                }
+            });
         }
     }
 

@@ -53,6 +53,7 @@ import java.util.stream.Stream;
 public final class KvClient implements AutoCloseable {
     private final ClientContext engine;
     private final Targets targets;
+    private final LinkCheck linkCheck;
     private final Watches watches;
     private final PrefixReads prefixReads;
     private final Semaphore inFlightPermits;
@@ -69,6 +70,7 @@ public final class KvClient implements AutoCloseable {
         Discovery discovery = new Discovery(nodes, nanoTime);
         this.engine = new ClientContext(nodes, discovery, timer, nanoTime, new Random());
         this.targets = new Targets(nodes);
+        this.linkCheck = new LinkCheck(engine, targets);
         this.watches = new Watches(engine);
         this.prefixReads = new PrefixReads(this, nanoTime, config.maxInFlight());
         this.inFlightPermits = new Semaphore(config.maxInFlight());
@@ -166,7 +168,7 @@ public final class KvClient implements AutoCloseable {
      * Runs several operations and returns their outcomes in the order of the items. A batch is not a transaction: each
      * item succeeds or fails independently. Items with the same key run in order.
      *
-     * <p>The level and the timeout of the options apply to the whole batch. Each item has its own context and TTL.
+     * <p>The level, the replication mode and the timeout of the options apply to the whole batch. Each item has its own context and TTL.
      */
     public List<Outcome> batch(List<BatchItem> items, RequestOptions options) {
         return outcomes(conditionalBatch(items, options));
@@ -257,7 +259,10 @@ public final class KvClient implements AutoCloseable {
                 failure -> items.stream()
                         .map(item -> BatchOutcome.failed(item, failure))
                         .toList(),
-                () -> new BatchInFlight(engine, items, options).start());
+                () -> {
+                    BatchInFlight batch = new BatchInFlight(engine, items, options);
+                    return linkCheck.guard(options, batch::start, batch::startWithoutWrites);
+                });
     }
 
     private static List<Outcome> outcomes(List<BatchOutcome> results) {
@@ -584,22 +589,22 @@ public final class KvClient implements AutoCloseable {
             LongFunction<Q> request,
             Function<WriteOutcome, O> ended,
             Function<CallFailure, O> failed) {
-        return new RetryingCall<>(
-                        engine,
-                        RetryingCall.Kind.WRITE,
-                        method,
-                        targets.ofKey(key),
-                        options.timeout(),
-                        epoch -> engine.nodes().forwardsToLeader()
-                                ? Messages.forwardingToLeader(request.apply(epoch))
-                                : request.apply(epoch),
-                        (WriteResponse response) -> {
-                            engine.discovery()
-                                    .onRingEpoch(response.getServedBy().getRingEpoch());
-                            return ended.apply(Messages.applied(response));
-                        },
-                        failed)
-                .start();
+        RetryingCall<Q, WriteResponse, O> call = new RetryingCall<>(
+                engine,
+                RetryingCall.Kind.WRITE,
+                method,
+                targets.ofKey(key),
+                options.timeout(),
+                epoch -> engine.nodes().forwardsToLeader()
+                        ? Messages.forwardingToLeader(request.apply(epoch))
+                        : request.apply(epoch),
+                (WriteResponse response) -> {
+                    engine.discovery().onRingEpoch(response.getServedBy().getRingEpoch());
+                    return ended.apply(Messages.applied(response));
+                },
+                failed);
+        return linkCheck.guard(
+                options, call::start, refusal -> CompletableFuture.completedFuture(failed.apply(refusal)));
     }
 
     private <O> CompletableFuture<O> withInFlightLimit(

@@ -134,10 +134,14 @@ final class LockAcquisition {
     }
 
     private static LockOutcome.Failed explain(WriteOutcome.NotApplied refused) {
-        return new LockOutcome.Failed(
-                refused.reason(),
-                refused.reason().equals(Reason.NEEDS_LAST_WRITER_WINS.name())
-                        ? "locks use compare-and-set, which requires spec.conflictResolution: LastWriterWins"
-                        : refused.message());
+        String message = switch (refused.reason()) {
+            case "NEEDS_LAST_WRITER_WINS" ->
+                "locks use compare-and-set, which requires spec.conflictResolution: LastWriterWins";
+            case "READ_ONLY" -> "locks need a cluster that accepts writes: " + refused.message();
+            case "MULTI_WRITER_KEY" ->
+                "locks use compare-and-set, which requires a name outside spec.link.multiWriterPrefixes";
+            default -> refused.message();
+        };
+        return new LockOutcome.Failed(refused.reason(), message);
     }
 }

@@ -36,6 +36,7 @@ final class Messages {
                 .setRingEpoch(epoch)
                 .setContext(options.context())
                 .setTtlMillis(RequestOptions.ttlMillis(options.ttl()))
+                .setReplication(options.replication().wire())
                 .build();
     }
 
@@ -67,6 +68,7 @@ final class Messages {
                 .setConsistency(options.level().wire())
                 .setRingEpoch(epoch)
                 .setContext(options.context())
+                .setReplication(options.replication().wire())
                 .build();
     }
 

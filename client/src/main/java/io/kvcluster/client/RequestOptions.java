@@ -12,21 +12,28 @@ import java.util.Objects;
  * @param timeout the time limit including retries, from 1 ms to 1 hour
  * @param context the causal context of an earlier response for the same key, or empty
  * @param ttl the time to live of a put, from 1 ms to 3650 days and truncated to milliseconds, or zero for no expiry
+ * @param replication when a write reaches the linked cluster
  */
-public record RequestOptions(Level level, Duration timeout, ByteString context, Duration ttl) {
+public record RequestOptions(Level level, Duration timeout, ByteString context, Duration ttl, Replication replication) {
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
     private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
     private static final Duration MAX_TTL = Duration.ofDays(3650);
 
-    /** The cluster's default level, a timeout of 5 s, no context and no TTL. */
+    /** The cluster's default level and replication, a timeout of 5 s, no context and no TTL. */
     public static final RequestOptions DEFAULT =
             new RequestOptions(Level.DEFAULT, Duration.ofSeconds(5), ByteString.EMPTY, Duration.ZERO);
 
     public RequestOptions {
         Objects.requireNonNull(level, "level");
         Objects.requireNonNull(context, "context");
+        Objects.requireNonNull(replication, "replication");
         checkTimeout(timeout);
         ttlMillis(ttl);
+    }
+
+    /** Creates options with the cluster's default replication. */
+    public RequestOptions(Level level, Duration timeout, ByteString context, Duration ttl) {
+        this(level, timeout, context, ttl, Replication.DEFAULT);
     }
 
     static void checkTimeout(Duration timeout) {
@@ -50,21 +57,26 @@ public record RequestOptions(Level level, Duration timeout, ByteString context, 
 
     /** Returns a copy with this consistency level. */
     public RequestOptions at(Level newLevel) {
-        return new RequestOptions(newLevel, timeout, context, ttl);
+        return new RequestOptions(newLevel, timeout, context, ttl, replication);
     }
 
     /** Returns a copy with this timeout, from 1 ms to 1 hour. */
     public RequestOptions within(Duration newTimeout) {
-        return new RequestOptions(level, newTimeout, context, ttl);
+        return new RequestOptions(level, newTimeout, context, ttl, replication);
     }
 
     /** Returns a copy with this causal context, taken from an earlier response for the same key. */
     public RequestOptions after(ByteString newContext) {
-        return new RequestOptions(level, timeout, newContext, ttl);
+        return new RequestOptions(level, timeout, newContext, ttl, replication);
     }
 
     /** Returns a copy with this time to live, from 1 ms to 3650 days, or zero for no expiry. */
     public RequestOptions lasting(Duration newTtl) {
-        return new RequestOptions(level, timeout, context, newTtl);
+        return new RequestOptions(level, timeout, context, newTtl, replication);
+    }
+
+    /** Returns a copy with this replication mode. */
+    public RequestOptions replicated(Replication newReplication) {
+        return new RequestOptions(level, timeout, context, ttl, newReplication);
     }
 }

@@ -5,6 +5,7 @@ import io.kvcluster.client.KvClient;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.records.Entry;
 import io.kvcluster.client.records.RecordSource;
+import io.kvcluster.proto.kv.Reason;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Iterator;
@@ -41,6 +42,7 @@ public final class Importer {
     private final Map<ByteString, CompletableFuture<Void>> lastWriteByKey = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Problem> problems = new ConcurrentLinkedQueue<>();
     private final AtomicReference<@Nullable IOException> logFailure = new AtomicReference<>();
+    private volatile @Nullable String refusal;
 
     /**
      * A record that was not acknowledged.
@@ -73,20 +75,25 @@ public final class Importer {
         return withSiblings.sum();
     }
 
+    /** The reason for which the import stopped before the end of its input, if the cluster refuses such writes. */
+    public Optional<String> refusal() {
+        return Optional.ofNullable(refusal);
+    }
+
     /** The first records that were not acknowledged, at most 100. */
     public List<Problem> problems() {
         return List.copyOf(problems);
     }
 
     /**
-     * Imports all records and blocks until each has an outcome.
+     * Imports all records, or those up to a {@link #refusal}, and blocks until each has an outcome.
      *
      * @throws IOException if the source cannot be read or the log cannot be written; records in flight are completed
      *     first, and no further records are started
      */
     public void run() throws IOException, InterruptedException {
         try {
-            for (Optional<Entry> entry = source.next(); entry.isPresent(); entry = source.next()) {
+            for (Optional<Entry> entry = source.next(); entry.isPresent() && refusal == null; entry = source.next()) {
                 progress.read.increment();
                 if (survey.canSkip(progress.read(), entry.get())) {
                     progress.skipped.increment();
@@ -121,6 +128,12 @@ public final class Importer {
             lastWriteByKey.remove(key, write);
             permits.release();
         });
+    }
+
+    private boolean concernsAllWrites(WriteOutcome.NotApplied refused) {
+        return refused.reason().equals(Reason.READ_ONLY.name())
+                || (refused.reason().equals(Reason.LINK_DOWN.name())
+                        && client.ring().filter(ring -> !ring.link().exists()).isPresent());
     }
 
     private void throwLogFailure() throws IOException {
@@ -164,7 +177,12 @@ public final class Importer {
                     var _ = put();
                 }
                 case WriteOutcome.Applied applied -> acknowledged(applied);
-                case WriteOutcome.NotApplied refused -> retryOrFail(refused.retryable(), refused);
+                case WriteOutcome.NotApplied refused -> {
+                    if (concernsAllWrites(refused)) {
+                        refusal = refused.reason();
+                    }
+                    retryOrFail(refused.retryable(), refused);
+                }
                 case WriteOutcome.Unknown lost -> {
                     unknown = lost;
                     retryOrFail(options.retryUnknown(), lost);
@@ -173,7 +191,7 @@ public final class Importer {
         }
 
         private void retryOrFail(boolean again, WriteOutcome outcome) {
-            if (again && deadlineNanos - System.nanoTime() > 0 && logFailure.get() == null) {
+            if (again && deadlineNanos - System.nanoTime() > 0 && logFailure.get() == null && refusal == null) {
                 progress.retries.increment();
                 CompletableFuture.delayedExecutor(RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
                         .execute(this::put);

@@ -8,16 +8,20 @@ import io.kvcluster.client.BatchOutcome;
 import io.kvcluster.client.Condition;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
+import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.ReplicationOption;
 import io.kvcluster.client.cli.common.Table;
 import io.kvcluster.client.records.Operations;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,6 +50,9 @@ final class BatchCommand implements Callable<Integer> {
     private ConsistencyOption consistency;
 
     @Mixin
+    private ReplicationOption replication;
+
+    @Mixin
     private Output output;
 
     @Mixin
@@ -63,8 +70,10 @@ final class BatchCommand implements Callable<Integer> {
         try (KvClient client = connection.open()) {
             // Wait for the ring to avoid extra hops. The batch also works without it.
             var _ = client.awaitRing(connection.timeout().dividedBy(2));
-            List<BatchOutcome> outcomes = client.conditionalBatch(items, connection.options(consistency.level()));
+            List<BatchOutcome> outcomes =
+                    client.conditionalBatch(items, replication.applyTo(connection.options(consistency.level())));
             print(items, outcomes);
+            explainLinkErrors(outcomes);
             if (items.stream().anyMatch(BatchItem.Delete.class::isInstance)) {
                 warnAboutSiblings(client.ring());
             }
@@ -78,6 +87,19 @@ final class BatchCommand implements Callable<Integer> {
                                     .anyMatch(each -> each.mismatch().isPresent())
                     ? exitCodes.negative()
                     : worst;
+        }
+    }
+
+    /** The table has only the reason codes. */
+    private void explainLinkErrors(List<BatchOutcome> outcomes) {
+        Set<String> explained = new HashSet<>();
+        for (BatchOutcome each : outcomes) {
+            if (each.outcome() instanceof WriteOutcome.NotApplied(String reason, String message, boolean retryable)
+                    && Remedies.concernsLink(reason)
+                    && output.isHumanReadable()
+                    && explained.add(reason)) {
+                output.error(message + " [" + reason + "]" + Remedies.of(reason, retryable));
+            }
         }
     }
 

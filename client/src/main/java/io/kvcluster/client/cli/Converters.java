@@ -3,6 +3,7 @@ package io.kvcluster.client.cli;
 import io.kvcluster.client.Address;
 import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.Level;
+import io.kvcluster.client.Replication;
 import io.kvcluster.client.records.DurationParser;
 import io.kvcluster.client.records.InputFormat;
 import java.nio.charset.Charset;
@@ -21,6 +22,7 @@ final class Converters {
         kv.registerConverter(Duration.class, Converters::duration);
         kv.registerConverter(Address.class, text -> checked(() -> Address.parse(text, KvClientConfig.DEFAULT_PORT)));
         kv.registerConverter(Level.class, text -> checked(() -> Level.parse(text)));
+        kv.registerConverter(Replication.class, text -> checked(() -> Replication.parse(text)));
         kv.registerConverter(Charset.class, Converters::charset);
         kv.registerConverter(InputFormat.class, Converters::format);
     }

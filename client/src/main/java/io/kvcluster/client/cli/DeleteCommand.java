@@ -7,6 +7,7 @@ import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.ReplicationOption;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ final class DeleteCommand implements Callable<Integer> {
 
     @Mixin
     private ConsistencyOption consistency;
+
+    @Mixin
+    private ReplicationOption replication;
 
     @Mixin
     private Output output;
@@ -60,8 +64,9 @@ final class DeleteCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         ByteString name = ByteString.copyFrom(Outcomes.bytes(key, base64));
-        RequestOptions options =
-                connection.options(consistency.level()).after(ByteString.copyFrom(Outcomes.bytes(context, true)));
+        RequestOptions options = replication
+                .applyTo(connection.options(consistency.level()))
+                .after(ByteString.copyFrom(Outcomes.bytes(context, true)));
         Condition condition = conditionOptions == null ? null : conditionOptions.condition();
         if (dryRun && !prefix) {
             throw new IllegalArgumentException("--dry-run requires --prefix");

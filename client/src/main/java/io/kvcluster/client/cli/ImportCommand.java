@@ -14,6 +14,7 @@ import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.ProgressLine;
+import io.kvcluster.client.cli.common.ReplicationOption;
 import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.client.records.RecordSource;
 import java.io.IOException;
@@ -71,6 +72,9 @@ final class ImportCommand implements Callable<Integer> {
             description = "Consistency level of the writes. Default: ${DEFAULT-VALUE}.")
     private Level level;
 
+    @Mixin
+    private ReplicationOption replication;
+
     @Option(
             names = "--acked",
             paramLabel = "FILE",
@@ -105,7 +109,8 @@ final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ImportOptions options = new ImportOptions(connection.options(level), concurrency, giveUpAfter, retryUnknown);
+        ImportOptions options = new ImportOptions(
+                replication.applyTo(connection.options(level)), concurrency, giveUpAfter, retryUnknown);
         try (ImportInput input = ImportInput.of(file, resume && !dryRun)) {
             if (dryRun) {
                 return preview(input);
@@ -261,9 +266,12 @@ final class ImportCommand implements Callable<Integer> {
                     Units.count(progress.failed()), Units.count(progress.unknown()), Units.count(progress.retries()));
         });
         importer.problems().stream()
-                .limit(PROBLEMS_SHOWN)
+                .limit(importer.refusal().isPresent() ? 1 : PROBLEMS_SHOWN)
                 .forEach(problem -> Outcomes.printError(
                         output, "line " + problem.line() + ": put of", problem.key(), problem.outcome()));
+        importer.refusal()
+                .ifPresent(reason -> output.error(
+                        "the import stopped early, because the cluster refuses its writes [" + reason + "]"));
         printNextStep(progress);
     }
 

@@ -142,10 +142,11 @@ final class Outcomes {
             case GetOutcome.Found _, WriteOutcome.Applied _ -> {}
             case GetOutcome.NotFound _ -> output.error("key '" + name + "' has no value");
             case GetOutcome.Failed(String reason, String message, boolean retryable) ->
-                output.error("could not read '" + name + "': " + message + " [" + reason + "]" + retryHint(retryable));
+                output.error("could not read '" + name + "': " + message + " [" + reason + "]"
+                        + Remedies.of(reason, retryable));
             case WriteOutcome.NotApplied(String reason, String message, boolean retryable) ->
                 output.error(operation + " '" + name + "' was not applied: " + message + " [" + reason + "]"
-                        + retryHint(retryable));
+                        + Remedies.of(reason, retryable));
             case WriteOutcome.Unknown(String reason, String message) ->
                 output.error(operation + " '" + name
                         + "' has an unknown outcome: it may have been applied, or may still be. " + message + " ["
@@ -163,10 +164,6 @@ final class Outcomes {
             throw new IllegalArgumentException(
                     "'" + KeyText.abbreviated(ByteString.copyFromUtf8(text)) + "' is not base64");
         }
-    }
-
-    private static String retryHint(boolean retryable) {
-        return retryable ? "\nThe error is temporary: retry, or check kv status" : "";
     }
 
     private static void siblings(ObjectNode json, GetOutcome.Found found) {

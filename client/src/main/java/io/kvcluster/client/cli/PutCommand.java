@@ -7,6 +7,7 @@ import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.ReplicationOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,9 @@ final class PutCommand implements Callable<Integer> {
 
     @Mixin
     private ConsistencyOption consistency;
+
+    @Mixin
+    private ReplicationOption replication;
 
     @Mixin
     private Output output;
@@ -80,8 +84,9 @@ final class PutCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         ByteString name = ByteString.copyFrom(Outcomes.bytes(key, base64));
         ByteString bytes = bytes();
-        RequestOptions options =
-                connection.options(consistency.level()).after(ByteString.copyFrom(Outcomes.bytes(context, true)));
+        RequestOptions options = replication
+                .applyTo(connection.options(consistency.level()))
+                .after(ByteString.copyFrom(Outcomes.bytes(context, true)));
         options = withTtl(options);
         Condition condition = conditionOptions == null ? null : conditionOptions.condition();
         try (KvClient client = connection.open()) {

@@ -14,6 +14,7 @@ import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.ProgressLine;
+import io.kvcluster.client.cli.common.ReplicationOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +58,9 @@ public final class BenchCommand implements Callable<Integer> {
             description =
                     "Consistency levels: default, local, one, eventual, quorum, all or strong. Default: ${DEFAULT-VALUE}.")
     private List<Level> levels;
+
+    @Mixin
+    private ReplicationOption replication;
 
     @Option(
             names = "--concurrency",
@@ -204,7 +208,7 @@ public final class BenchCommand implements Callable<Integer> {
                 ? concurrency.stream().<Pace>map(Pace.Closed::new).toList()
                 : requestedRates.stream().<Pace>map(Pace.Open::new).toList();
         BenchPlan base = new BenchPlan(
-                connection.options(levels.getFirst()),
+                replication.applyTo(connection.options(levels.getFirst())),
                 paces.getFirst(),
                 reads.getFirst(),
                 distribution,

@@ -58,6 +58,7 @@ final class BenchJson {
 
     private static void plan(ObjectNode json, BenchPlan plan) {
         json.put("consistency", plan.request().level().label());
+        json.put("replication", plan.request().replication().label());
         switch (plan.pace()) {
             case Pace.Closed closed -> json.put("concurrency", closed.inFlight());
             case Pace.Open open -> json.put("rate", open.perSecond());
