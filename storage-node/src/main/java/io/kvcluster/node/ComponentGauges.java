@@ -14,8 +14,10 @@ import io.kvcluster.node.storage.StorageReport;
 import io.kvcluster.node.storage.hints.HintLog;
 import io.kvcluster.node.storage.log.CompactionReport;
 import io.kvcluster.node.storage.log.LogReport;
+import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.telemetry.NodeGauges;
 import io.kvcluster.node.telemetry.OperationTelemetry;
+import io.kvcluster.proto.raft.GroupState;
 import io.kvcluster.proto.repair.RepairStatus;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
@@ -206,5 +208,17 @@ record ComponentGauges(
     @Override
     public int peersUp() {
         return (int) core.peers().reports().stream().filter(PeerReport::up).count();
+    }
+
+    @Override
+    public Map<String, Double> roundTripSecondsByPeer() {
+        Map<String, Double> seconds = new LinkedHashMap<>();
+        for (PeerReport peer : core.peers().reports()) {
+            long nanos = core.peers().roundTripNanos(peer.storeId());
+            if (peer.up() && nanos > 0) {
+                seconds.put(peer.name(), nanos / 1e9);
+            }
+        }
+        return seconds;
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards a command to the first live replica when this node does not hold the partition. There is at most one hop.
+ * Forwards a command to the nearest live replica when this node does not hold the partition. There is at most one hop.
  * Reads fail over to the next replica. A write that may have arrived does not, because it would get a second dot.
  */
 final class Forward {
@@ -22,7 +22,9 @@ final class Forward {
     private final Ring ring;
     private final ReplicaSet.NodeServices node;
     private final List<Member> replicas;
-    private int next;
+
+    /** Bit mask of the replicas that have not been tried. */
+    private int untried;
     /** The last refusal. A replica that refuses has not applied the command. */
     private @Nullable PeerFailure refusal;
 
@@ -30,21 +32,22 @@ final class Forward {
         this.execution = execution;
         this.ring = ring;
         this.node = node;
-        this.replicas = ring.replicas(execution.partition()).stream()
-                .sorted((a, b) -> Boolean.compare(isUp(b), isUp(a)))
-                .toList();
-    }
-
-    private boolean isUp(Member member) {
-        return node.peers().isUp(member.getStoreId());
+        this.replicas = ring.replicas(execution.partition());
+        this.untried = (1 << replicas.size()) - 1;
     }
 
     void start() {
-        if (next < replicas.size()) {
-            sendTo(replicas.get(next++));
-        } else {
+        if (untried == 0) {
             execution.complete(noReplicaAvailable());
+            return;
         }
+        int live = 0;
+        for (int replica = 0; replica < replicas.size(); replica++) {
+            live |= node.peers().isUp(replicas.get(replica).getStoreId()) ? 1 << replica : 0;
+        }
+        int next = Proximity.nearest(node.peers(), replicas, (untried & live) == 0 ? untried : untried & live, 0);
+        untried &= ~(1 << next);
+        sendTo(replicas.get(next));
     }
 
     private Outcome noReplicaAvailable() {

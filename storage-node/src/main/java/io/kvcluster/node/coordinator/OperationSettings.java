@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Delays within an operation.
  *
- * @param hedgeAfterNanos after this delay without a response, the request is also sent to other replicas
+ * @param hedgeAfterNanos the minimum delay without a response after which the request is also sent to other replicas
  * @param retryAfterNanos the delay before a replica that refused or was unreachable is tried again
  */
 public record OperationSettings(long hedgeAfterNanos, long retryAfterNanos) {

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one request to a partition's replicas and counts the responses. It contacts as few as needed: this node first,
- * then live replicas before suspected ones. Each failure adds one replica, and a slow response adds all. While a
+ * then live
+ * replicas from near to far, then suspected ones. Each failure adds one replica, and a slow response adds all. While a
  * response is outstanding, failed replicas are retried, because they may have reconnected. Confined to the operation's
  * loop.
  */
@@ -47,8 +48,16 @@ final class ReplicaRound {
         this.needed = needed;
         sendAsNeeded();
         if (hedge == null && responses < needed) {
-            hedge = replication.loop().schedule(replication.node().settings().hedgeAfterNanos(), this::hedge);
+            hedge = replication.loop().schedule(hedgeDelayNanos(), this::hedge);
         }
+    }
+
+    private long hedgeDelayNanos() {
+        int asked = 0;
+        for (int replica = 0; replica < states.length; replica++) {
+            asked |= states[replica] == ASKED ? 1 << replica : 0;
+        }
+        return replication.slowAfterNanos(asked, replication.node().settings().hedgeAfterNanos());
     }
 
     void onResponse() {
@@ -147,6 +156,7 @@ final class ReplicaRound {
     }
 
     private int next() {
+        int live = 0;
         int dead = -1;
         for (int i = 0; i < states.length; i++) {
             int replica =
@@ -154,11 +164,12 @@ final class ReplicaRound {
                     (replication.self() + i) % states.length;
             if (states[replica] == UNASKED && replication.isReader(replica)) {
                 if (replication.isUp(replica)) {
-                    return replica;
+                    live |= 1 << replica;
+                } else {
+                    dead = replica;
                 }
-                dead = replica;
             }
         }
-        return dead;
+        return live == 0 ? dead : replication.nearest(live, replication.self());
     }
 }

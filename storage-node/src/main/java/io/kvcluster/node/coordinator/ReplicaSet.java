@@ -134,6 +134,16 @@ record ReplicaSet(
         return replica == self || node.peers().isUp(storeId(replica));
     }
 
+    /** See {@link Proximity#nearest}. */
+    int nearest(int candidates, int first) {
+        return Proximity.nearest(node.peers(), replicas, candidates, first);
+    }
+
+    /** See {@link Proximity#slowAfterNanos}. */
+    long slowAfterNanos(int contacted, long minimumNanos) {
+        return Proximity.slowAfterNanos(node.peers(), replicas, contacted, minimumNanos);
+    }
+
     JointQuorum.Tally liveWriters() {
         JointQuorum.Tally up = new JointQuorum.Tally(this);
         for (int i = 0; i < replicas.size(); i++) {

@@ -4,8 +4,7 @@ import io.kvcluster.node.version.KeyRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the values of large records, for which replicas return only a digest. Each distinct record is fetched from
- * one replica, and from a second if the first is slow.
+ * Fetches the values of large records, for which replicas return only a digest. Each distinct record is fetched from the nearest replica that has it, and from a second if the first is slow.
  */
 final class ValueFetch {
     private final QuorumRead read;
@@ -45,7 +44,10 @@ final class ValueFetch {
         if (whole >= needed) {
             return false;
         }
-        for (int replica = 0; replica < responses.length && coming < needed; replica++) {
+        int remaining = (1 << responses.length) - 1;
+        while (remaining != 0 && coming < needed) {
+            int replica = read.replicaSet.nearest(remaining, 0);
+            remaining &= ~(1 << replica);
             QuorumRead.ReplicaResponse response = responses[replica];
             if (response != null
                     && response.lacksValues()
@@ -61,7 +63,8 @@ final class ValueFetch {
     private void fetch(int replica) {
         fetching |= 1 << replica;
         read.fetch(replica);
-        read.after(read.replicaSet.node().settings().retryAfterNanos(), () -> {
+        long minimum = read.replicaSet.node().settings().retryAfterNanos();
+        read.after(read.replicaSet.slowAfterNanos(1 << replica, minimum), () -> {
             if (!read.isFinished() && !read.isMerged() && (fetching & 1 << replica) != 0) {
                 slow |= 1 << replica;
                 read.fetchIsSlow();

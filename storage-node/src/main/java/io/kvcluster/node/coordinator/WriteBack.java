@@ -88,7 +88,8 @@ final class WriteBack {
     void start() {
         send();
         if (!read.isFinished()) {
-            read.after(replication.node().settings().hedgeAfterNanos(), this::sendToAll);
+            long minimum = replication.node().settings().hedgeAfterNanos();
+            read.after(replication.slowAfterNanos(tried, minimum), this::sendToAll);
         }
     }
 
@@ -110,7 +111,10 @@ final class WriteBack {
 
     /** @param respondersOnly send only to replicas that responded to the read, which are preferred */
     private void sendAsNeeded(KeyRecord merged, byte[] encoded, boolean respondersOnly) {
-        for (int replica = 0; replica < replicas; replica++) {
+        int remaining = ((1 << replicas) - 1) & ~(holders | tried);
+        while (remaining != 0) {
+            int replica = replication.nearest(remaining, 0);
+            remaining &= ~(1 << replica);
             if (((holders | tried) & 1 << replica) == 0
                     && (!respondersOnly || read.response(replica) != null)
                     && quorums.needsWriteBack(held, outstanding, replication, replica)) {

@@ -79,8 +79,22 @@ final class FailureDetector {
             LinkSession session = peer.foreground.established;
             // Skip a peer that is not reading, or its outbox would grow without limit.
             if (session != null && !session.isClosed() && session.queued() < config.queueMessages()) {
-                session.offerSystem(message);
+                sendHeartbeat(peer, session, message);
             }
+        }
+    }
+
+    private void sendHeartbeat(Peer peer, LinkSession session, PeerMessage common) {
+        long now = wiring.clock().nanos();
+        if (peer.protocol >= Handshake.PROTOCOL_HEARTBEAT_ECHO) {
+            PeerMessage.Builder message = common.toBuilder();
+            peer.roundTrip.addTimes(message.getHeartbeatBuilder(), now);
+            session.offerSystem(message.build());
+        } else {
+            PeerMessage.Builder probe = RoundTrip.probe(now);
+            session.adaptToPeerProtocol(probe);
+            session.offerSystem(common);
+            session.offerSystem(probe.build());
         }
     }
 

@@ -92,7 +92,7 @@ final class FrameDispatcher {
                 continue;
             }
             if (isResponse(message)) {
-                addResponse(responses, message);
+                addResponse(from, responses, message);
                 continue;
             }
             switch (message.getBodyCase()) {
@@ -144,7 +144,11 @@ final class FrameDispatcher {
                         && message.getBodyCase() != BodyCase.BODY_NOT_SET);
     }
 
-    private void addResponse(@Nullable List<PeerMessage>[] responses, PeerMessage response) {
+    private void addResponse(Peer from, @Nullable List<PeerMessage>[] responses, PeerMessage response) {
+        if (RoundTrip.isProbe(response.getId())) {
+            links.runOnPeerLoop(() -> from.roundTrip.onProbeResponse(response.getId(), clock.nanos()));
+            return;
+        }
         int loop = PendingRequests.loopNumberOf(response.getId());
         if (loop >= pendingByLoop.length) {
             counters.messagesUnknown.increment();

@@ -20,7 +20,7 @@ final class Handshake {
      * <li>7: batched ReadIndex across Raft groups
      * <li>8: forced recovery, and the disk-full flag in heartbeats
      *   <li>9: the change feed
-     *   <li>10: linked clusters, and read-only rings
+     *   <li>10: linked clusters, read-only rings, and the echo in heartbeats
      * </ul>
      */
     static final int PROTOCOL_MAX = 10;
@@ -32,6 +32,9 @@ final class Handshake {
     static final int PROTOCOL_HEADER_FIELDS = 4;
     /** First protocol with Raft groups. */
     static final int PROTOCOL_RAFT = 5;
+
+    /** First protocol in which heartbeats echo each other's send times. */
+    static final int PROTOCOL_HEARTBEAT_ECHO = 10;
 
     private static final Pattern STORE_ID = Pattern.compile("[0-9a-f]{16}");
 

@@ -25,6 +25,7 @@ final class Peer implements ClockPeer {
     volatile String name = "";
 
     final StoreProgress progress;
+    final RoundTrip roundTrip = new RoundTrip();
     String clusterId = "";
     String learnedAddress = "";
 

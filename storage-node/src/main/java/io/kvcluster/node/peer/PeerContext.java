@@ -27,10 +27,13 @@ public record PeerContext(
         RandomGenerator random,
         Loop loop,
         List<Loop> requestLoops) {
+    static final int MAX_REQUEST_LOOPS = 127;
+
     public PeerContext {
         requestLoops = List.copyOf(requestLoops);
-        if (requestLoops.isEmpty() || requestLoops.size() > 127) {
-            throw new IllegalArgumentException("the number of request loops must be 1..127: " + requestLoops.size());
+        if (requestLoops.isEmpty() || requestLoops.size() > MAX_REQUEST_LOOPS) {
+            throw new IllegalArgumentException(
+                    "the number of request loops must be 1.." + MAX_REQUEST_LOOPS + ": " + requestLoops.size());
         }
     }
 }

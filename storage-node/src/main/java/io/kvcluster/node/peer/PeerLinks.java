@@ -226,6 +226,7 @@ final class PeerLinks {
         if (lane.lane == Lane.FOREGROUND) {
             peer.ringEpochSent = 0;
             peer.ringEpochRequested = 0;
+            peer.roundTrip.onNewLink();
             peer.linkError = "";
             peer.sentMalformedMessage.set(false);
             markUp(peer);
@@ -307,6 +308,7 @@ final class PeerLinks {
                 peer.ready = heartbeat.getReady();
                 peer.drainedEpoch = Math.max(peer.drainedEpoch, heartbeat.getGaveUpTo());
                 peer.diskFull = heartbeat.getDiskFull();
+                peer.roundTrip.onHeartbeat(heartbeat, wiring.clock().nanos());
                 clockMonitor.recordWallClock(peer, heartbeat.getClockEpochMillis());
                 peer.ringEpoch = heartbeat.getRingEpoch();
                 peer.ringHash = heartbeat.getRingHash();

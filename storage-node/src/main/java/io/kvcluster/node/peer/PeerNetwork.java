@@ -161,6 +161,12 @@ public final class PeerNetwork implements Peers {
     }
 
     @Override
+    public long roundTripNanos(String storeId) {
+        Peer peer = peers.find(storeId);
+        return peer == null ? 0 : peer.roundTrip.nanos();
+    }
+
+    @Override
     public String address(String storeId) {
         Peer peer = peers.find(storeId);
         LinkSession session = peer == null ? null : peer.foreground.established;

@@ -70,6 +70,11 @@ public interface Peers {
         return false;
     }
 
+    /** Returns the round-trip time to the store, or 0 for the local store and before the first measurement. Thread-safe. */
+    default long roundTripNanos(String storeId) {
+        return 0;
+    }
+
     /** Returns the store's current address, or an empty string if it is not linked. Thread-safe. */
     default String address(String storeId) {
         return "";

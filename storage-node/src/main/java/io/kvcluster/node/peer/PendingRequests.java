@@ -51,6 +51,11 @@ final class PendingRequests {
         return loop;
     }
 
+    /** Returns the lowest ID with this loop number. */
+    static long firstIdOf(int loopNumber) {
+        return (long) loopNumber << (SEQUENCE_BITS + SLOT_BITS);
+    }
+
     /** Returns the number of the loop that issued the ID. */
     static int loopNumberOf(long id) {
         return (int) (id >>> (SEQUENCE_BITS + SLOT_BITS));
@@ -69,7 +74,7 @@ final class PendingRequests {
         }
         int slot = acquireSlot();
         sequence = (sequence + 1) & 0xFFFF_FFFFL;
-        long id = ((long) loopNumber << (SEQUENCE_BITS + SLOT_BITS)) | (sequence << SLOT_BITS) | slot;
+        long id = firstIdOf(loopNumber) | (sequence << SLOT_BITS) | slot;
         request.setId(id).setDeadlineMillis((int) Math.clamp(remainingNanos / 1_000_000, 1, Integer.MAX_VALUE));
         session.adaptToPeerProtocol(request);
         OutgoingMessage message = new OutgoingMessage(request.build());

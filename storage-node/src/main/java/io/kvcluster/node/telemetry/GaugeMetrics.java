@@ -44,6 +44,12 @@ final class GaugeMetrics {
         storage(node, registry);
         gauge(registry, "kvstore_peers", "Number of other members in the ring", node::peers);
         gauge(registry, "kvstore_peers_up", "Number of other members that are reachable", node::peersUp);
+        gauges(
+                registry,
+                "kvstore_peer_round_trip_seconds",
+                "Round-trip time to a reachable peer",
+                "peer",
+                node::roundTripSecondsByPeer);
         gauge(
                 registry,
                 "kvstore_clock_offset_seconds",
@@ -289,12 +295,12 @@ final class GaugeMetrics {
             String name,
             String help,
             String label,
-            Supplier<Map<String, Integer>> values) {
+            Supplier<Map<String, ? extends Number>> values) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
                 .labelNames(label)
-                .callback(gauge -> values.get().forEach((each, value) -> gauge.call(value, each)))
+                .callback(gauge -> values.get().forEach((each, value) -> gauge.call(value.doubleValue(), each)))
                 .register(registry);
     }
 }

@@ -43,6 +43,9 @@ public interface NodeGauges {
 
     int peersUp();
 
+    /** Returns the round-trip time by peer name, for reachable peers that have been measured. */
+    Map<String, Double> roundTripSecondsByPeer();
+
     ClockState clock();
 
     RepairState repair();

@@ -8,6 +8,8 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.coordinator.OperationEvents.Kind;
 import io.kvcluster.node.repair.RepairEvents.SessionOutcome;
 import io.kvcluster.node.seams.ArchiveDeniedException;
+import io.kvcluster.node.storage.log.LogSpace;
+import io.kvcluster.proto.raft.GroupState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -133,6 +135,7 @@ class NodeMetricsTest {
                 .contains("kvstore_unreadable_messages_total 12.0")
                 .contains("kvstore_peers 2.0")
                 .contains("kvstore_peers_up 1.0")
+                .contains("kvstore_peer_round_trip_seconds{peer=\"demo-1\"} 0.05")
                 .contains("kvstore_node_info{cluster=\"demo\",node=\"demo-0\",version=\"0.1.0\"} 1");
     }
 
@@ -339,6 +342,11 @@ class NodeMetricsTest {
         @Override
         public int peersUp() {
             return 1;
+        }
+
+        @Override
+        public Map<String, Double> roundTripSecondsByPeer() {
+            return Map.of("demo-1", 0.05);
         }
     }
 }

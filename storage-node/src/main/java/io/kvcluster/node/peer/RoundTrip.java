@@ -1,0 +1,94 @@
+package io.kvcluster.node.peer;
+
+import io.kvcluster.proto.peer.Heartbeat;
+import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.proto.peer.VersionQuestion;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures the round-trip time to one peer, once per heartbeat (ADR 37). The samples involve neither the disk nor a request
+ * handler, and do not depend on other traffic. Peer loop only, except where noted.
+ */
+final class RoundTrip {
+    /** The estimate is the minimum of this many samples, because pauses and queues only ever lengthen a sample. */
+    private static final int WINDOW = 8;
+
+    private static final long MAX_SAMPLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A probe's ID has a loop number that no request loop has, followed by the low bits of its send time. */
+    private static final long PROBE_ID = PendingRequests.firstIdOf(PeerContext.MAX_REQUEST_LOOPS);
+
+    private static final long PROBE_TIME_MASK = PendingRequests.firstIdOf(1) - 1;
+
+    private final long[] samples = new long[WINDOW];
+    private int nextSample;
+    private volatile long estimateNanos;
+
+    /** The send time of the peer's latest heartbeat, on the peer's clock; 0 for none. */
+    private long peerSentNanos;
+
+    private long receivedNanos;
+    private long lastEchoNanos;
+
+    RoundTrip() {
+        Arrays.fill(samples, Long.MAX_VALUE);
+    }
+
+    /** Returns 0 before the first sample. Thread-safe. */
+    long nanos() {
+        return estimateNanos;
+    }
+
+    /** A new link may lead to a new process, whose monotonic clock is unrelated to the previous one. */
+    void onNewLink() {
+        peerSentNanos = 0;
+    }
+
+    /** Adds the send time, and the echo of the peer's latest heartbeat. */
+    void addTimes(Heartbeat.Builder heartbeat, long nowNanos) {
+        heartbeat.setSentNanos(nowNanos);
+        if (peerSentNanos != 0) {
+            heartbeat.setEchoNanos(peerSentNanos).setEchoDelayNanos(nowNanos - receivedNanos);
+        }
+    }
+
+    void onHeartbeat(Heartbeat heartbeat, long nowNanos) {
+        peerSentNanos = heartbeat.getSentNanos();
+        receivedNanos = nowNanos;
+        // The heartbeats that queue up while this node is paused all have the same echo, and must not fill the window.
+        if (heartbeat.getEchoNanos() != 0 && heartbeat.getEchoNanos() != lastEchoNanos) {
+            lastEchoNanos = heartbeat.getEchoNanos();
+            add(nowNanos - heartbeat.getEchoNanos() - heartbeat.getEchoDelayNanos());
+        }
+    }
+
+    /**
+     * Builds a probe for a peer that does not echo heartbeats. It names a partition that does not exist, so every release
+     * rejects it on the transport thread.
+     */
+    static PeerMessage.Builder probe(long nowNanos) {
+        return PeerMessage.newBuilder()
+                .setId(PROBE_ID | (nowNanos & PROBE_TIME_MASK))
+                .setPartition(Integer.MAX_VALUE)
+                .setDeadlineMillis(1)
+                .setVersionQuestion(VersionQuestion.getDefaultInstance());
+    }
+
+    static boolean isProbe(long id) {
+        return (id & ~PROBE_TIME_MASK) == PROBE_ID;
+    }
+
+    void onProbeResponse(long id, long nowNanos) {
+        add((nowNanos - id) & PROBE_TIME_MASK);
+    }
+
+    private void add(long sampleNanos) {
+        if (sampleNanos <= 0 || sampleNanos > MAX_SAMPLE_NANOS) {
+            return;
+        }
+        samples[nextSample] = sampleNanos;
+        nextSample = (nextSample + 1) % WINDOW;
+        estimateNanos = Arrays.stream(samples).min().orElseThrow();
+    }
+}
