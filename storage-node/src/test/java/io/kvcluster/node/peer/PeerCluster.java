@@ -8,6 +8,7 @@ import io.kvcluster.node.seams.SimNetwork;
 import io.kvcluster.node.seams.SimTransport;
 import io.kvcluster.node.seams.SimWorld;
 import io.kvcluster.node.seams.Transport;
+import io.kvcluster.proto.link.Link;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerStatus;
@@ -126,6 +127,9 @@ public final class PeerCluster {
         final List<PeerMessage> requests = new ArrayList<>();
         final List<Integer> requestBatches = new ArrayList<>();
         boolean responding = true;
+
+        /** Replaces the fixture's own responses. */
+        PeerRequestHandler handler;
         /** Delay before each response. */
         long responseDelayMillis;
 
@@ -200,6 +204,10 @@ public final class PeerCluster {
 
         @Override
         public void handle(String fromStoreId, List<PeerMessage> batch, Responder responder) {
+            if (handler != null) {
+                handler.handle(fromStoreId, batch, responder);
+                return;
+            }
             requests.addAll(batch);
             requestBatches.add(batch.size());
             for (PeerMessage request : batch) {
@@ -332,6 +340,9 @@ public final class PeerCluster {
         final List<PeerFrame> sent = new ArrayList<>();
         final List<String> dialled = new ArrayList<>();
 
+        /** The newest protocol version that the node's Hellos announce. */
+        int protocolMax = Handshake.PROTOCOL_MAX;
+
         RecordingTransport(Transport<PeerFrame> real) {
             this.real = real;
         }
@@ -345,6 +356,12 @@ public final class PeerCluster {
         @Override
         public void accept(Acceptor<PeerFrame> acceptor) {
             real.accept(link -> new WrappingListener(acceptor.accepted(new RecordingLink(link))));
+        }
+
+        private PeerFrame withProtocolMax(PeerFrame frame) {
+            return frame.toBuilder()
+                    .setHello(frame.getHello().toBuilder().setProtocolMax(protocolMax))
+                    .build();
         }
 
         /** Returns the sent frames that contain a message other than a heartbeat or ring update. */
@@ -401,7 +418,7 @@ public final class PeerCluster {
                     throw new AssertionError("sent into a link that was not ready");
                 }
                 sent.add(frame);
-                link.send(frame);
+                link.send(frame.hasHello() ? withProtocolMax(frame) : frame);
             }
 
             @Override

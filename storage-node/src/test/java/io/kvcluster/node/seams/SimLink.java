@@ -5,10 +5,12 @@ import java.util.ArrayDeque;
 
 /** One end of a simulated link. Frames arrive at the other end in order, each after a delay. */
 final class SimLink<F> implements Transport.Link<F> {
+    private record InFlight<F>(F frame, long earliestNanos) {}
+
     private final SimNetwork<F> network;
     private final String from;
     private final String to;
-    private final ArrayDeque<F> inFlight = new ArrayDeque<>();
+    private final ArrayDeque<InFlight<F>> inFlight = new ArrayDeque<>();
     private SimLink<F> other;
     private long id;
     private Listener<F> listener;
@@ -83,7 +85,7 @@ final class SimLink<F> implements Transport.Link<F> {
         if (ended) {
             return;
         }
-        inFlight.add(frame);
+        inFlight.add(new InFlight<>(frame, network.world().nanos() + network.latency(from, to)));
         wasFull |= inFlight.size() >= network.window();
         deliverNext();
     }
@@ -94,7 +96,9 @@ final class SimLink<F> implements Transport.Link<F> {
         }
         if (!delivering && !inFlight.isEmpty() && !network.isPartitioned(from, to)) {
             delivering = true;
-            network.world().at(network.frameDelay(from, to), this::deliver);
+            long latency = Math.max(
+                    0, inFlight.getFirst().earliestNanos() - network.world().nanos());
+            network.world().at(latency + network.frameDelay(from, to), this::deliver);
         }
     }
 
@@ -122,7 +126,7 @@ final class SimLink<F> implements Transport.Link<F> {
             network.world().at(network.delay(from, to), this::deliver);
             return;
         }
-        F frame = inFlight.poll();
+        F frame = inFlight.removeFirst().frame();
         network.arrives(id, from, to, frame);
         other.dispatch(() -> target.received(frame));
         if (wasFull && inFlight.size() < network.window() / 2 + 1) {

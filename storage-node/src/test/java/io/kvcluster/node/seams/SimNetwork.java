@@ -27,6 +27,7 @@ public final class SimNetwork<F> {
     private final Map<String, SimTransport<F>> hosts = new LinkedHashMap<>();
     private final Set<Direction> partitioned = new HashSet<>();
     private final Map<Direction, Long> slow = new HashMap<>();
+    private final Map<Direction, Long> latencies = new HashMap<>();
     private final List<SimLink<F>> links = new ArrayList<>();
     private Set<String> isolated = Set.of();
     private long minDelayNanos = 100_000;
@@ -105,7 +106,23 @@ public final class SimNetwork<F> {
         List.copyOf(links).forEach(SimLink::resume);
     }
 
-    /** Adds a delay to the frames from one address to another. 0 removes it. */
+    /**
+     * Sets the round-trip time between two addresses, on top of the usual delays. Unlike {@link #slow}, it delays frames
+     * concurrently, so only the {@link #window} limits the throughput.
+     */
+    public void roundTrip(String a, String b, long nanos) {
+        latencies.put(new Direction(a, b), nanos / 2);
+        latencies.put(new Direction(b, a), nanos / 2);
+    }
+
+    long latency(String from, String to) {
+        return latencies.isEmpty() ? 0 : latencies.getOrDefault(new Direction(from, to), 0L);
+    }
+
+    /**
+     * Congests the direction: each frame takes this much longer, and starts only when the previous one has arrived. 0
+     * removes the congestion.
+     */
     public void slow(String from, String to, long nanos) {
         slow.put(new Direction(from, to), nanos);
     }
@@ -169,7 +186,7 @@ public final class SimNetwork<F> {
             world.at(CONNECT_TIMEOUT_NANOS, () -> dialled.breakNow("connect timed out"));
             return;
         }
-        world.at(delay(from.address, address), () -> {
+        world.at(latency(from.address, address) + delay(from.address, address), () -> {
             if (dialled.hasEnded()) {
                 return;
             }
@@ -181,7 +198,8 @@ public final class SimNetwork<F> {
             links.add(accepted);
             accepted.owner = to;
             to.run(() -> accepted.open(to.acceptor.accepted(accepted)));
-            world.at(delay(address, from.address), () -> dialled.open(dialled.dialler));
+            world.at(
+                    latency(address, from.address) + delay(address, from.address), () -> dialled.open(dialled.dialler));
         });
     }
 

@@ -1,0 +1,108 @@
+package io.kvcluster.node.peer;
+
+import static io.kvcluster.node.peer.PeerCluster.storeIdOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.proto.peer.Heartbeat;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RoundTripTest {
+    private static final long MILLIS = 1_000_000;
+
+    private final PeerCluster cluster = new PeerCluster(5);
+
+    @Test
+    void heartbeatsMeasureAnIdlePeerAndFollowChangesInBothDirections() {
+        cluster.start("a", "b").awaitLinked();
+
+        setRoundTrip(400);
+        assertRoundTrip("a", "b", 400);
+        assertRoundTrip("b", "a", 400);
+        setRoundTrip(50);
+        assertRoundTrip("a", "b", 50);
+
+        assertThat(cluster.get("a").tap.dataFrames()).isEmpty();
+        assertThat(cluster.get("a").peerNetwork.roundTripNanos(storeIdOf("a"))).isZero();
+    }
+
+    @Test
+    void slowResponsesDoNotCount() {
+        cluster.start("a", "b").awaitLinked();
+        cluster.get("b").responseDelayMillis = 700;
+
+        for (int i = 0; i < 20; i++) {
+            cluster.get("a").request("b", "key");
+            cluster.world.runForMillis(500);
+        }
+
+        assertRoundTrip("a", "b", 0);
+    }
+
+    @Test
+    void aPauseDoesNotCount() {
+        cluster.config = PeerConfig.withSuspectAfter(Duration.ofSeconds(10));
+        cluster.start("a", "b").awaitLinked();
+        setRoundTrip(50);
+
+        cluster.get("a").pause();
+        cluster.world.runForMillis(8_250);
+        cluster.get("a").resume();
+
+        for (int i = 0; i < 30; i++) {
+            cluster.world.runForMillis(50);
+            assertRoundTrip("a", "b", 50);
+            assertRoundTrip("b", "a", 50);
+        }
+    }
+
+    @Test
+    void theClockOfAnEarlierProcessIsNotEchoed() {
+        RoundTrip roundTrip = new RoundTrip();
+        roundTrip.onHeartbeat(Heartbeat.newBuilder().setSentNanos(7).build(), 100);
+        Heartbeat.Builder before = Heartbeat.newBuilder();
+        Heartbeat.Builder after = Heartbeat.newBuilder();
+
+        roundTrip.addTimes(before, 130);
+        roundTrip.onNewLink();
+        roundTrip.addTimes(after, 160);
+
+        assertThat(before.getEchoNanos()).isEqualTo(7);
+        assertThat(before.getEchoDelayNanos()).isEqualTo(30);
+        assertThat(after.getEchoNanos()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 9})
+    void aPeerOfAnOlderReleaseIsMeasuredWithProbes(int protocol) {
+        cluster.start("a", "b");
+        PeerCluster.Node old = cluster.get("b");
+        old.tap.protocolMax = protocol;
+        // Without a ring or any service, the table responds only if it rejects the probe immediately.
+        NodeContext context =
+                new NodeContext(old.storeId, old.clock, () -> null, List.copyOf(old.coreLoops), old.peerNetwork);
+        old.handler = new RequestTable(new RequestTable.Setup(context, 8, () -> {}));
+        cluster.awaitLinked();
+
+        setRoundTrip(50);
+
+        assertThat(cluster.get("a").peerNetwork.protocol(old.storeId)).isEqualTo(protocol);
+        assertRoundTrip("a", "b", 50);
+        assertThat(cluster.get("a").peerNetwork.counters().messagesUnknown.sum())
+                .isZero();
+    }
+
+    private void setRoundTrip(long millis) {
+        cluster.network.roundTrip("a", "b", millis * MILLIS);
+        cluster.world.runForMillis(6_000);
+    }
+
+    /** The simulated network adds up to 1 ms in each direction. */
+    private void assertRoundTrip(String from, String to, long millis) {
+        assertThat(cluster.get(from).peerNetwork.roundTripNanos(storeIdOf(to)))
+                .isBetween(millis * MILLIS + 1, (millis + 3) * MILLIS);
+    }
+}
