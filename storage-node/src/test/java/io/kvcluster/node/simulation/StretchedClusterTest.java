@@ -6,6 +6,7 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -136,6 +137,24 @@ class StretchedClusterTest {
         get(cluster.replicas.getFirst(), "value");
 
         assertThat(queried).containsExactly(second.name);
+    }
+
+    @Test
+    void raftAndWatchesWorkWithTheDefaultTimeoutsWhenAllReplicasAreFar() {
+        moveAway(cluster.replicas, 400);
+        SimMachine coordinator = cluster.replicas.getFirst();
+        AtomicReference<Outcome> write =
+                cluster.script.putAsync(coordinator, cluster.key, "value", ConsistencyLevel.STRONG);
+        cluster.script.await("the write completes", () -> write.get() != null);
+        assertThat(write.get()).isInstanceOf(Outcome.Applied.class);
+
+        cluster.list(WatchScript.PREFIX).awaitSynced();
+
+        assertThat(cluster.replicas.stream()
+                        .mapToLong(each ->
+                                StrongScript.core(each).groups().report().electionsWon())
+                        .sum())
+                .isEqualTo(1);
     }
 
     /** Puts each of the machines into a region of its own, waits for the measurements, and resets {@link #queried}. */
