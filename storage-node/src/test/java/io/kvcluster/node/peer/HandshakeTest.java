@@ -170,10 +170,10 @@ class HandshakeTest {
 
     @Test
     void protocolsWithoutCommonVersionAreRefused() {
-        assertThat(handshakeResult(hello().setProtocolMin(10).setProtocolMax(11)))
-                .contains("x supports 10..11", "1..9");
+        assertThat(handshakeResult(hello().setProtocolMin(11).setProtocolMax(12)))
+                .contains("x supports 11..12", "1..10");
         assertThat(handshakeResult(hello().setProtocolMin(0).setProtocolMax(0))).contains("no common protocol version");
-        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(10)))
+        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(11)))
                 .isEqualTo("welcome");
     }
 
