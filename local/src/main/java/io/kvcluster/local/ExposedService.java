@@ -6,29 +6,68 @@ import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.select.LabelSelector;
 import io.kvcluster.local.kubelet.Kubelet;
 import io.kvcluster.local.kubelet.RunningPod;
+import io.kvcluster.local.proxy.Forwarder;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the Service behind the forwarded localhost ports to pod addresses. The Service is cached and readiness comes
+ * A pair of localhost ports that forward to the ready pods of a Service. The Service is cached and readiness comes
  * from the kubelet, so forwarding continues while the API server is down.
  */
-final class ExposedService {
+final class ExposedService implements AutoCloseable {
+    private static final int HTTP = 8080;
+    private static final int GRPC = 50051;
+
     private final Kubelet kubelet;
+    private final Forwarder http;
+    private final Forwarder grpc;
     private volatile @Nullable ObjectNode service;
 
-    ExposedService(Kubelet kubelet) {
+    /** @throws LocalException if a port is in use; neither is left open */
+    ExposedService(Kubelet kubelet, LocalConfig.Ports ports) throws IOException {
         this.kubelet = kubelet;
+        this.http = forwarder("HTTP", "--http-port", ports.http(), HTTP);
+        try {
+            this.grpc = forwarder("gRPC", "--grpc-port", ports.grpc(), GRPC);
+        } catch (LocalException e) {
+            http.close();
+            throw e;
+        }
     }
 
-    void expose(ObjectNode newest) {
+    private Forwarder forwarder(String purpose, String option, int port, int servicePort) {
+        try {
+            return Forwarder.start(port, () -> targets(servicePort));
+        } catch (IOException e) {
+            throw LocalException.cannotListen(purpose + " requests", port, option, e);
+        }
+    }
+
+    int httpPort() {
+        return http.port();
+    }
+
+    int grpcPort() {
+        return grpc.port();
+    }
+
+    /** @param newest null closes all new connections */
+    void expose(@Nullable ObjectNode newest) {
         service = newest;
     }
 
+    @Override
+    public void close() throws IOException {
+        try (http) {
+            grpc.close();
+        }
+    }
+
     /** Returns the target addresses of the ready pods for the given Service port. */
-    List<InetSocketAddress> targets(int port) {
+    private List<InetSocketAddress> targets(int port) {
         ObjectNode exposed = service;
         List<InetSocketAddress> targets = new ArrayList<>();
         if (exposed == null) {

@@ -6,20 +6,20 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.kvcluster.kubeapi.builtin.BuiltInKinds;
+import io.kvcluster.kubeapi.kind.ResourceKind;
 import io.kvcluster.kubeapi.resource.Resources;
 import io.kvcluster.local.kubelet.Kubelet;
 import io.kvcluster.local.kubelet.KubeletConfig;
 import io.kvcluster.local.kubelet.RunningPod;
-import io.kvcluster.local.proxy.Forwarder;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,16 +34,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalCluster.class);
-    private static final int HTTP = 8080;
-    private static final int GRPC = 50051;
 
     private final LocalConfig config;
     private final Clock clock = Clock.systemUTC();
-    private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
+    private final Deque<AutoCloseable> closeables = new ConcurrentLinkedDeque<>();
     private final Kubelet kubelet;
     private final ExposedService exposedService;
-    private final Forwarder http;
-    private final Forwarder grpc;
+
     private int apiPort;
     private volatile @Nullable ControlPlane api;
     private @Nullable RunningOperator operator;
@@ -64,9 +61,7 @@ public final class LocalCluster implements AutoCloseable {
                     config.faultInjection(),
                     clock,
                     RandomGenerator.getDefault())));
-            this.exposedService = new ExposedService(kubelet);
-            this.http = register(forwarder("HTTP", "--http-port", config.ports().http(), HTTP));
-            this.grpc = register(forwarder("gRPC", "--grpc-port", config.ports().grpc(), GRPC));
+            this.exposedService = register(new ExposedService(kubelet, config.ports()));
         } catch (Exception e) {
             closeAll(closeables);
             throw e;
@@ -76,26 +71,6 @@ public final class LocalCluster implements AutoCloseable {
     private <T extends AutoCloseable> T register(T part) {
         closeables.push(part);
         return part;
-    }
-
-    private Forwarder forwarder(String purpose, String option, int port, int servicePort) {
-        try {
-            return Forwarder.start(port, () -> exposedService.targets(servicePort));
-        } catch (IOException e) {
-            throw bindFailure(purpose + " requests", port, option, e);
-        }
-    }
-
-    private static LocalException bindFailure(String purpose, int port, String option, IOException cause) {
-        if (!(cause instanceof BindException)) {
-            return new LocalException(
-                    "cannot listen on port " + port + " (" + purpose + "): " + cause.getMessage(), cause);
-        }
-        return new LocalException(
-                "port " + port + " on localhost (for " + purpose
-                        + ") is already in use. Stop the program that uses it, or choose another port with "
-                        + option + " PORT (0 selects a free port).",
-                cause);
     }
 
     /**
@@ -125,7 +100,7 @@ public final class LocalCluster implements AutoCloseable {
         try {
             started = ControlPlane.start(config.stateDirectory(), apiPort, kubelet.podLogs(), clock);
         } catch (BindException e) {
-            throw bindFailure("the Kubernetes API", apiPort, "--api-port", e);
+            throw LocalException.cannotListen("the Kubernetes API", apiPort, "--api-port", e);
         }
         api = started;
         apiPort = started.server().port();
@@ -188,12 +163,51 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Returns the localhost port that forwards to the HTTP port of the exposed Service. */
     public int httpPort() {
-        return http.port();
+        return exposedService.httpPort();
     }
 
     /** Returns the localhost port that forwards to the gRPC port of the exposed Service. */
     public int grpcPort() {
-        return grpc.port();
+        return exposedService.grpcPort();
+    }
+
+    /**
+     * Returns the listeners of a pair of ports. The first pair is always open; open each further pair only once.
+     *
+     * @throws LocalException if a port is in use or out of range
+     */
+    ExposedService openPorts(int pair) {
+        try {
+            return pair == 0 ? exposedService : listen(config.ports().pair(pair));
+        } catch (IllegalArgumentException e) {
+            throw new LocalException("no ports for KvCluster number " + (pair + 1) + ": " + e.getMessage(), e);
+        }
+    }
+
+    ExposedService openFreePorts() {
+        return listen(LocalConfig.Ports.FREE);
+    }
+
+    private ExposedService listen(LocalConfig.Ports ports) {
+        try {
+            return register(new ExposedService(kubelet, ports));
+        } catch (IOException e) {
+            throw new LocalException("cannot open the ports of a KvCluster: " + e, e);
+        }
+    }
+
+    LocalConfig config() {
+        return config;
+    }
+
+    /** @throws LocalException if the API server is stopped */
+    public ResourceKind kvClusterKind() {
+        return resources()
+                .catalog()
+                .all()
+                .filter(kind -> kind.kind().equals("KvCluster"))
+                .findFirst()
+                .orElseThrow();
     }
 
     /**

@@ -36,6 +36,11 @@ public record LocalConfig(
             check("grpc", grpc);
         }
 
+        /** Returns the ports for one of several KvClusters, counted from 0. */
+        Ports pair(int index) {
+            return new Ports(api, http == 0 ? 0 : http + index, grpc == 0 ? 0 : grpc + 10 * index);
+        }
+
         private static void check(String name, int port) {
             if (port < 0 || port > 65535) {
                 throw new IllegalArgumentException(

@@ -7,45 +7,59 @@ import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 import io.kvcluster.kubeapi.resource.Resources;
 import io.kvcluster.kubeapi.resource.WriteOptions;
+import io.kvcluster.local.ClusterName;
+import io.kvcluster.local.LinkAddresses;
 import io.kvcluster.local.LocalException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Creates the objects in a YAML manifest. Existing objects are left unchanged. */
 final class ExampleFile {
     private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
-    private ExampleFile() {}
+    private final Path file;
+    private final List<ObjectNode> objects;
 
-    /** Namespace and name of a KvCluster. */
-    record ClusterName(String namespace, String name) {}
+    /** @throws LocalException if the file cannot be read */
+    ExampleFile(Path file) {
+        this.file = file;
+        this.objects = read(file);
+    }
 
-    /**
-     * @return the first KvCluster in the file, if any
-     * @throws LocalException if the file cannot be read or the API server rejects an object
-     */
-    static Optional<ClusterName> create(Path file, Resources resources) {
-        List<ClusterName> clusters = new ArrayList<>();
-        for (ObjectNode object : read(file)) {
-            String namespace = Json.text(object, "metadata", "namespace").isEmpty()
-                    ? "default"
-                    : Json.text(object, "metadata", "namespace");
+    /** Returns the file's KvClusters in its order. */
+    List<ClusterName> clusters() {
+        return objects.stream()
+                .filter(ExampleFile::isCluster)
+                .map(object -> new ClusterName(namespaceOf(object), Json.text(object, "metadata", "name")))
+                .distinct()
+                .toList();
+    }
+
+    /** @throws LocalException if the API server rejects an object */
+    void create(Resources resources, LinkAddresses addresses) {
+        for (ObjectNode object : objects) {
             ResourceKind kind = resources
                     .catalog()
                     .findByKind(Json.text(object, "apiVersion"), Json.text(object, "kind"))
                     .orElseThrow(() -> new LocalException(file + ": unknown kind " + Json.text(object, "kind")
                             + " in API version " + Json.text(object, "apiVersion")));
-            create(file, resources, kind, namespace, object);
-            if (kind.kind().equals("KvCluster")) {
-                clusters.add(new ClusterName(namespace, Json.text(object, "metadata", "name")));
+            if (isCluster(object)) {
+                addresses.translate(object);
             }
+            create(resources, kind, namespaceOf(object), object);
         }
-        return clusters.stream().findFirst();
+    }
+
+    private static boolean isCluster(ObjectNode object) {
+        return Json.text(object, "kind").equals("KvCluster");
+    }
+
+    private static String namespaceOf(ObjectNode object) {
+        String namespace = Json.text(object, "metadata", "namespace");
+        return namespace.isEmpty() ? "default" : namespace;
     }
 
     private static List<ObjectNode> read(Path file) {
@@ -58,7 +72,7 @@ final class ExampleFile {
         }
     }
 
-    private static void create(Path file, Resources resources, ResourceKind kind, String namespace, ObjectNode object) {
+    private void create(Resources resources, ResourceKind kind, String namespace, ObjectNode object) {
         try {
             // Set the last-applied annotation so that a later "kubectl apply" can compute a three-way merge.
             ObjectNode metadata = Json.metadata(object);

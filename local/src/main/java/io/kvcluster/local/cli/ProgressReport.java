@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 import io.kvcluster.kubeapi.select.LabelSelector;
+import io.kvcluster.local.ClusterName;
+import io.kvcluster.local.ClusterPorts;
 import io.kvcluster.local.LocalCluster;
 import io.kvcluster.local.LocalException;
 import java.io.PrintWriter;
@@ -38,10 +40,11 @@ final class ProgressReport {
      * @throws LocalException if the cluster is not available within the timeout; the message includes the last progress
      *     line
      */
-    void awaitAvailable(ExampleFile.ClusterName name, Duration timeout) throws InterruptedException {
-        ResourceKind kind = kvClusterKind(cluster);
+    void awaitAvailable(ClusterName name, Duration timeout, ClusterPorts ports) throws InterruptedException {
+        ResourceKind kind = cluster.kvClusterKind();
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (true) {
+            ports.refresh();
             ObjectNode found = cluster.resources().get(kind, name.namespace(), name.name());
             JsonNode available = condition(found, "Available");
             boolean isAvailable = Json.text(available, "status").equals("True");
@@ -49,7 +52,12 @@ final class ProgressReport {
             long ready = countReadyPods(name);
             String state = name.name() + ": " + ready + " of " + wanted + " pods ready, ring epoch "
                     + Json.at(found, "status", "ring", "epoch").asInt(0);
+            if (Json.at(found, "spec", "stopped").asBoolean()) {
+                print(name.name() + ": stopped by spec.stopped");
+                return;
+            }
             if (isAvailable && ready >= wanted) {
+                ports.refresh();
                 print(name.name() + ": available");
                 return;
             }
@@ -67,20 +75,11 @@ final class ProgressReport {
         }
     }
 
-    private long countReadyPods(ExampleFile.ClusterName name) {
+    private long countReadyPods(ClusterName name) {
         LabelSelector selector = LabelSelector.parse("kvcluster.io/cluster=" + name.name());
         return cluster.pods().stream()
                 .filter(pod -> pod.ready() && pod.namespace().equals(name.namespace()) && selector.test(pod.pod()))
                 .count();
-    }
-
-    static ResourceKind kvClusterKind(LocalCluster cluster) {
-        return cluster.resources()
-                .catalog()
-                .all()
-                .filter(kind -> kind.kind().equals("KvCluster"))
-                .findFirst()
-                .orElseThrow();
     }
 
     private static JsonNode condition(ObjectNode object, String type) {

@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
-        description = "List the KvClusters and pods of the local cluster.")
+        description = "List the KvClusters, their ports and the pods of the local cluster.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class StatusCommand implements Callable<Integer> {
     @Spec
@@ -25,6 +25,7 @@ final class StatusCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         try (ApiReader api = new ApiReader(folder)) {
             out.println(TextTable.of(api.table("/apis/kvcluster.io/v1beta1/kvclusters")));
+            PortList.print(folder, out);
             out.print(TextTable.of(api.table("/api/v1/pods")));
         }
         out.println();

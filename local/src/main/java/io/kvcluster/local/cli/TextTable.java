@@ -32,7 +32,7 @@ final class TextTable {
         return render(lines);
     }
 
-    private static String render(List<List<String>> lines) {
+    static String render(List<List<String>> lines) {
         StringBuilder text = new StringBuilder();
         for (List<String> line : lines) {
             StringBuilder row = new StringBuilder();

@@ -1,14 +1,15 @@
 package io.kvcluster.local.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.kvcluster.kubeapi.builtin.BuiltInKinds;
 import io.kvcluster.kubeapi.error.ApiError;
-import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 import io.kvcluster.kubeapi.table.Tables;
+import io.kvcluster.local.ClusterName;
+import io.kvcluster.local.ClusterPorts;
 import io.kvcluster.local.LocalCluster;
 import io.kvcluster.local.LocalConfig;
 import io.kvcluster.local.LocalException;
+import io.kvcluster.local.PortTable;
 import io.kvcluster.local.StorageNodes;
 import io.kvcluster.operator.Operator;
 import io.kvcluster.operator.OperatorConfig;
@@ -16,14 +17,12 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,14 +59,16 @@ final class UpCommand implements Callable<Integer> {
             names = "--http-port",
             paramLabel = "PORT",
             defaultValue = "8080",
-            description = "Localhost port for the HTTP API; 0 selects a free port (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Localhost port for the HTTP API; each further KvCluster adds 1. 0 selects a free port (default: ${DEFAULT-VALUE}).")
     private int httpPort;
 
     @Option(
             names = "--grpc-port",
             paramLabel = "PORT",
             defaultValue = "50051",
-            description = "Localhost port for the gRPC API; 0 selects a free port (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Localhost port for the gRPC API; each further KvCluster adds 10. 0 selects a free port (default: ${DEFAULT-VALUE}).")
     private int grpcPort;
 
     @Option(
@@ -88,7 +89,7 @@ final class UpCommand implements Callable<Integer> {
             names = "--wait",
             paramLabel = "SECONDS",
             defaultValue = "180",
-            description = "Maximum time to wait for the KvCluster to become available (default: ${DEFAULT-VALUE}).")
+            description = "Maximum time to wait for each KvCluster to become available (default: ${DEFAULT-VALUE}).")
     private int waitSeconds;
 
     private volatile String consoleUrl = "";
@@ -107,50 +108,30 @@ final class UpCommand implements Callable<Integer> {
         folder.markUp();
         ProgressReport progress = new ProgressReport(cluster, out);
         progress.print("Kubernetes API at " + cluster.url() + ", state directory " + folder.path());
-        Optional<ExampleFile.ClusterName> name = Optional.ofNullable(example)
-                .flatMap(file -> ExampleFile.create(file, cluster.resources()))
-                .or(() -> firstCluster(cluster))
-                .or(() -> empty
-                        ? Optional.empty()
-                        : ExampleFile.create(home().resolve(DEFAULT_EXAMPLE), cluster.resources()));
-        if (name.isPresent()) {
-            progress.awaitAvailable(name.get(), Duration.ofSeconds(waitSeconds));
-            expose(cluster, name.get());
+        Optional<ExampleFile> file = Optional.ofNullable(example).map(ExampleFile::new);
+        List<ClusterName> first =
+                new ArrayList<>(file.map(ExampleFile::clusters).orElse(List.of()));
+        List<ExampleFile> files = new ArrayList<>(file.stream().toList());
+        if (first.isEmpty() && !empty && kvClusters(cluster).isEmpty()) {
+            files.add(new ExampleFile(home().resolve(DEFAULT_EXAMPLE)));
+            first.addAll(files.getLast().clusters());
         }
-        printNextSteps(cluster, name, out);
-        Optional<ExampleFile.ClusterName> exposed = name;
+        ClusterPorts ports = ClusterPorts.open(cluster, first, out::println);
+        files.forEach(each -> each.create(cluster.resources(), ports.fromDefaults(first.size())));
+        ports.refresh();
+        List<ClusterName> awaited = first.isEmpty() ? ports.mainClusters() : first;
+        for (ClusterName name : awaited) {
+            progress.awaitAvailable(name, Duration.ofSeconds(waitSeconds), ports);
+        }
+        printNextSteps(cluster, awaited.stream().findFirst().flatMap(ports::portsOf), out);
         while (!closed.await(1, TimeUnit.SECONDS)) {
-            exposed = exposeSuccessor(cluster, exposed, out);
+            try {
+                ports.refresh();
+            } catch (LocalException | ApiError _) {
+                // The API server is stopping, or the state directory is full. The next attempt makes up for this one.
+            }
         }
         return 0;
-    }
-
-    /** Forwards the localhost ports to a ready cluster if the exposed one does not exist, as after a restore. */
-    private static Optional<ExampleFile.ClusterName> exposeSuccessor(
-            LocalCluster cluster, Optional<ExampleFile.ClusterName> exposed, PrintWriter out) {
-        try {
-            List<ObjectNode> all = cluster.resources().list(ProgressReport.kvClusterKind(cluster), "");
-            if (all.stream().map(UpCommand::nameOf).anyMatch(name -> exposed.equals(Optional.of(name)))) {
-                return exposed;
-            }
-            Optional<ExampleFile.ClusterName> next = all.stream()
-                    .filter(object -> Json.text(object, "status", "phase").equals("Ready"))
-                    .map(UpCommand::nameOf)
-                    .findFirst();
-            next.ifPresent(name -> {
-                expose(cluster, name);
-                out.println("Ports " + cluster.httpPort() + " and " + cluster.grpcPort() + " now lead to " + name.name()
-                        + ".");
-            });
-            return next;
-        } catch (LocalException | ApiError _) {
-            return exposed; // The API server is stopping, or the Service has just been deleted.
-        }
-    }
-
-    private static ExampleFile.ClusterName nameOf(ObjectNode object) {
-        return new ExampleFile.ClusterName(
-                Json.text(object, "metadata", "namespace"), Json.text(object, "metadata", "name"));
     }
 
     private LocalConfig.Ports ports() {
@@ -181,42 +162,27 @@ final class UpCommand implements Callable<Integer> {
         return operator;
     }
 
-    private static Optional<ExampleFile.ClusterName> firstCluster(LocalCluster cluster) {
-        return cluster.resources().list(ProgressReport.kvClusterKind(cluster), "").stream()
-                .map(UpCommand::nameOf)
-                .findFirst();
+    private static List<ObjectNode> kvClusters(LocalCluster cluster) {
+        return cluster.resources().list(cluster.kvClusterKind(), "");
     }
 
-    private static void expose(LocalCluster cluster, ExampleFile.ClusterName name) {
-        Set<String> services = cluster.resources().list(BuiltInKinds.SERVICE, name.namespace()).stream()
-                .filter(service -> Json.text(service, "metadata", "labels", "kvcluster.io/cluster")
-                        .equals(name.name()))
-                .map(service -> Json.text(service, "metadata", "name"))
-                .collect(Collectors.toSet());
-        Stream.of(name.name() + "-leader", name.name())
-                .filter(services::contains)
-                .findFirst()
-                .ifPresent(service -> cluster.expose(name.namespace(), service));
-    }
-
-    private void printNextSteps(LocalCluster cluster, Optional<ExampleFile.ClusterName> name, PrintWriter out) {
-        ResourceKind kind = ProgressReport.kvClusterKind(cluster);
+    private void printNextSteps(LocalCluster cluster, Optional<PortTable.Pair> first, PrintWriter out) {
+        ResourceKind kind = cluster.kvClusterKind();
         out.println();
         out.println("$ kubectl get kvclusters");
-        out.print(TextTable.of(Tables.of(
-                kind.behaviour().columns(),
-                cluster.resources().list(kind, ""),
-                "",
-                Tables.Include.NONE,
-                Instant.now())));
-        String http = "http://localhost:" + cluster.httpPort();
-        String server = cluster.grpcPort() == 50051 ? "" : " --server localhost:" + cluster.grpcPort();
+        out.print(TextTable.of(
+                Tables.of(kind.behaviour().columns(), kvClusters(cluster), "", Tables.Include.NONE, Instant.now())));
         out.println();
+        PortList.print(folder, out);
         out.println("Try these commands in another terminal:");
         out.println("  export KUBECONFIG=" + ShellWord.quote(cluster.kubeconfig()));
         out.println("  kubectl get pods -o wide; kubectl describe kvc "
-                + name.map(ExampleFile.ClusterName::name).orElse(""));
-        if (name.isPresent()) {
+                + first.map(PortTable.Pair::owner).map(ClusterName::name).orElse(""));
+        if (first.isPresent()) {
+            String http = "http://localhost:" + first.get().http();
+            String server = first.get().grpc() == 50051
+                    ? ""
+                    : " --server localhost:" + first.get().grpc();
             out.println("  curl -X PUT '" + http + "/kv/key1?consistency=quorum' -d '{\"value\":\"value1\"}'");
             out.println("  curl '" + http + "/kv/key1?consistency=quorum'");
             String kv = ShellWord.quote(System.getProperty("kvcluster.command", "bin/kv"));
