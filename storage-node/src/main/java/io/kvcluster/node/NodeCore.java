@@ -25,6 +25,11 @@ import io.kvcluster.node.coordinator.RingPolicies;
 import io.kvcluster.node.feed.FeedSettings;
 import io.kvcluster.node.feed.Watches;
 import io.kvcluster.node.feed.journal.JournalService;
+import io.kvcluster.node.link.Checkpoints;
+import io.kvcluster.node.link.LinkServices;
+import io.kvcluster.node.link.LinkSettings;
+import io.kvcluster.node.link.Links;
+import io.kvcluster.node.link.RemoteCluster;
 import io.kvcluster.node.membership.AddressBook;
 import io.kvcluster.node.membership.LocalState;
 import io.kvcluster.node.membership.Members;
@@ -36,6 +41,7 @@ import io.kvcluster.node.peer.PeerContext;
 import io.kvcluster.node.peer.PeerNetwork;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.peer.clock.CorrectedClock;
+import io.kvcluster.node.repair.LinkFloors;
 import io.kvcluster.node.repair.NodeRepair;
 import io.kvcluster.node.repair.RaftProgress;
 import io.kvcluster.node.repair.RepairConfig;
@@ -93,7 +99,18 @@ public final class NodeCore {
             Transport<PeerFrame> peers,
             Map<String, ConflictResolver> resolvers,
             Optional<Archiver.Target> backup,
-            Optional<Archive> restore) {
+            Optional<Archive> restore,
+            RemoteCluster remote) {
+        /** Without access to other clusters. */
+        public Dependencies(
+                Environment environment,
+                IndexFactory indexes,
+                Transport<PeerFrame> peers,
+                Map<String, ConflictResolver> resolvers,
+                Optional<Archiver.Target> backup,
+                Optional<Archive> restore) {
+            this(environment, indexes, peers, resolvers, backup, restore, RemoteCluster.NONE);
+        }
         /** Without archives. */
         public Dependencies(
                 Environment environment,
@@ -124,7 +141,21 @@ public final class NodeCore {
             OperationSettings operations,
             RepairConfig repair,
             GroupSettings groups,
-            FeedSettings feed) {
+            FeedSettings feed,
+            LinkSettings link) {
+        /** Uses the default settings for a link. */
+        public Settings(
+                String name,
+                String address,
+                int loops,
+                StoreConfig store,
+                PeerConfig peers,
+                OperationSettings operations,
+                RepairConfig repair,
+                GroupSettings groups,
+                FeedSettings feed) {
+            this(name, address, loops, store, peers, operations, repair, groups, feed, LinkSettings.DEFAULT);
+        }
         /** Uses the default settings for repair, Raft and the change feed. */
         public Settings(
                 String name,
@@ -189,6 +220,7 @@ public final class NodeCore {
     private final RaftGroups groups;
     private final Watches watches;
     private final Backups backups;
+    private final Links links;
     private final RequestTable requests;
 
     /**
@@ -232,7 +264,9 @@ public final class NodeCore {
         replicas = newReplicas(records, findings);
         NodeContext unlessExcluded = node.withRings(keeper::currentUnlessExcluded);
         groups = newGroups(unlessExcluded);
-        repair = components.repair(repairSetup(unlessExcluded), listeners.repair());
+        Checkpoints checkpoints = new Checkpoints(keeper::current, replicas.size());
+        repair = components.repair(repairSetup(unlessExcluded, checkpoints), listeners.repair());
+        links = new Links(linkServices(unlessExcluded, world.remote(), checkpoints));
         coordination = new Coordination(coordinationSetup(node, world.resolvers()), listeners.operations());
         watches = newWatches(unlessExcluded);
         backups = new Backups(backupServices(unlessExcluded), world.backup(), world.restore(), repair::hold);
@@ -244,6 +278,7 @@ public final class NodeCore {
         repair.registerHandlers(requests);
         groups.serve(requests);
         watches.register(requests);
+        links.register(requests);
     }
 
     private LocalState localState(DataDirectory identity, BooleanSupplier ready) {
@@ -299,7 +334,7 @@ public final class NodeCore {
         return new RaftGroups(setup, listeners.groups());
     }
 
-    private RepairContext repairSetup(NodeContext node) {
+    private RepairContext repairSetup(NodeContext node, LinkFloors linkFloors) {
         return new RepairContext(
                 node,
                 replicas.stream().map(PartitionReplica::repair).toList(),
@@ -308,7 +343,22 @@ public final class NodeCore {
                 environment.newRandom("repair"),
                 settings.repair(),
                 self::publishDrainedEpoch,
-                groupProgress(groups));
+                groupProgress(groups),
+                linkFloors);
+    }
+
+    private LinkServices linkServices(NodeContext node, RemoteCluster remote, Checkpoints checkpoints) {
+        return new LinkServices(
+                node,
+                settings.link(),
+                remote,
+                checkpoints,
+                replicas,
+                policies,
+                hlc,
+                missedWrites(repair),
+                repair,
+                groups::hasWholeLog);
     }
 
     private Coordination.Setup coordinationSetup(NodeContext node, Map<String, ConflictResolver> byName) {
@@ -323,7 +373,8 @@ public final class NodeCore {
                 settings.operations(),
                 new Coordination.Custom(policies::resolver, resolvers),
                 missedWrites(repair),
-                groups);
+                groups,
+                links.synchronous());
     }
 
     private Watches newWatches(NodeContext node) {
@@ -453,6 +504,8 @@ public final class NodeCore {
         repair.start();
         keeper.listen(ringLoop, ring -> repair.ringAdopted());
         groups.start();
+        links.start(watches.linkFeeds(), coordination::countWrites);
+        keeper.listen(ringLoop, _ -> links.ringAdopted());
     }
 
     /**
@@ -470,6 +523,7 @@ public final class NodeCore {
     public void stopServing() {
         coordination.close();
         backups.archiver().ifPresent(Archiver::stop);
+        links.stop();
         watches.close();
         groups.stop();
         repair.stop();
@@ -495,6 +549,10 @@ public final class NodeCore {
 
     public Backups backups() {
         return backups;
+    }
+
+    public Links links() {
+        return links;
     }
 
     public Watches watches() {

@@ -75,7 +75,11 @@ final class RingGate implements CommandHandler, KeyLister, KeyFinder, KeyWatcher
         Ring ring = keeper.current();
         if (ring != null && ring.isLoading()) {
             return new Outcome.NotApplied(
-                    Reason.LOADING, true, "the cluster is being restored from a backup and serves no requests yet");
+                    Reason.LOADING,
+                    true,
+                    "the cluster is being "
+                            + (ring.link().isSecondary() ? "copied from its primary" : "restored from a backup")
+                            + " and serves no requests yet");
         }
         String exclusion = keeper.exclusionReason();
         return exclusion == null

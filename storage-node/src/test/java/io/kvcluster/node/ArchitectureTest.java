@@ -62,6 +62,9 @@ class ArchitectureTest {
                     "consensus",
                     Set.of("coordinator", "replica", "storage", "peer", "version", "command", "raft", "ring", "proto")),
             Map.entry("feed", Set.of("coordinator", "replica", "peer", "version", "command", "ring", "proto")),
+            Map.entry(
+                    "link",
+                    Set.of("feed", "coordinator", "repair", "replica", "peer", "version", "command", "ring", "proto")),
             Map.entry("backup", Set.of("feed", "coordinator", "peer", "version", "command", "ring", "proto")),
             Map.entry("membership", Set.of("ring", "peer", "proto")),
             Map.entry("rpc", Set.of("link", "coordinator", "command", "wire", "ring", "proto")),

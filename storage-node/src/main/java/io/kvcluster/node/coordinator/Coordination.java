@@ -9,6 +9,7 @@ import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.resolver.Resolvers;
 import io.kvcluster.node.version.ConflictPolicy;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,8 @@ public final class Coordination {
             OperationSettings settings,
             @Nullable Custom custom,
             MissedWrites missed,
-            GroupLeaders groups) {
+            GroupLeaders groups,
+            SynchronousLink link) {
         public Setup {
             replicas = List.copyOf(replicas);
         }
@@ -73,6 +75,7 @@ public final class Coordination {
                 setup.replicas(),
                 setup.groups(),
                 listing,
+                setup.link(),
                 setup.node().loops());
         this.requests = new PeerRequests(
                 setup.replicas(),
@@ -108,6 +111,11 @@ public final class Coordination {
     /** Searches the cluster for keys. */
     public KeyFinder finder() {
         return finder;
+    }
+
+    /** Counts the writes that were admitted and have not completed locally. {@code done} runs on a core loop. Thread-safe. */
+    public void countWrites(IntConsumer done) {
+        coordinator.countWrites(0, 0, done);
     }
 
     /** Registers the handlers for replica requests and forwarded operations. */

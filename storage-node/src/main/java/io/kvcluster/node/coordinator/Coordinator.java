@@ -7,12 +7,14 @@ import io.kvcluster.node.command.KeyLister;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.ReplicationMode;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,8 @@ public final class Coordinator implements CommandHandler, KeyLister {
     static final class Lane {
         final Loop loop;
         private int inFlight;
+        /** The writes among them. */
+        int writes;
 
         Lane(Loop loop) {
             this.loop = loop;
@@ -47,6 +51,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
     }
 
     final ReplicaSet.NodeServices node;
+    final SynchronousLink link;
     private final Supplier<@Nullable Ring> rings;
     private final Protocol quorums;
     private final Protocol strong;
@@ -68,7 +73,9 @@ public final class Coordinator implements CommandHandler, KeyLister {
             List<PartitionReplica> replicas,
             GroupLeaders groups,
             PartitionListing listing,
+            SynchronousLink link,
             List<Loop> loops) {
+        this.link = link;
         this.node = node;
         this.rings = rings;
         this.listing = listing;
@@ -107,9 +114,27 @@ public final class Coordinator implements CommandHandler, KeyLister {
     public void handle(Command command, Consumer<Outcome> done) {
         Outcome.NotApplied refusal = refusal();
         if (refusal == null) {
-            execute(command, node.rings().current(), done);
+            Ring ring = node.rings().current();
+            execute(withDefaultReplication(command, ring), ring, done);
         } else {
             done.accept(refusal);
+        }
+    }
+
+    /** The default becomes part of the command, so that a node to which it is forwarded applies it too. */
+    private static Command withDefaultReplication(Command command, Ring ring) {
+        boolean synchronous = ring.link().table().getSynchronous()
+                && command.request().replication() == null
+                && !(command instanceof Command.Get);
+        return synchronous ? command.withRequest(command.request().withReplication(ReplicationMode.SYNC)) : command;
+    }
+
+    /** Adds the writes of the lanes from {@code lane} on to {@code sum}. */
+    void countWrites(int lane, int sum, IntConsumer done) {
+        if (lane == lanes.size()) {
+            done.accept(sum);
+        } else {
+            lanes.get(lane).loop.post(() -> countWrites(lane + 1, sum + lanes.get(lane).writes, done));
         }
     }
 
@@ -151,7 +176,8 @@ public final class Coordinator implements CommandHandler, KeyLister {
                                 partition,
                                 command.request().requestId())
                 : OperationTrace.NONE;
-        Execution execution = new Execution(this, lane, command, levelOf(command, ring), partition, trace, done);
+        Execution execution =
+                new Execution(this, lane, command, levelOf(command, ring, partition), partition, trace, done);
         if (!lane.loop.offer(execution)) {
             execution.refuse(overloaded());
         }
@@ -193,8 +219,22 @@ public final class Coordinator implements CommandHandler, KeyLister {
                 "node " + node.name() + " is overloaded: too many operations in flight; retry with backoff");
     }
 
+    /** A synchronous write runs at quorum or above, and never with fewer replicas than its own level has. */
+    private static ConsistencyLevel levelOf(Command command, Ring ring, int partition) {
+        ConsistencyLevel level = requestedLevel(command, ring);
+        if (!Execution.isSynchronous(command)) {
+            return level;
+        }
+        return switch (level) {
+            case LOCAL, ONE -> ConsistencyLevel.QUORUM;
+            case EVENTUAL ->
+                ring.write(partition) > ring.majority(partition) ? ConsistencyLevel.ALL : ConsistencyLevel.QUORUM;
+            case QUORUM, ALL, STRONG -> level;
+        };
+    }
+
     /** The requested level, or the cluster's default. A conditional write is always strong. */
-    private static ConsistencyLevel levelOf(Command command, Ring ring) {
+    private static ConsistencyLevel requestedLevel(Command command, Ring ring) {
         if (command.request().condition() != null) {
             return ConsistencyLevel.STRONG;
         }

@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.ReplicationMode;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.ring.Ring;
@@ -31,6 +32,8 @@ final class Execution implements Runnable {
 
     /** Set if the command reads a whole record. */
     private @Nullable RecordRead recordRead;
+    /** The record of a successful write that this node coordinated. */
+    private @Nullable KeyRecord written;
 
     /** @param level the requested level, or the cluster's default */
     Execution(
@@ -116,6 +119,14 @@ final class Execution implements Runnable {
         };
     }
 
+    boolean isWrite() {
+        return !(command instanceof Command.Get);
+    }
+
+    static boolean isSynchronous(Command command) {
+        return command.request().replication() == ReplicationMode.SYNC && !(command instanceof Command.Get);
+    }
+
     /** Completes a command that was not admitted. Thread-safe. */
     void refuse(Outcome.NotApplied why) {
         trace.finished(null, why);
@@ -135,12 +146,23 @@ final class Execution implements Runnable {
             refuse(coordinator.overloaded());
             return;
         }
+        lane.writes += isWrite() ? 1 : 0;
         startedNanos = coordinator.node.clock().nanos();
-        if (deadlineNanos() - startedNanos <= 0) {
-            complete(new Outcome.NotApplied(Reason.TIMEOUT, true, "the deadline expired before the operation started"));
+        Ring ring = coordinator.node.rings().current();
+        Outcome.NotApplied refusal = refusal(ring);
+        if (refusal == null) {
+            serve(ring);
         } else {
-            serve(coordinator.node.rings().current());
+            complete(refusal);
         }
+    }
+
+    private Outcome.@Nullable NotApplied refusal(Ring ring) {
+        if (deadlineNanos() - startedNanos <= 0) {
+            return new Outcome.NotApplied(Reason.TIMEOUT, true, "the deadline expired before the operation started");
+        }
+        Outcome.NotApplied restriction = WriteRestrictions.check(ring, this);
+        return restriction == null && isSynchronous(command) ? coordinator.link.refusal(ring) : restriction;
     }
 
     /** Whether another node forwarded the command to this one as the Raft leader. */
@@ -172,9 +194,32 @@ final class Execution implements Runnable {
         coordinator.protocol(this, ring).serve(this, ring);
     }
 
-    /** Call exactly once. */
+    /**
+     * Call before completing a write that this node coordinated.
+     *
+     * <p><b>Must</b>: only after the write has succeeded. Until then, a promotion or a new leader can discard it.
+     */
+    void onWritten(KeyRecord record) {
+        written = record;
+    }
+
+    /** Call exactly once. A synchronous write leaves its lane first, so that a slow link delays no other command. */
     void complete(Outcome outcome) {
         lane.leave();
+        lane.writes -= isWrite() ? 1 : 0;
+        if (written != null && outcome instanceof Outcome.Applied && isSynchronous(command)) {
+            coordinator.link.replicate(
+                    command.key(),
+                    written,
+                    lane.loop,
+                    deadlineNanos(),
+                    failure -> respond(failure == null ? outcome : failure));
+        } else {
+            respond(outcome);
+        }
+    }
+
+    private void respond(Outcome outcome) {
         ReplicaSet.NodeServices node = coordinator.node;
         // Only the node that received an operation from the client counts it.
         if (!internal && !command.request().forwarded()) {

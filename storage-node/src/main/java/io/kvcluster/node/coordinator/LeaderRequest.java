@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderRequest implements GroupLeaders.Callback {
     /** Refusals that come from the leader. Any other one means that the node cannot lead now. */
-    private static final Set<Reason> LEADERS_REASONS =
-            EnumSet.of(Reason.DISK_FULL, Reason.OVERLOADED, Reason.CANNOT_SAY, Reason.NOT_ENOUGH_REPLICAS);
+    private static final Set<Reason> LEADERS_REASONS = EnumSet.of(
+            Reason.DISK_FULL, Reason.OVERLOADED, Reason.CANNOT_SAY, Reason.NOT_ENOUGH_REPLICAS, Reason.LINK_DOWN);
 
     private final Execution execution;
     private final ReplicaSet.NodeServices node;
@@ -151,6 +151,7 @@ final class LeaderRequest implements GroupLeaders.Callback {
 
     @Override
     public void written(KeyRecord record) {
+        execution.onWritten(record);
         execution.trace().responded(node.name());
         finish(new Outcome.Applied(
                 record.greatestHlc(), node.contexts().token(execution.command().key(), record), servingInfo()));
@@ -188,6 +189,7 @@ final class LeaderRequest implements GroupLeaders.Callback {
         boolean hopeless = why != null
                 && (!why.retryable()
                         || why.reason() == Reason.NOT_ENOUGH_REPLICAS
+                        || why.reason() == Reason.LINK_DOWN
                         || (why.reason() == Reason.DISK_FULL && !mayFindSpace()));
         if (why != null && hopeless) {
             finish(why);

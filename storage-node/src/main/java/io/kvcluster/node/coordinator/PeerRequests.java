@@ -188,13 +188,21 @@ final class PeerRequests {
                 request.reject(why);
             }
         };
-        if (!writeBack) {
+        if (!write.getLinkId().isEmpty() && !hasLink(write.getLinkId())) {
+            request.reject(Refusal.CANNOT_SAY);
+        } else if (!writeBack) {
             replica.write(key, record, encoded, request.epoch(), listener);
         } else if (isMember(request.storeId())) {
             replica.writeBack(key, record, encoded, request.epoch(), write.getOfRead(), listener);
         } else {
             replica.mergeFromReplacedMember(key, record, encoded, request.epoch(), listener);
         }
+    }
+
+    /** <b>Must</b>: each replica checks this itself, which fences the old primary after a promotion. */
+    private boolean hasLink(String linkId) {
+        Ring ring = rings.get();
+        return ring != null && ring.link().accepts(linkId);
     }
 
     /** A replaced member can still send its records, but stricter merge rules apply. */

@@ -216,6 +216,7 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
     }
 
     private Outcome applied(KeyRecord record) {
+        execution.onWritten(record);
         return new Outcome.Applied(
                 record.greatest().orElseThrow().hlc(),
                 replicaSet.node().contexts().token(key, record),

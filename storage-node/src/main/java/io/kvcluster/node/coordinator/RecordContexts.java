@@ -68,7 +68,12 @@ final class RecordContexts implements Contexts {
         Ring ring = ring();
         ContextToken.Decoded decoded = ContextToken.decode(token, ring.clusterId(), key, hlc.getAsLong());
         return switch (decoded) {
-            case ContextToken.Valid valid -> new Parsed.Valid(valid.context(), nonMembers(valid.context(), ring));
+            case ContextToken.Valid valid ->
+                new Parsed.Valid(
+                        valid.context(),
+                        // The linked cluster's stores write such a key too, and this replica may not have their
+                        // versions yet.
+                        ring.link().isMultiWriter(key.bytes()) ? Context.EMPTY : nonMembers(valid.context(), ring));
             case ContextToken.Invalid invalid -> new Parsed.Invalid(invalid.why());
         };
     }

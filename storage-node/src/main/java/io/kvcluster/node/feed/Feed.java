@@ -10,6 +10,7 @@ import io.kvcluster.ring.ListingQuorum;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -87,15 +88,20 @@ final class Feed {
                 long from = services.hlcMillis().getAsLong() - EXPIRY_SLACK_MILLIS;
                 partitions.forEach(partition -> partition.requireExpiryScanFrom(from));
             }
-            case FeedStart.After(FeedCursor cursor) -> restore(cursor);
+            case FeedStart.After(FeedCursor cursor) -> restore(cursor, partitions);
+            case FeedStart.AfterEach(List<FeedCursor> cursors) -> {
+                for (int i = 0; i < cursors.size(); i++) {
+                    restore(cursors.get(i), List.of(partitions.get(i)));
+                }
+            }
         }
         scans.tick(services.nanos());
     }
 
     // --- the cursor
 
-    private void restore(FeedCursor cursor) {
-        for (PartitionCursor partition : partitions) {
+    private void restore(FeedCursor cursor, List<PartitionCursor> restored) {
+        for (PartitionCursor partition : restored) {
             partition.raiseFloor(cursor.floor());
             partition.requireExpiryScanFrom(cursor.expiriesFromMillis());
             partition.started = isRecordFeed(); // it has no expiries to find
@@ -269,7 +275,11 @@ final class Feed {
     }
 
     PartitionCursor partitionOf(Key key) {
-        return partitions.get(partitions.size() == 1 ? 0 : ring.partitionOf(key.bytes()));
+        if (partitions.size() == 1) {
+            return partitions.getFirst();
+        }
+        int number = ring.partitionOf(key.bytes());
+        return partitions.get(isRecordFeed() ? Collections.binarySearch(scope.selected(), number) : number);
     }
 
     LoopFeeds host() {
@@ -282,6 +292,15 @@ final class Feed {
 
     boolean isRecordFeed() {
         return scope.isRecordFeed();
+    }
+
+    /** The consumer holds back the watermark, so no change that it needs is collected. */
+    boolean isLinkFeed() {
+        return scope.kind() == FeedScope.Kind.LINK;
+    }
+
+    boolean follows(Key key) {
+        return scope.keys().test(key);
     }
 
     FeedRange encodedRange() {

@@ -30,6 +30,9 @@ interface FeedConsumer {
     /** The {@link Feed#cursor} has moved past some delivered keys. */
     void onCursorAdvanced();
 
+    /** One partition has completed the current round. */
+    default void onPartitionCaughtUp(PartitionCursor partition) {}
+
     /** Every write that was acknowledged at quorum or above before the feed started has been delivered. */
     void onCaughtUp();
 

@@ -1,5 +1,7 @@
 package io.kvcluster.node.feed;
 
+import java.util.List;
+
 /** Where a feed begins. */
 sealed interface FeedStart {
     /** Deliver all current states, then the changes. */
@@ -10,4 +12,7 @@ sealed interface FeedStart {
 
     /** Deliver the changes after an earlier feed's cursor. */
     record After(FeedCursor cursor) implements FeedStart {}
+
+    /** Like {@link After}, with one cursor for each of the feed's partitions, in ascending order. It has no token. */
+    record AfterEach(List<FeedCursor> cursors) implements FeedStart {}
 }

@@ -117,6 +117,9 @@ final class KeyReads {
             batch.fail();
             return;
         }
+        if (!feed.follows(key)) {
+            return;
+        }
         long keyHash = hashOf(key);
         long fingerprint = changed.getDigest() == 0 ? NO_FINGERPRINT : fingerprint(keyHash, changed.getDigest());
         if (fingerprint == NO_FINGERPRINT || !recent.contains(fingerprint)) {
@@ -314,7 +317,10 @@ final class KeyReads {
         long resultFingerprint = fingerprint(stateFingerprint, record.expiredBy(read.decidedMillis()));
         // A key can be absent repeatedly, but no other result recurs after a later one.
         boolean absent = record.siblings().isEmpty();
-        if (absent && feed.isRecordFeed() && state.served.stream().anyMatch(KeyReads::isStoredChange)) {
+        if (absent
+                && feed.isRecordFeed()
+                && !feed.isLinkFeed()
+                && state.served.stream().anyMatch(KeyReads::isStoredChange)) {
             // Must: the reported state was collected before it was read, and the consumer may keep an older value.
             feed.fail(FeedConsumer.Failure.HISTORY_GONE);
             release(bytes);

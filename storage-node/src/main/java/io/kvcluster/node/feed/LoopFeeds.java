@@ -61,8 +61,9 @@ final class LoopFeeds {
     }
 
     void remove(Feed feed) {
-        feeds.remove(feed);
-        services.openFeeds().decrementAndGet();
+        if (feeds.remove(feed)) {
+            services.openFeeds().decrementAndGet();
+        }
     }
 
     private void tick() {

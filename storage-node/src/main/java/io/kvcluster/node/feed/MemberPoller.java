@@ -168,6 +168,7 @@ final class MemberPoller {
                 .setFeedId(feed.id())
                 .setRange(feed.encodedRange())
                 .setJournalId(journalId)
+                .setLocalCoverage(feed.isLinkFeed())
                 .setMaxBytes(feed.pageBytes());
         boolean urgent = false;
         boolean countsForRound = false;

@@ -1,5 +1,8 @@
 package io.kvcluster.node.feed;
 
+import io.kvcluster.ring.ListingQuorum;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +55,20 @@ final class PartitionCursor {
     /** @param coverage of a replica whose keys were all delivered */
     void raiseFloor(long coverage) {
         floor = Math.max(floor, coverage);
+    }
+
+    /** The point after everything that was delivered, for a feed that ignores expiry. */
+    FeedCursor save() {
+        BitSet only = new BitSet();
+        only.set(number);
+        List<FeedCursor.MemberCursor> members = new ArrayList<>(replicas.size());
+        for (ReplicaCursor replica : replicas) {
+            if (replica.hasPosition()) {
+                members.add(new FeedCursor.MemberCursor(
+                        replica.member.storeId(), replica.member.journalId(), replica.position, only));
+            }
+        }
+        return new FeedCursor(floor, NEVER, members);
     }
 
     void requireExpiryScanFrom(long expiryMillis) {

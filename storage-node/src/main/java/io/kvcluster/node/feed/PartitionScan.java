@@ -172,6 +172,7 @@ final class PartitionScan {
                                 ? partition.floor()
                                 : NO_KEYS)
                 .setExpiringFromMillis(expiringFromMillis)
+                .setLocalCoverage(feed.isLinkFeed())
                 .setMaxBytes(feed.pageBytes());
         ScanResponse first = participant.first;
         if (first != null) {
@@ -219,7 +220,7 @@ final class PartitionScan {
             abort();
             return false;
         }
-        if (!initial && witness == null && mayHaveMissedDeletes()) {
+        if (!initial && !feed.isLinkFeed() && witness == null && mayHaveMissedDeletes()) {
             if (hasFollowedReplica()) {
                 abort();
             } else {
@@ -354,7 +355,9 @@ final class PartitionScan {
         if (--pending > 0 || feed.isClosed()) {
             return;
         }
-        if (listing && retries < MAX_RETRIES && participants.stream().anyMatch(each -> each.page == null)) {
+        if ((listing || feed.isLinkFeed())
+                && retries < MAX_RETRIES
+                && participants.stream().anyMatch(each -> each.page == null)) {
             retries++;
             repeatedPage = true;
             feed.host().loop().schedule(RETRY_NANOS, this::start);

@@ -69,7 +69,7 @@ public final class RecordFeed {
 
     /** Call only after the previous round has completed. */
     public void startRound() {
-        Objects.requireNonNull(feed).rounds().startUrgent();
+        Objects.requireNonNull(feed).rounds().startUrgent(false);
     }
 
     /** Call only after the first round has completed. */

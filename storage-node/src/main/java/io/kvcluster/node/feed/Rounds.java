@@ -17,6 +17,9 @@ final class Rounds {
     private int incompletePartitions;
     private boolean urgent = true;
     private boolean caughtUp;
+    /** The current round needs every replica instead of a quorum. */
+    private boolean needsAll;
+
     private long startedNanos;
 
     /** The end of the latest complete round, or of a delay that says nothing about the cluster. */
@@ -68,10 +71,13 @@ final class Rounds {
     }
 
     void evaluate(PartitionCursor partition) {
-        if (isComplete(partition) || !partition.started || !(allDelivered(partition) || hasQuorum(partition))) {
+        if (isComplete(partition)
+                || !partition.started
+                || !(allDelivered(partition) || (!needsAll && hasQuorum(partition)))) {
             return;
         }
         partition.completedRound = current;
+        feed.consumer().onPartitionCaughtUp(partition);
         if (--incompletePartitions > 0) {
             return;
         }
@@ -95,7 +101,8 @@ final class Rounds {
     }
 
     /** Starts a round like the first, at whose end the consumer has caught up again. */
-    void startUrgent() {
+    void startUrgent(boolean allReplicas) {
+        needsAll = allReplicas;
         startNext(services.nanos(), true);
         caughtUp = false;
         healthyNanos = startedNanos;

@@ -54,6 +54,7 @@ final class WatchTokens {
         switch (start) {
             case FeedStart.Listing _ -> body.setStart(WatchTokenBody.Start.LIST);
             case FeedStart.Now _ -> body.setStart(WatchTokenBody.Start.NOW);
+            case FeedStart.AfterEach _ -> throw new IllegalArgumentException("a token has only one cursor");
             case FeedStart.After(FeedCursor cursor) -> {
                 body.setFloor(cursor.floor()).setExpiriesFromMillis(cursor.expiriesFromMillis());
                 cursor.members().forEach(member -> body.addMembers(encode(member)));

@@ -156,6 +156,12 @@ public final class Watches implements KeyWatcher {
         };
     }
 
+    /** Link feeds run on the first loop, and share the memory and the limits of watches. */
+    public LinkFeed.Source linkFeeds() {
+        return (ring, starts, keys, listener) ->
+                new LinkFeed(loops.getFirst(), nextFeedId(), ring, starts, keys, listener);
+    }
+
     public FeedReport report() {
         return new FeedReport(
                 open.get(),

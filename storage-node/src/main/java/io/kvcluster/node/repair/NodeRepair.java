@@ -120,10 +120,36 @@ public final class NodeRepair {
         onEachLoop(RepairScheduler::cancel);
     }
 
-    /** The HLC timestamp up to which the local replica holds every write (ADR 17). Call on the partition's loop. */
-    public long coverage(int partition) {
+    /**
+     * The HLC timestamp up to which the local replica holds every write (ADR 17). Call on the partition's loop.
+     *
+     * <p><b>Must</b>: only a link's own feed disregards the writes of the linked cluster. Other feeds would miss them,
+     * and if the link waited for them, each cluster would wait for the other.
+     */
+    public long coverage(int partition, boolean local) {
         PartitionRepair repair = partitions.get(partition);
-        return Math.max(repair.watermark().coveredWithAll(), repair.replica().repairedUpTo());
+        WatermarkProgress progress = repair.watermark();
+        return Math.max(
+                local ? progress.coveredLocallyWithAll() : progress.coveredWithAll(),
+                repair.replica().repairedUpTo());
+    }
+
+    /** The local replica may have lost tombstones up to this HLC timestamp to collection. Call on the partition's loop. */
+    public long watermark(int partition) {
+        return partitions.get(partition).watermark().effectiveWatermark();
+    }
+
+    /** The part of {@link #watermark} that is on disk. Thread-safe. */
+    public long durableWatermark(int partition) {
+        return partitions.get(partition).replica().repairedUpTo();
+    }
+
+    /** See {@link RepairContext#drainedEpochListener}. Thread-safe. */
+    public long drainedEpoch() {
+        return schedulers.stream()
+                .mapToLong(RepairScheduler::drainedEpoch)
+                .min()
+                .orElse(0);
     }
 
     /** Keeps this replica from letting the partition's watermark rise above the HLC timestamp. Thread-safe. */
@@ -141,11 +167,7 @@ public final class NodeRepair {
     }
 
     private void publishDrainedEpoch() {
-        setup.drainedEpochListener()
-                .accept(schedulers.stream()
-                        .mapToLong(RepairScheduler::drainedEpoch)
-                        .min()
-                        .orElse(0));
+        setup.drainedEpochListener().accept(drainedEpoch());
     }
 
     private Loop loopOf(int partition) {

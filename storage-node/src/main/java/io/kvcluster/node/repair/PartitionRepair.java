@@ -41,7 +41,7 @@ final class PartitionRepair {
         this.events = events;
         this.replica = replica;
         this.schedule = new SessionSchedule(setup, firstDueNanos);
-        this.watermark = new WatermarkProgress(replica, schedule, this::suspect);
+        this.watermark = new WatermarkProgress(replica, schedule, this::suspect, setup.linkFloors());
     }
 
     RepairableReplica replica() {
@@ -170,6 +170,15 @@ final class PartitionRepair {
                                 >= ring.changedEpoch(partition()));
     }
 
+    /**
+     * A session that starts now covers imported records only up to this timestamp.
+     *
+     * <p><b>Must</b>: read before the session. A later import may miss both the session and a replica.
+     */
+    long importFloor() {
+        return setup.linkFloors().received(partition());
+    }
+
     /** Returns the partition's change epoch in the current ring, which may be newer than the last applied ring. */
     long currentChangedEpoch() {
         Ring ring = setup.node().rings().get();
@@ -276,6 +285,7 @@ final class PartitionRepair {
         ReplicaPair pair = schedule.pair(storeId);
         if (pair != null) {
             pair.peerSessionCounts = othersDrained();
+            pair.peerSessionImportFloor = importFloor();
         }
         return true;
     }
@@ -286,7 +296,7 @@ final class PartitionRepair {
         if (ring == null || schedule.pair(pair.storeId) != pair || !isAtEpoch(ring.changedEpoch(partition()))) {
             return; // Ignore the result; the next tick starts over with the newer ring.
         }
-        watermark.recordCovered(pair, result.covered(), result.countsForWatermark());
+        watermark.recordCovered(pair, result.covered(), result.countsForWatermark(), result.importFloor());
         pair.lastCompletedMillis = setup.node().clock().wallMillis();
         pair.synced = true;
         pair.syncedWithTrusted |= !result.peerSuspect();
@@ -312,7 +322,7 @@ final class PartitionRepair {
             return;
         }
         watermark.recordMaxCovered(result.getCovered());
-        watermark.recordCovered(pair, result.getCovered(), pair.peerSessionCounts);
+        watermark.recordCovered(pair, result.getCovered(), pair.peerSessionCounts, pair.peerSessionImportFloor);
         watermark.inherit(result.getRepairedUpTo());
         pair.lastCompletedMillis = setup.node().clock().wallMillis();
         schedule.onCompletedByPeer(pair);
@@ -396,9 +406,10 @@ final class PartitionRepair {
     void advanceSingleReplicaWatermark() {
         if (state instanceof Assigned held && pairs().isEmpty() && replica.isTreeReady() && othersDrained()) {
             long lag = setup.config().coverLag().toMillis() << Hlc.COUNTER_BITS;
+            long importFloor = importFloor();
             replica.promise(replica.now() - lag, upTo -> {
                 if (isAtEpoch(held.changedEpoch())) {
-                    watermark.recordSingleReplicaPromise(upTo);
+                    watermark.recordSingleReplicaPromise(upTo, importFloor);
                 }
             });
         }

@@ -1,5 +1,6 @@
 package io.kvcluster.node.repair;
 
+import io.kvcluster.node.peer.ByteRateLimiter;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerFailure;
 import io.kvcluster.node.peer.PeerResponseListener;

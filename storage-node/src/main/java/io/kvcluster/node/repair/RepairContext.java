@@ -24,7 +24,8 @@ public record RepairContext(
         RandomGenerator random,
         RepairConfig config,
         LongConsumer drainedEpochListener,
-        RaftProgress raftProgress) {
+        RaftProgress raftProgress,
+        LinkFloors linkFloors) {
     public RepairContext {
         replicas = List.copyOf(replicas);
     }

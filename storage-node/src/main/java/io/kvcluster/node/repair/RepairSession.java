@@ -43,6 +43,7 @@ final class RepairSession {
          * @param covered HLC timestamp up to which both replicas now have all data that either had
          * @param countsForWatermark whether the session counts towards the watermark, which requires that no other store had data
          *     to drain when it started
+         * @param importFloor the floor that was received from a linked cluster when the session started
          * @param repairedUpTo the peer's watermark at the start
          * @param peerAppliedIndex the peer's applied Raft index at the start
          * @param peerLacksEntries whether the peer may not have applied the Raft entries from before the partition's
@@ -51,6 +52,7 @@ final class RepairSession {
         record Complete(
                 long covered,
                 boolean countsForWatermark,
+                long importFloor,
                 long repairedUpTo,
                 boolean peerSuspect,
                 int keys,
@@ -83,6 +85,7 @@ final class RepairSession {
     private final long replicaIncarnation;
     private final long changedEpoch;
     private final boolean countsForWatermark;
+    private final long importFloor;
     private long notBeforeNanos;
     private int openAttempts;
     private long promised;
@@ -109,6 +112,7 @@ final class RepairSession {
         this.replicaIncarnation = replica.generation();
         this.changedEpoch = partition.currentChangedEpoch();
         this.countsForWatermark = partition.othersDrained();
+        this.importFloor = partition.importFloor();
         this.repairs = new RecordTransfers(replica, suspect, pair.storeId, client, config.window(), events);
     }
 
@@ -382,6 +386,7 @@ final class RepairSession {
         done.accept(new Result.Complete(
                 coveredUpTo,
                 countsForWatermark,
+                importFloor,
                 peerState.getRepairedUpTo(),
                 peerSuspect,
                 repairs.repaired(),

@@ -6,6 +6,8 @@ final class ReplicaPair {
 
     /** HLC timestamp covered by a session since the local replica last restarted or lost data; 0 if none. */
     long covered;
+    /** Like {@link #covered}, disregarding the writes of a linked cluster, which may still be on their way. */
+    long coveredLocally;
 
     /** The lowest timestamp that the peer's sessions with all other replicas cover, as reported by the peer. */
     long coveredWithAll;
@@ -15,6 +17,8 @@ final class ReplicaPair {
 
     /** Whether the current or last session initiated by the peer counts towards the watermark. */
     boolean peerSessionCounts;
+    /** The floor that was received from a linked cluster when that session began. */
+    long peerSessionImportFloor;
 
     /** The replicas may differ, so a session is due. */
     boolean dirty = true;
@@ -46,6 +50,7 @@ final class ReplicaPair {
     /** Invalidates the results of previous sessions. */
     void resetResults() {
         covered = 0;
+        coveredLocally = 0;
         synced = false;
         syncedWithTrusted = false;
         syncedWithRaftEntries = false;

@@ -1,6 +1,7 @@
 package io.kvcluster.node.repair;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.peer.ByteRateLimiter;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.Scrub;
 import io.kvcluster.node.storage.index.IndexRow;

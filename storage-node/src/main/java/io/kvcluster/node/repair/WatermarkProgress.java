@@ -11,6 +11,7 @@ final class WatermarkProgress {
     private final RepairableReplica replica;
     private final SessionSchedule schedule;
     private final BooleanSupplier suspect;
+    private final LinkFloors link;
 
     /**
      * The highest watermark of any session peer. After the session, this replica has the peer's data, which was
@@ -26,6 +27,8 @@ final class WatermarkProgress {
     private boolean hasUncountedSession;
     /** For a partition with one replica: its highest promise since all other stores drained. */
     private long singleReplicaCovered;
+    /** The same, disregarding the writes of a linked cluster. */
+    private long singleReplicaCoveredLocally;
 
     private boolean raising;
 
@@ -33,7 +36,8 @@ final class WatermarkProgress {
     private long hold = Long.MAX_VALUE;
 
     /** @param suspect whether the replica is suspect; the watermark is not raised while it is */
-    WatermarkProgress(RepairableReplica replica, SessionSchedule schedule, BooleanSupplier suspect) {
+    WatermarkProgress(RepairableReplica replica, SessionSchedule schedule, BooleanSupplier suspect, LinkFloors link) {
+        this.link = link;
         this.replica = replica;
         this.schedule = schedule;
         this.suspect = suspect;
@@ -43,6 +47,7 @@ final class WatermarkProgress {
     /** Resets the session results after a ring has changed the partition. */
     void resetSessions() {
         singleReplicaCovered = 0;
+        singleReplicaCoveredLocally = 0;
         hasUncountedSession = false;
         schedule.pairs().forEach(pair -> {
             pair.resetResults();
@@ -53,6 +58,7 @@ final class WatermarkProgress {
     /** Resets the state when this store no longer has a replica. */
     void clear() {
         singleReplicaCovered = 0;
+        singleReplicaCoveredLocally = 0;
         inherited = 0;
     }
 
@@ -66,10 +72,14 @@ final class WatermarkProgress {
         maxCovered = Math.max(maxCovered, covered);
     }
 
-    /** @param countsForWatermark whether all other stores had drained when the session started */
-    void recordCovered(ReplicaPair pair, long upTo, boolean countsForWatermark) {
+    /**
+     * @param countsForWatermark whether all other stores had drained when the session started
+     * @param importFloor see {@link PartitionRepair#importFloor}
+     */
+    void recordCovered(ReplicaPair pair, long upTo, boolean countsForWatermark, long importFloor) {
         if (countsForWatermark) {
-            pair.covered = Math.max(pair.covered, upTo);
+            pair.coveredLocally = Math.max(pair.coveredLocally, upTo);
+            pair.covered = Math.max(pair.covered, Math.min(upTo, importFloor));
         } else {
             hasUncountedSession = true;
         }
@@ -84,8 +94,9 @@ final class WatermarkProgress {
         return true;
     }
 
-    void recordSingleReplicaPromise(long upTo) {
-        singleReplicaCovered = Math.max(singleReplicaCovered, upTo);
+    void recordSingleReplicaPromise(long upTo, long importFloor) {
+        singleReplicaCoveredLocally = Math.max(singleReplicaCoveredLocally, upTo);
+        singleReplicaCovered = Math.max(singleReplicaCovered, Math.min(upTo, importFloor));
         tryAdvance();
     }
 
@@ -97,9 +108,22 @@ final class WatermarkProgress {
         return schedule.pairs().stream().mapToLong(pair -> pair.covered).min().orElse(singleReplicaCovered);
     }
 
+    /** Like {@link #coveredWithAll}, disregarding the writes of a linked cluster. */
+    long coveredLocallyWithAll() {
+        return schedule.pairs().stream()
+                .mapToLong(pair -> pair.coveredLocally)
+                .min()
+                .orElse(singleReplicaCoveredLocally);
+    }
+
+    /** The highest watermark whose effects this replica's data reflects. It may not be durable yet. */
+    long effectiveWatermark() {
+        return Math.max(inherited, replica.repairedUpTo());
+    }
+
     /** The coverage that counts for the watermark, here and on the peers. */
     long contributedCoverage() {
-        return Math.min(coveredWithAll(), hold);
+        return Math.min(Math.min(coveredWithAll(), hold), link.sent(replica.partition()));
     }
 
     void hold(long upTo) {
@@ -135,7 +159,7 @@ final class WatermarkProgress {
      * watermark that this replica reached alone or inherited does not count, although no session covers it.
      */
     boolean isOvertakenBy(long repairedUpTo) {
-        return repairedUpTo > Math.max(maxCovered, Math.max(inherited, replica.repairedUpTo())) && !replica.suspect();
+        return repairedUpTo > Math.max(maxCovered, effectiveWatermark()) && !replica.suspect();
     }
 
     // --- raising the watermark

@@ -1,5 +1,6 @@
 package io.kvcluster.node.replica;
 
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.ring.Ring;
 import java.util.BitSet;
@@ -55,6 +56,12 @@ public final class EpochGate {
     boolean isWrittenByLeader(int partition) {
         Ring ring = rings.get();
         return ring != null && ring.isWrittenByLeader(partition);
+    }
+
+    /** Whether a linked cluster writes the key. */
+    boolean imports(Key key) {
+        Ring ring = rings.get();
+        return ring != null && ring.link().imports(key.bytes());
     }
 
     /** {@link Ring#copies} for this store. */

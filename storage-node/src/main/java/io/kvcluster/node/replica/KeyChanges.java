@@ -1,11 +1,13 @@
 package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.Change.Decision;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.RecordStore.Lookup;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
@@ -294,6 +296,14 @@ final class KeyChanges {
 
     boolean isPending(Key key) {
         return pending.containsKey(key);
+    }
+
+    /** Whether a key of the range has a pending record that is not leaderless. */
+    boolean hasPendingOwnership(KeyRange range) {
+        return pending.entrySet().stream()
+                .filter(each -> range.contains(each.getKey()))
+                .flatMap(each -> each.getValue().inFlight.stream())
+                .anyMatch(append -> append.meta.ownership() != KeyOwnership.LEADERLESS);
     }
 
     int pendingKeys() {

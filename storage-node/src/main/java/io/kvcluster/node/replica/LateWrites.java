@@ -123,7 +123,8 @@ final class LateWrites {
                 && held.context().covers(incoming.siblings().getFirst().dot());
     }
 
-    private static KeyRecord withoutCovered(KeyRecord incoming, @Nullable RecordMeta held, long watermark) {
+    /** Drops the versions at or below the watermark that the replica does not hold. */
+    static KeyRecord withoutCovered(KeyRecord incoming, @Nullable RecordMeta held, long watermark) {
         List<Sibling> rest = new ArrayList<>(incoming.siblings().size());
         for (Sibling sibling : incoming.siblings()) {
             if (sibling.dot().hlc() > watermark || (held != null && holds(held, sibling))) {

@@ -1,5 +1,6 @@
 package io.kvcluster.node.replica;
 
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.storage.RecordStore;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,10 @@ final class PartitionGate {
 
     boolean isWrittenByLeader() {
         return gate.isWrittenByLeader(partition);
+    }
+
+    boolean imports(Key key) {
+        return gate.imports(key);
     }
 
     boolean copies() {

@@ -2,6 +2,7 @@ package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.Change.Decision;
 import io.kvcluster.node.storage.RecordStore.Lookup;
@@ -223,11 +224,20 @@ public final class RaftStateMachine {
         if (!released && !OwnershipRules.isLeaderless(meta)) {
             return Decision.Covered.COVERED;
         }
+        if (gate.imports(key)) {
+            // Must: Raft never controls a key that a linked cluster writes, even for a leader with an older ring.
+            return new Decision.Refuse(Refusal.CANNOT_SAY);
+        }
         if (meta != null && full == null) {
             return Decision.NeedsValues.NEEDS_VALUES;
         }
         KeyRecord fenced = OwnershipRules.fenced(full == null ? KeyRecord.EMPTY : full);
         return new Decision.Append(fenced, RecordCodec.encode(fenced));
+    }
+
+    /** Whether a fence or a Raft record of a key in the range is being written, which a scan would not find yet. */
+    public boolean isWritingOwnership(KeyRange range) {
+        return changes.hasPendingOwnership(range);
     }
 
     /** Keys that are fenced but not yet Raft-owned. Each needs a leader to complete its promotion. */

@@ -27,6 +27,7 @@ import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.StoreListener;
 import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.ConflictPolicy;
+import io.kvcluster.proto.kv.Failure;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.resolver.ConflictResolver;
@@ -239,7 +240,8 @@ final class SimulatedCluster {
                             OperationSettings.DEFAULT,
                             custom,
                             MissedWrites.NONE,
-                            GroupLeaders.NONE),
+                            GroupLeaders.NONE,
+                            new NoLink()),
                     new CountingEvents("node-" + number));
             coordination = made;
             requests = new RequestTable(new RequestTable.Setup(context, PARTITIONS, () -> {}));

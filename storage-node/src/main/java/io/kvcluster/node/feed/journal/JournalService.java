@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.IntToLongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,18 +44,20 @@ public final class JournalService {
         void confirmLeadership(int partition, Consumer<Boolean> then);
     }
 
+    /** Supplies the HLC timestamp up to which a replica holds every write. Called on the partition's loop. */
+    public interface Coverage {
+        /** @param local disregard the writes of a linked cluster */
+        long of(int partition, boolean local);
+    }
+
     /**
      * Dependencies.
      *
      * @param replicas indexed by partition
-     * @param coverage by partition, the HLC timestamp up to which the replica holds every write
+     *
      */
     public record Setup(
-            NodeContext node,
-            List<FeedReplica> replicas,
-            Groups groups,
-            IntToLongFunction coverage,
-            RecordReader reader) {
+            NodeContext node, List<FeedReplica> replicas, Groups groups, Coverage coverage, RecordReader reader) {
         public Setup {
             replicas = List.copyOf(replicas);
         }
@@ -167,7 +168,7 @@ public final class JournalService {
         ScanResponse.Builder response = ScanResponse.newBuilder()
                 .setJournalId(journal.id())
                 .setPosition(journal.currentPosition(partition))
-                .setCoverage(setup.coverage().applyAsLong(partition))
+                .setCoverage(setup.coverage().of(partition, request.getLocalCoverage()))
                 .setWatermark(replica.watermark())
                 .setLeader(setup.node().storeId().equals(setup.groups().leader(partition)));
         return new ScanPage(replica, request, response).read();

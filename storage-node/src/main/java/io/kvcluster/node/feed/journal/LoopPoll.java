@@ -259,7 +259,8 @@ final class LoopPoll {
         boolean complete = journalEnded && (!poll.request().getIncludeUnapplied() || addUnapplied(slot, changes));
         return changes.setStatus(complete ? PartitionChanges.Status.COMPLETE : PartitionChanges.Status.PARTIAL)
                 .setPosition(Math.max(startOf(slot), upTo))
-                .setCoverage(setup.coverage().applyAsLong(partitions[slot]))
+                .setCoverage(
+                        setup.coverage().of(partitions[slot], poll.request().getLocalCoverage()))
                 .setLeader(confirmedLeaders.get(slot))
                 .build();
     }

@@ -1,0 +1,44 @@
+package io.kvcluster.node.coordinator;
+
+import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
+import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.RingLink;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses the commands that a read-only ring or a link does not permit (ADR 38). */
+final class WriteRestrictions {
+    private WriteRestrictions() {}
+
+    /** Returns null if the command may run. */
+    static Outcome.@Nullable NotApplied check(Ring ring, Execution execution) {
+        RingLink link = ring.link();
+        boolean write = execution.isWrite();
+        // Any command on a key that Raft still controls is forwarded to the leader at level strong.
+        boolean strong = execution.level() == ConsistencyLevel.STRONG
+                && !execution.command().request().forwarded();
+        if (link.imports() && (write || strong)) {
+            boolean multiWriter = link.isMultiWriter(execution.command().key().bytes());
+            if (multiWriter && strong) {
+                return new Outcome.NotApplied(
+                        Reason.MULTI_WRITER_KEY,
+                        false,
+                        "level strong and conditional writes are unavailable, because the key has one of the prefixes in spec.link.multiWriterPrefixes and both linked clusters write it; use level quorum, or a key with another prefix");
+            }
+            if (!multiWriter && link.isSecondary()) {
+                return new Outcome.NotApplied(
+                        Reason.READ_ONLY,
+                        false,
+                        "cluster " + ring.cluster() + " is a secondary; send " + (write ? "writes" : "strong reads")
+                                + " of this key to its primary");
+            }
+        }
+        return write && ring.isReadOnly()
+                ? new Outcome.NotApplied(
+                        Reason.READ_ONLY,
+                        false,
+                        "cluster " + ring.cluster() + " accepts no writes, because spec.readOnly is true")
+                : null;
+    }
+}

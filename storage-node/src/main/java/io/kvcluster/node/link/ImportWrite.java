@@ -1,0 +1,179 @@
+package io.kvcluster.node.link;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.peer.PeerFailure;
+import io.kvcluster.node.peer.PeerMessageBuilders;
+import io.kvcluster.node.peer.PeerResponseListener;
+import io.kvcluster.node.replica.ImportedRecords;
+import io.kvcluster.node.replica.PartitionReplica;
+import io.kvcluster.node.replica.WriteListener;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.RecordCodec;
+import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.proto.peer.WriteRequest;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Coordinates the import of one record on a replica of its partition. It succeeds once the record is durable on a
+ * majority, during a move of both replica sets. Confined to the partition's loop.
+ */
+final class ImportWrite implements ImportedRecords.Listener {
+    /** A validated record from the other cluster. */
+    record Item(String linkId, Key key, KeyRecord record) {}
+
+    private final LinkServices services;
+    private final Ring ring;
+    private final int partition;
+    private final Item item;
+    private final Consumer<String> done;
+    private final List<Member> stored = new ArrayList<>(3);
+    private final List<Member> missed = new ArrayList<>(0);
+    private byte[] encoded = {};
+    private String failure = "";
+    private boolean succeeded;
+
+    /** @param done receives the cause of a failure, or an empty string */
+    ImportWrite(LinkServices services, Ring ring, int partition, Item item, Consumer<String> done) {
+        this.services = services;
+        this.ring = ring;
+        this.partition = partition;
+        this.item = item;
+        this.done = done;
+    }
+
+    void start() {
+        if (!ring.link().accepts(item.linkId())
+                || !ring.coordinates(partition, services.node().storeId())) {
+            done.accept("the ring has changed");
+        } else if (!services.reachesMajority(ring.replicas(partition))) {
+            // This also keeps an isolated member that has missed a promotion from storing records of the old primary.
+            done.accept("too few replicas of partition " + partition + " are reachable");
+        } else if (!services.hlc().tryObserve(item.record().greatestHlc())) {
+            // Must: the clock passes the record's timestamp. Otherwise, later writes would lose to it.
+            done.accept("its timestamp is ahead of the receiver's clock; synchronize the clocks of both clusters");
+        } else {
+            new ImportedRecords(replica(), services.policies())
+                    .merge(item.key(), item.record(), services.repair().watermark(partition), ring.epoch(), this);
+        }
+    }
+
+    private PartitionReplica replica() {
+        return services.replicas().get(partition);
+    }
+
+    @Override
+    public void refused(Refusal why) {
+        done.accept("a replica of partition " + partition + " " + why.reason());
+    }
+
+    @Override
+    public void onMerged(@Nullable KeyRecord merged) {
+        Ring current = services.ring();
+        if (current == null || !current.link().accepts(item.linkId())) {
+            done.accept("the ring has changed");
+        } else if (merged == null) {
+            done.accept("");
+        } else {
+            encoded = RecordCodec.encode(merged);
+            ring.holders(partition).forEach(holder -> send(holder, merged));
+        }
+    }
+
+    private void send(Member holder, KeyRecord merged) {
+        Response response = new Response(holder);
+        if (services.isSelf(holder)) {
+            replica().writeBack(item.key(), merged, encoded, ring.epoch(), false, response);
+            return;
+        }
+        PeerMessage.Builder request = PeerMessageBuilders.next()
+                .setEpoch(ring.epoch())
+                .setPartition(partition)
+                .setWriteRequest(WriteRequest.newBuilder()
+                        .setKey(UnsafeByteOperations.unsafeWrap(item.key().bytes()))
+                        .setRecord(UnsafeByteOperations.unsafeWrap(encoded))
+                        .setWriteBack(true)
+                        .setLinkId(item.linkId()));
+        long deadline = services.nanos() + services.settings().requestTimeout().toNanos();
+        services.node()
+                .peers()
+                .sendRequest(holder.getStoreId(), request, services.loopOf(partition), deadline, response);
+    }
+
+    private void onResult() {
+        if (!succeeded && hasMajority(ring.replicas(partition)) && hasMajority(ring.target(partition))) {
+            succeeded = true;
+            done.accept("");
+        }
+        if (stored.size() + missed.size() == ring.holders(partition).size()) {
+            if (succeeded) {
+                missed.forEach(this::catchUp);
+            } else {
+                done.accept(failure);
+            }
+        }
+    }
+
+    private boolean hasMajority(List<Member> replicas) {
+        int count = 0;
+        for (Member member : stored) {
+            count += replicas.contains(member) ? 1 : 0;
+        }
+        return count > replicas.size() / 2;
+    }
+
+    private void catchUp(Member holder) {
+        if (services.isSelf(holder)) {
+            services.missed().markDirty(partition, stored.getFirst().getStoreId());
+        } else {
+            services.missed()
+                    .storeHint(partition, item.key(), encoded, item.record().greatestHlc(), holder.getStoreId());
+        }
+    }
+
+    private final class Response implements WriteListener, PeerResponseListener {
+        private final Member holder;
+
+        Response(Member holder) {
+            this.holder = holder;
+        }
+
+        @Override
+        public void durable() {
+            stored.add(holder);
+            onResult();
+        }
+
+        @Override
+        public void onResponse(PeerMessage response) {
+            durable();
+        }
+
+        @Override
+        public void refused(Refusal why) {
+            fail(why == Refusal.DISK_FULL, why.name());
+        }
+
+        @Override
+        public void onFailure(PeerFailure why) {
+            fail(why == PeerFailure.DISK_FULL, why.isRefusal() ? why.name() : "unreachable");
+        }
+
+        private void fail(boolean diskFull, String cause) {
+            if (diskFull || failure.isEmpty()) {
+                failure = "member " + holder.getName()
+                        + (diskFull
+                                ? " has a full disk; increase its cluster's spec.storage.size"
+                                : " failed (" + cause + ")");
+            }
+            missed.add(holder);
+            onResult();
+        }
+    }
+}

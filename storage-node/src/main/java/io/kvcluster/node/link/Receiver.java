@@ -1,0 +1,257 @@
+package io.kvcluster.node.link;
+
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.feed.journal.ByteBudget;
+import io.kvcluster.node.peer.MalformedMessageException;
+import io.kvcluster.node.peer.PeerFailure;
+import io.kvcluster.node.peer.PeerMessageBuilders;
+import io.kvcluster.node.peer.PeerRequest;
+import io.kvcluster.node.peer.PeerResponseListener;
+import io.kvcluster.node.peer.PeerValueDecoder;
+import io.kvcluster.node.peer.RequestTable;
+import io.kvcluster.node.version.Hlc;
+import io.kvcluster.node.version.KeyOwnership;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.proto.link.ImportForward;
+import io.kvcluster.proto.link.ImportForwardResponse;
+import io.kvcluster.proto.link.ImportRequest;
+import io.kvcluster.proto.link.ImportResponse;
+import io.kvcluster.proto.link.ImportedRecord;
+import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.RingLink;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+
+/** Accepts the records of the other cluster, and routes each to a replica that coordinates its import. Thread-safe. */
+final class Receiver {
+    private final LinkServices services;
+    private final CheckpointGossip gossip;
+    private final ByteBudget running;
+    private final LongAdder receivedBytes = new LongAdder();
+
+    Receiver(LinkServices services, CheckpointGossip gossip) {
+        this.services = services;
+        this.gossip = gossip;
+        this.running = new ByteBudget(services.settings().memoryBytes());
+    }
+
+    long receivedBytes() {
+        return receivedBytes.sum();
+    }
+
+    long memoryBytes() {
+        return running.used();
+    }
+
+    void register(RequestTable table) {
+        table.registerPartitionService(PeerMessage.BodyCase.IMPORT_REQUEST, this::serveForwarded);
+    }
+
+    /** @param done runs once, on any thread */
+    void importRecords(ImportRequest request, Consumer<ImportResponse> done) {
+        Ring ring = services.ring();
+        String refusal = ring == null ? "the node has no ring" : refusal(ring, request);
+        if (ring == null || !refusal.isEmpty()) {
+            done.accept(refused(refusal));
+            return;
+        }
+        List<ImportWrite.Item> items = new ArrayList<>(request.getRecordsCount());
+        try {
+            for (ImportedRecord record : request.getRecordsList()) {
+                items.add(decode(ring, request.getLinkId(), record));
+            }
+        } catch (MalformedMessageException bad) {
+            done.accept(refused("records[" + items.size() + "]: " + bad.getMessage()));
+            return;
+        }
+        if (request.getCheckpointsCount() > 0) {
+            services.loop().offer(() -> gossip.distribute(ring, request.getCheckpointsList()));
+        }
+        if (items.isEmpty()) {
+            done.accept(ImportResponse.getDefaultInstance());
+        } else {
+            new Batch(request, items, done).start(ring);
+        }
+    }
+
+    private String refusal(Ring ring, ImportRequest request) {
+        RingLink link = ring.link();
+        if (!link.accepts(request.getLinkId())
+                || !link.table().getRemoteClusterId().equals(request.getClusterId())) {
+            return link.table().getPaused()
+                    ? "its link is paused"
+                    : "cluster " + ring.cluster() + " does not have this link";
+        }
+        if (!link.imports()) {
+            return "cluster " + ring.cluster() + " is a primary without multi-writer prefixes";
+        }
+        long latestMillis = services.millis() + Limits.MAX_CLOCK_OFFSET_MILLIS;
+        boolean validCheckpoints = request.getCheckpointsCount() <= ring.partitions()
+                && request.getCheckpointsList().stream()
+                        .allMatch(each -> services.checkpoints().incoming().isValid(each)
+                                && each.getCursor().isEmpty()
+                                && Math.max(each.getRoundMillis(), Hlc.millis(each.getFloor())) <= latestMillis);
+        if (!validCheckpoints) {
+            return "a checkpoint is malformed, or ahead of the receiver's clock";
+        }
+        // One request may exceed the limit, so that a record of any size can be imported.
+        return request.getRecordsCount() == 0 || running.hasRoom() ? "" : "the node is busy with other imports";
+    }
+
+    private static ImportResponse refused(String why) {
+        return ImportResponse.newBuilder().setRefusal(why).build();
+    }
+
+    private static ImportWrite.Item decode(Ring ring, String linkId, ImportedRecord imported)
+            throws MalformedMessageException {
+        Key key = PeerValueDecoder.key(imported.getKey());
+        KeyRecord record = PeerValueDecoder.record(imported.getRecord());
+        if (record.ownership() != KeyOwnership.LEADERLESS || record.siblings().isEmpty()) {
+            throw new MalformedMessageException("an imported record must be leaderless and have a version");
+        }
+        if (ring.link().exists() && !ring.link().imports(key.bytes())) {
+            throw new MalformedMessageException("a primary imports only keys with a multi-writer prefix");
+        }
+        return new ImportWrite.Item(linkId, key, record);
+    }
+
+    private void serveForwarded(PeerRequest request) throws MalformedMessageException {
+        Ring ring = services.ring();
+        if (ring == null) {
+            request.reject(Refusal.NOT_A_REPLICA);
+            return;
+        }
+        ImportForward forward = request.message().getImportRequest();
+        new ImportWrite(
+                        services,
+                        ring,
+                        request.partition(),
+                        decode(ring, forward.getLinkId(), forward.getRecord()),
+                        failure -> request.respond(PeerMessageBuilders.next()
+                                .setImportResponse(
+                                        ImportForwardResponse.newBuilder().setFailure(failure))))
+                .start();
+    }
+
+    /** The records of one request. */
+    private final class Batch {
+        private final ImportRequest request;
+        private final List<ImportWrite.Item> items;
+        private final Consumer<ImportResponse> done;
+        private final long bytes;
+        /** Each element is written before {@link #unfinished} is decremented. */
+        private final String[] failures;
+
+        private final AtomicInteger unfinished;
+
+        Batch(ImportRequest request, List<ImportWrite.Item> items, Consumer<ImportResponse> done) {
+            this.request = request;
+            this.items = items;
+            this.done = done;
+            this.bytes = request.getRecordsList().stream()
+                    .mapToLong(LinkSettings::bytesOf)
+                    .sum();
+            this.failures = new String[items.size()];
+            this.unfinished = new AtomicInteger(items.size());
+        }
+
+        void start(Ring ring) {
+            running.forceReserve(bytes);
+            receivedBytes.add(request.getSerializedSize());
+            for (int i = 0; i < items.size(); i++) {
+                int index = i;
+                int partition = ring.partitionOf(items.get(i).key().bytes());
+                String unreachable = "no replica of partition " + partition + " is reachable";
+                if (!services.loopOf(partition)
+                        .offer(() -> tryNext(
+                                ring,
+                                partition,
+                                index,
+                                coordinators(ring, partition).iterator(),
+                                unreachable))) {
+                    finish(index, "the node is overloaded");
+                }
+            }
+        }
+
+        private List<Member> coordinators(Ring ring, int partition) {
+            List<Member> reachable = new ArrayList<>();
+            for (Member replica : ring.replicas(partition)) {
+                if (services.isReachable(replica)) {
+                    reachable.add(services.isSelf(replica) ? 0 : reachable.size(), replica);
+                }
+            }
+            return reachable;
+        }
+
+        private void tryNext(Ring ring, int partition, int index, Iterator<Member> coordinators, String lastFailure) {
+            if (lastFailure.isEmpty() || !coordinators.hasNext()) {
+                finish(index, lastFailure);
+                return;
+            }
+            Member coordinator = coordinators.next();
+            Consumer<String> ended = failure -> tryNext(ring, partition, index, coordinators, failure);
+            if (services.isSelf(coordinator)) {
+                new ImportWrite(services, ring, partition, items.get(index), ended).start();
+            } else {
+                forward(ring, partition, index, coordinator, ended);
+            }
+        }
+
+        private void forward(Ring ring, int partition, int index, Member coordinator, Consumer<String> ended) {
+            PeerMessage.Builder message = PeerMessageBuilders.next()
+                    .setEpoch(ring.epoch())
+                    .setPartition(partition)
+                    .setImportRequest(ImportForward.newBuilder()
+                            .setLinkId(request.getLinkId())
+                            .setRecord(request.getRecords(index)));
+            long deadline =
+                    services.nanos() + 2 * services.settings().requestTimeout().toNanos();
+            services.node()
+                    .peers()
+                    .sendRequest(
+                            coordinator.getStoreId(),
+                            message,
+                            services.loopOf(partition),
+                            deadline,
+                            new PeerResponseListener() {
+                                @Override
+                                public void onResponse(PeerMessage response) {
+                                    ended.accept(
+                                            response.hasImportResponse()
+                                                    ? response.getImportResponse()
+                                                            .getFailure()
+                                                    : "member " + coordinator.getName() + " sent a malformed response");
+                                }
+
+                                @Override
+                                public void onFailure(PeerFailure why) {
+                                    ended.accept("member " + coordinator.getName() + " failed (" + why + ")");
+                                }
+                            });
+        }
+
+        private void finish(int index, String failure) {
+            failures[index] = failure;
+            if (unfinished.decrementAndGet() > 0) {
+                return;
+            }
+            running.release(bytes);
+            ImportResponse.Builder response = ImportResponse.newBuilder();
+            for (int i = 0; i < failures.length; i++) {
+                if (!failures[i].isEmpty()) {
+                    response.addFailed(i).setFailure(failures[i]);
+                }
+            }
+            done.accept(response.build());
+        }
+    }
+}
