@@ -39,6 +39,8 @@ class ArchitectureTest {
                 .definedBy(ROOT + ".moves")
                 .layer("restore")
                 .definedBy(ROOT + ".restore")
+                .layer("link")
+                .definedBy(ROOT + ".link")
                 .layer("volumes")
                 .definedBy(ROOT + ".volumes")
                 .layer("observation")
@@ -65,16 +67,28 @@ class ArchitectureTest {
                 .mayOnlyBeAccessedByLayers("cluster", "status", "console")
                 .whereLayer("restore")
                 .mayOnlyBeAccessedByLayers("cluster", "status")
+                .whereLayer("link")
+                .mayOnlyBeAccessedByLayers("cluster", "moves")
                 .whereLayer("volumes")
                 .mayOnlyBeAccessedByLayers("cluster", "moves")
                 .whereLayer("definition")
                 .mayOnlyBeAccessedByLayers("backup", "cluster", "root")
                 .whereLayer("observation")
                 .mayOnlyBeAccessedByLayers(
-                        "backup", "cluster", "console", "status", "rollout", "moves", "volumes", "restore", "root")
+                        "backup", "cluster", "console", "status", "rollout", "moves", "volumes", "restore", "link",
+                        "root")
                 .whereLayer("nodeadmin")
                 .mayOnlyBeAccessedByLayers(
-                        "backup", "cluster", "console", "status", "rollout", "moves", "observation", "restore", "root")
+                        "backup",
+                        "cluster",
+                        "console",
+                        "status",
+                        "rollout",
+                        "moves",
+                        "observation",
+                        "restore",
+                        "link",
+                        "root")
                 .check(CLASSES);
     }
 
@@ -113,6 +127,7 @@ class ArchitectureTest {
                         ROOT + ".moves",
                         ROOT + ".volumes",
                         ROOT + ".restore",
+                        ROOT + ".link",
                         ROOT + ".resources")
                 .should()
                 .dependOnClassesThat()

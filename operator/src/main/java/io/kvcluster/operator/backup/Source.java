@@ -61,7 +61,10 @@ sealed interface Source {
         }
         Ring ring = observation.ring().get();
         if (ring.isLoading()) {
-            return new Unavailable(cluster + " is still loading a restore; check its status.restore");
+            return new Unavailable(cluster
+                    + (Archives.isRestoring(ring)
+                            ? " is still loading a restore; check its status.restore"
+                            : " is still receiving its initial copy; check its Linked condition"));
         }
         List<NodeTarget> nodes = archivers(observation, ring);
         Optional<Wait> volume = new Archives(observation).backupVolumeProblem();

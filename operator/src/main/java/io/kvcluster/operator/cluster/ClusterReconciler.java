@@ -27,7 +27,7 @@ import io.kvcluster.operator.observation.SpecRules;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.PodSettings;
-import io.kvcluster.operator.status.ArchiveEvents;
+import io.kvcluster.operator.status.ConditionEvents;
 import io.kvcluster.operator.status.OperationStatus;
 import io.kvcluster.operator.status.StatusCalculator;
 import java.time.Duration;
@@ -207,7 +207,7 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
                 decisions.waitStarted(cluster, wait);
             }
         }
-        ArchiveEvents.between(before, status).forEach(change -> decisions.transition(cluster, change));
+        ConditionEvents.between(before, status).forEach(change -> decisions.transition(cluster, change));
         // An older CRD drops status.operation, so every reconciliation would announce it as new.
         if (statuses.outdatedCrdWarning().isEmpty()) {
             OperationStatus.announcements(

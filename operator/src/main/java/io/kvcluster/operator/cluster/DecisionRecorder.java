@@ -9,7 +9,7 @@ import io.kvcluster.crd.KvCluster;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Labels;
-import io.kvcluster.operator.status.ArchiveEvents;
+import io.kvcluster.operator.status.ConditionEvents;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -45,7 +45,7 @@ final class DecisionRecorder {
         }
     }
 
-    void transition(KvCluster cluster, ArchiveEvents.Transition change) {
+    void transition(KvCluster cluster, ConditionEvents.Transition change) {
         log(change.warning() ? Level.WARN : Level.INFO, cluster, change.reason(), change.message());
         event(cluster, change.warning() ? "Warning" : "Normal", change.reason(), change.message());
     }

@@ -3,10 +3,12 @@ package io.kvcluster.operator.cluster;
 import io.kvcluster.crd.Durability;
 import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.ReplicationDelay;
+import io.kvcluster.operator.link.LinkPlan;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.moves.RecoveryRequest;
 import io.kvcluster.operator.moves.RingMoves;
 import io.kvcluster.operator.nodeadmin.WatchState;
+import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
@@ -29,7 +31,10 @@ import java.util.Optional;
  * Plans the next ring. It is written only when every reachable member has the current ring and a majority of the
  * members has confirmed it.
  *
- * <p>Changes to defaults come first. They affect no partition, so requests from the previous epoch stay valid and no
+ * <p>Changes to the link and the read-only flag come first ({@link LinkPlan}). They need only the majority, so that no
+ * single member can delay a promotion.
+ *
+ * <p>Changes to defaults come next. They affect no partition, so requests from the previous epoch stay valid and no
  * pod restarts (ADR 11). Changes to members, replication factor and quorums follow ({@link RingMoves}).
  */
 final class NextRing {
@@ -44,7 +49,9 @@ final class NextRing {
                 .forEach(mark -> steps.add(new Step.UnmarkDrained(mark.claim(), mark.uid())));
         RingMoves.Decision moves = RingMoves.decide(observation, ring);
         waits.addAll(moves.waits());
-        Optional<Step.AdvanceRing> next = ring.isLoading()
+        Optional<Step> link =
+                LinkPlan.decide(observation, ring, waits).flatMap(action -> step(observation, action, waits));
+        Optional<Step.AdvanceRing> next = Archives.isRestoring(ring)
                 ? nextWhileLoading(observation, ring, moves, steps, waits)
                 : next(observation, ring, moves, waits);
         switch (RecoveryRequest.decide(
@@ -53,13 +60,29 @@ final class NextRing {
                 steps.add(new Step.ForcedRecovery(recovered, summary));
             case RecoveryRequest.Refuse(String confirmation, String annotation) ->
                 steps.add(new Step.RefuseRecovery(confirmation, annotation));
-            case RecoveryRequest.None() ->
-                next.filter(_ -> distributed)
-                        .ifPresent(step -> waitForMajority(observation, ring, step.next())
-                                .ifPresentOrElse(waits::add, () -> steps.add(step)));
+            case RecoveryRequest.None() -> {
+                // The other change may mark lost disks, and so make a majority possible again.
+                if (link.isPresent() && waitForMajority(observation, ring, ring).isEmpty()) {
+                    steps.add(link.get());
+                } else if (distributed && next.isPresent()) {
+                    waitForMajority(observation, ring, next.get().next())
+                            .ifPresentOrElse(waits::add, () -> steps.add(next.get()));
+                } else if (distributed && link.isPresent()) {
+                    waitForMajority(observation, ring, ring).ifPresent(waits::add);
+                }
+            }
         }
         moves.marks().forEach(mark -> steps.add(new Step.MarkDrained(mark.claim(), mark.uid(), mark.storeId())));
         return moves.progress();
+    }
+
+    private static Optional<? extends Step> step(Observation observation, LinkPlan.Action action, List<Wait> waits) {
+        return switch (action) {
+            case LinkPlan.Write(RingCheck next, String change) -> advance(observation, next, change, waits);
+            case LinkPlan.Withdraw(Ring next, String refusal) -> Optional.of(new Step.WithdrawLink(next, refusal));
+            case LinkPlan.RefuseUnlink(String confirmation, String annotation) ->
+                Optional.of(new Step.RefuseUnlink(confirmation, annotation));
+        };
     }
 
     private static Optional<Step.AdvanceRing> next(

@@ -1,6 +1,7 @@
 package io.kvcluster.operator.cluster;
 
 import io.kvcluster.operator.moves.MoveProgress;
+import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Wait;
 import java.util.List;
 
@@ -23,9 +24,10 @@ record Plan(List<Step> steps, List<Wait> waits, MoveProgress progress) {
         return !steps.isEmpty() && steps.stream().allMatch(Step::allowsSlowRetry);
     }
 
+    /** An annotation triggers no reconciliation, so a cluster that awaits the confirmation of a promotion is not settled. */
     boolean isSettled() {
         return steps.isEmpty()
-                && waits.stream().allMatch(Wait::isNonBlocking)
+                && waits.stream().allMatch(wait -> wait.isNonBlocking() && wait.check() != Check.UNLINK_NOT_CONFIRMED)
                 && !(progress instanceof MoveProgress.InProgress);
     }
 }

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
+import io.kvcluster.operator.observation.HeldSettings;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
@@ -51,6 +52,7 @@ final class Planner {
         MoveProgress progress =
                 quarantine.isEmpty() ? RingPlan.plan(observation, steps, waits) : new MoveProgress.Unknown();
         BlockedSpecChanges.plan(observation, waits);
+        waits.addAll(HeldSettings.warnings(observation));
         WrongZones.plan(observation, waits);
         waits.addAll(Pvcs.deleted(observation));
         LostStores.plan(observation, waits);
@@ -88,7 +90,7 @@ final class Planner {
         if (!observation.effectiveSpec().problems().isEmpty()) {
             return;
         }
-        String json = Serialization.asJson(observation.spec());
+        String json = Serialization.asJson(observation.requestedSpec());
         Map<String, String> annotations = observation.cluster().getMetadata().getAnnotations();
         if (annotations == null || !json.equals(annotations.get(Labels.LAST_VALID_SPEC))) {
             steps.add(new Step.RecordSpec(json));

@@ -1,6 +1,9 @@
 package io.kvcluster.operator.cluster;
 
 import io.kvcluster.crd.KvClusterSpec;
+import io.kvcluster.crd.Link;
+import io.kvcluster.operator.link.LinkPlan;
+import io.kvcluster.operator.link.LinkSupport;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.moves.ReplacedStores;
 import io.kvcluster.operator.moves.SingleLeaderMode;
@@ -211,6 +214,12 @@ final class RingPlan {
             return;
         }
         KvClusterSpec spec = observation.spec();
+        Optional<Link> secondary = Optional.ofNullable(spec.link()).filter(link -> link.role() == Link.Role.SECONDARY);
+        Optional<Wait> unsupported = secondary.flatMap(_ -> LinkSupport.ofFirstMembers(observation));
+        if (unsupported.isPresent()) {
+            waits.add(unsupported.get());
+            return;
+        }
         Optional<StoredPlan> plan = spec.restoreSource()
                 .flatMap(source -> RestorePlanner.planForFirstRing(observation, source, steps, waits));
         if (spec.restoreSource().isPresent() && plan.isEmpty()) {
@@ -226,7 +235,8 @@ final class RingPlan {
                 spec.ledByOne()
                         && plan.isEmpty()
                         && observation.pods().values().stream().allMatch(SingleLeaderMode::isSupportedBy),
-                plan));
+                plan,
+                secondary.map(LinkPlan::desired)));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.kvcluster.operator.cluster;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.kvcluster.crd.Link;
 import io.kvcluster.crd.Restore;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
 import io.kvcluster.operator.nodeadmin.Publication;
@@ -12,6 +13,7 @@ import io.kvcluster.operator.restore.Import;
 import io.kvcluster.operator.restore.StoredPlan;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.change.DesiredLink;
 import io.kvcluster.ring.change.RingChange;
 import io.kvcluster.ring.change.RingChange.NewMember;
 import java.util.List;
@@ -64,6 +66,7 @@ sealed interface Step {
     default boolean isProgress() {
         return !(this instanceof RecordSpec
                 || this instanceof RefuseRecovery
+                || this instanceof RefuseUnlink
                 || this instanceof PushRing
                 || this instanceof LabelClaim
                 || this instanceof ProtectClaim
@@ -200,6 +203,7 @@ sealed interface Step {
      * Writes the cluster's first ring.
      *
      * @param restore the plan that the ring loads
+     * @param secondary the link over which the ring loads
      */
     record WriteFirstRing(
             List<NewMember> members,
@@ -209,13 +213,15 @@ sealed interface Step {
             int partitions,
             Defaults defaults,
             boolean singleLeader,
-            Optional<StoredPlan> restore)
+            Optional<StoredPlan> restore,
+            Optional<DesiredLink> secondary)
             implements Step {
         RingChange.Result ring(String cluster, String clusterId) {
             RingChange.InitialRing initial = new RingChange.InitialRing(
                     cluster, clusterId, members, replicationFactor, read, write, partitions, defaults, singleLeader);
             return restore.map(plan ->
                             RingChange.firstLoading(initial, plan.planned().getPlanSha256()))
+                    .or(() -> secondary.map(link -> RingChange.firstSecondary(initial, link)))
                     .orElseGet(() -> RingChange.first(initial));
         }
 
@@ -228,7 +234,10 @@ sealed interface Step {
         public String describe() {
             return "write the first ring: " + members.size() + " members, " + partitions
                     + " partitions, replication factor " + replicationFactor
-                    + restore.map(plan -> ", loading " + plan.point()).orElse("");
+                    + restore.map(plan -> ", loading " + plan.point()).orElse("")
+                    + secondary
+                            .map(link -> ", as the secondary of " + link.address())
+                            .orElse("");
         }
     }
 
@@ -276,6 +285,32 @@ sealed interface Step {
         @Override
         public String describe() {
             return "write ring epoch " + next.epoch() + ": " + change;
+        }
+    }
+
+    /** Writes a ring without the new link, and records the refusal in the same update. */
+    record WithdrawLink(Ring next, String refusal) implements Step {
+        @Override
+        public boolean needsRecheck() {
+            return true;
+        }
+
+        @Override
+        public String describe() {
+            return "write ring epoch " + next.epoch() + ": withdraw the link, because Raft controls multi-writer keys";
+        }
+    }
+
+    /** Replaces the confirmation of a promotion that is not possible now, so that it cannot apply later. */
+    record RefuseUnlink(String confirmation, String annotation) implements Step {
+        @Override
+        public boolean needsRecheck() {
+            return true;
+        }
+
+        @Override
+        public String describe() {
+            return "set " + Link.UNLINK_ANNOTATION + " to: " + annotation;
         }
     }
 

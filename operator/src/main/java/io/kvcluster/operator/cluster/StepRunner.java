@@ -17,6 +17,8 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.crd.KvCluster;
+import io.kvcluster.crd.Link;
+import io.kvcluster.operator.link.LinkPlan;
 import io.kvcluster.operator.moves.ReplacedStores;
 import io.kvcluster.operator.nodeadmin.NodeAdmin;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
@@ -153,6 +155,16 @@ final class StepRunner {
                 replaceAnnotation(key, Labels.FORCE_RECOVERY, confirmation, annotation);
                 yield List.of();
             }
+            case Step.WithdrawLink(Ring next, String refusal) -> {
+                ConfigMap map = withRing(live.orElseThrow(), next);
+                RingConfigMap.annotate(map, LinkPlan.REFUSAL_ANNOTATION, refusal);
+                client.resource(map).update();
+                yield List.of();
+            }
+            case Step.RefuseUnlink(String confirmation, String annotation) -> {
+                replaceAnnotation(key, Link.UNLINK_ANNOTATION, confirmation, annotation);
+                yield List.of();
+            }
             case Step.PushRing push -> push(key, push);
             case Step.LabelClaim(String claim, String clusterId) -> {
                 label(key, claim, Labels.CLUSTER_ID, clusterId);
@@ -272,13 +284,17 @@ final class StepRunner {
 
     /** A compare-and-swap: the PUT carries the resourceVersion of the observation that the ring was planned from. */
     private void write(Observation live, Ring ring) {
+        client.resource(withRing(live, ring)).update();
+    }
+
+    private static ConfigMap withRing(Observation live, Ring ring) {
         ConfigMap read = live.ringMap()
                 .orElseThrow(() -> new KubernetesClientException(
                         "the ring ConfigMap does not exist yet", HttpURLConnection.HTTP_CONFLICT, null));
         ConfigMap next = RingConfigMap.withRing(read, RingJson.write(ring.table()));
         ReplacedStores.replacementTimes(live, ring)
                 .ifPresent(times -> RingConfigMap.annotate(next, Labels.REPLACEMENT_TIMES, times));
-        client.resource(next).update();
+        return next;
     }
 
     private List<Wait> push(ClusterKey key, Step.PushRing push) {

@@ -1,6 +1,7 @@
 package io.kvcluster.operator.moves;
 
 import io.kvcluster.crd.KvClusterSpec;
+import io.kvcluster.operator.link.LinkSupport;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
@@ -157,6 +158,13 @@ record DesiredMembers(DesiredRingState wanted, List<Wait> waits) {
         }
         if (!nodeReport.moves().supported()) {
             return Optional.of(RingMoves.movesUnsupported(name));
+        }
+        if (LinkSupport.isRequiredBy(ring) && !nodeReport.link().supported()) {
+            return Optional.of(cannotJoin(
+                    Check.LINK_NOT_SUPPORTED,
+                    name,
+                    "it runs a release without support for links and read-only clusters",
+                    "set spec.image to a release that supports links"));
         }
         return nodeReport.clusterId().isEmpty() ? Optional.empty() : checkFormerMember(ring, name, nodeReport);
     }

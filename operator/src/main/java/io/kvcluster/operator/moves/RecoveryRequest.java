@@ -90,7 +90,7 @@ public final class RecoveryRequest {
     }
 
     private String summary() {
-        return RecoveryText.of(losses, losses.preview(observation, ring));
+        return RecoveryText.of(ring, losses, losses.preview(observation, ring));
     }
 
     private Decision evaluate(String value) {

@@ -1,6 +1,7 @@
 package io.kvcluster.operator.moves;
 
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.ForcedRecovery;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.stream.Collectors;
 final class RecoveryText {
     private RecoveryText() {}
 
-    static String of(Losses losses, ForcedRecovery.Preview preview) {
+    static String of(Ring ring, Losses losses, ForcedRecovery.Preview preview) {
         List<String> excluded = preview.excluded().stream()
                 .map(member -> member.getName() + " (store " + member.getStoreId()
                         + (losses.unreachable().contains(member)
@@ -21,7 +22,10 @@ final class RecoveryText {
                 + ". Members to exclude permanently: " + orNone(String.join(", ", excluded))
                 + ". Partitions that may lose acknowledged writes: " + ranges(preview.mayLoseWrites())
                 + ". Partitions without a surviving replica, which restart empty: "
-                + ranges(preview.withoutSurvivor());
+                + ranges(preview.withoutSurvivor())
+                + (ring.link().exists()
+                        ? ". The link is kept, but the other cluster does not resend what was lost; compare the clusters with kv verify --against"
+                        : "");
     }
 
     static String names(List<Member> members) {

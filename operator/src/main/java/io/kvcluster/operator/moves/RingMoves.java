@@ -5,11 +5,13 @@ import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
+import io.kvcluster.operator.observation.ReleaseSupport;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.volumes.Pvcs;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
+import io.kvcluster.proto.ring.Mode;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.DesiredRingState;
 import io.kvcluster.ring.change.DrainProof;
@@ -182,9 +184,16 @@ public final class RingMoves {
                         .filter(then -> then.getState() != MemberState.REPLACED)
                         .isPresent())
                 .filter(member -> !ReplacedStores.isReplaceable(observation, member))
-                .filter(member -> !(begun && isSilent(member)) && !MoveSupport.isSupportedBy(observation, ring, member))
+                .filter(member -> !(begun && isSilent(member)) && !supportsMoves(member))
                 .findFirst()
                 .map(member -> movesUnsupported(member.getName()));
+    }
+
+    /** A release without moves rejects a ring in single-leader mode or with a recovery record. */
+    private boolean supportsMoves(Member member) {
+        boolean required = ring.table().getMode() == Mode.SINGLE_LEADER || ring.recoveryEpoch() > 0;
+        return ReleaseSupport.isSupportedBy(
+                observation, member, report -> report.moves().supported(), required);
     }
 
     /** Returns whether the next ring adds a member, which implies moves. */

@@ -12,6 +12,7 @@ import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.admin.PeerView;
 import io.kvcluster.proto.admin.PushRingRequest;
 import io.kvcluster.proto.admin.PushRingResponse;
+import io.kvcluster.ring.RingLink;
 import io.kvcluster.ring.change.CopyProof;
 import io.kvcluster.ring.change.DrainProof;
 import io.kvcluster.ring.change.GroupReport;
@@ -69,7 +70,10 @@ final class AdminMessages {
                         groups(status)),
                 health(status),
                 status.hasArchive() ? Optional.of(status.getArchive()) : Optional.empty(),
-                status.hasRestore() ? Optional.of(status.getRestore()) : Optional.empty());
+                status.hasRestore() ? Optional.of(status.getRestore()) : Optional.empty(),
+                new LinkReport(
+                        status.getProtocolMax() >= RingLink.PROTOCOL,
+                        status.hasLink() ? Optional.of(status.getLink()) : Optional.empty()));
     }
 
     private static Optional<PartitionHealth> health(NodeStatus status) {

@@ -50,7 +50,8 @@ public record NodeReport(
         Moves moves,
         Optional<PartitionHealth> health,
         Optional<ArchiveStatus> archive,
-        Optional<RestoreStatus> restore) {
+        Optional<RestoreStatus> restore,
+        LinkReport link) {
     public NodeReport {
         peers = Map.copyOf(peers);
     }
@@ -237,7 +238,8 @@ public record NodeReport(
                 moves.withoutLoad(),
                 health,
                 archive.map(NodeReport::withoutDetails),
-                restore.map(NodeReport::withoutDetails));
+                restore.map(NodeReport::withoutDetails),
+                link.withoutLoad());
     }
 
     /** The message of a problem can name a different object after each attempt. */

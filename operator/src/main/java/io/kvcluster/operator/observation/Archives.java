@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * the archive would keep pods from starting.
  */
 public record Archives(Observation observation) {
+    /** Returns whether the ring loads a restore. A secondary is loading too, but from its primary. */
+    public static boolean isRestoring(Ring ring) {
+        return ring.isLoading() && !ring.link().isSecondary();
+    }
+
     /** Returns the archives of the pod template. */
     public PodArchives mounted() {
         return new PodArchives(
@@ -41,7 +46,7 @@ public record Archives(Observation observation) {
         return observation
                 .spec()
                 .restoreSource()
-                .filter(_ -> observation.ring().map(Ring::isLoading).orElseGet(this::isNewCluster));
+                .filter(_ -> observation.ring().map(Archives::isRestoring).orElseGet(this::isNewCluster));
     }
 
     /** Returns whether pod creation should wait, because the pods would only be restarted to mount a volume. */

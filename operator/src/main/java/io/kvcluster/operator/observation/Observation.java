@@ -9,18 +9,21 @@ import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Names;
+import io.kvcluster.proto.link.LinkStatus;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * An immutable snapshot of a cluster's Kubernetes objects and node reports.
  *
- * @param spec the effective spec
+ * @param spec the effective spec, without the settings that a link holds back
  * @param ringMap the ring ConfigMap, if it exists
  * @param restoreMap the ConfigMap of the restore plan, if it exists
  * @param memberRing the newest ring that a member uses; fetched only if it is newer than the ConfigMap's
@@ -69,6 +72,23 @@ public record Observation(
                 environment,
                 watchedSince,
                 now);
+    }
+
+    /** Returns the effective spec, including the settings that a link holds back. */
+    public KvClusterSpec requestedSpec() {
+        return effectiveSpec.spec().orElseThrow();
+    }
+
+    /** Returns the link status of each member that is up and has one, by store ID. */
+    public Map<String, LinkStatus> linkReports() {
+        Map<String, LinkStatus> reports = new TreeMap<>();
+        ring().stream()
+                .flatMap(ring -> ring.members().stream())
+                .filter(member -> member.getState() != MemberState.REPLACED)
+                .forEach(member -> report(member)
+                        .flatMap(report -> report.link().status())
+                        .ifPresent(status -> reports.put(member.getStoreId(), status)));
+        return reports;
     }
 
     public ClusterKey key() {

@@ -69,7 +69,7 @@ public final class Observer {
         return new Observation(
                 cluster,
                 effectiveSpec,
-                spec,
+                HeldSettings.apply(spec, record.written(), cluster.getStatus()),
                 PodLayout.of(key.name(), spec, record.written(), claims),
                 map,
                 named(maps, Names.restoreConfigMap(key.name())),
@@ -93,7 +93,7 @@ public final class Observer {
     /** These PVCs lack the cluster's label, so they are not in the caches. */
     private Map<String, ArchiveClaim> archiveClaims(ClusterKey key, KvClusterSpec spec, RingRecord record) {
         Optional<Restore> source = spec.restoreSource()
-                .filter(_ -> record.written().map(Ring::isLoading).orElse(true));
+                .filter(_ -> record.written().map(Archives::isRestoring).orElse(true));
         Map<String, ArchiveClaim> claims = new HashMap<>();
         Stream.<ArchiveLocation>concat(Stream.ofNullable(spec.backup()), source.stream())
                 .flatMap(archive -> Stream.ofNullable(archive.volume()))

@@ -9,7 +9,6 @@ import io.kvcluster.operator.resources.Names;
 import io.kvcluster.proto.backup.ArchiveProblem;
 import io.kvcluster.proto.backup.PlannedRestore;
 import io.kvcluster.proto.ring.Defaults;
-import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Optional;
 
@@ -110,7 +109,7 @@ public final class RestoreWaits {
         if (source.isEmpty() || (observation.ring().isEmpty() && !isRingExpected(observation))) {
             return Optional.empty();
         }
-        boolean loading = observation.ring().filter(Ring::isLoading).isPresent();
+        boolean loading = observation.ring().filter(Archives::isRestoring).isPresent();
         Optional<StoredPlan> plan = observation.ring().flatMap(ring -> StoredPlan.of(observation, ring));
         String wanted = StoredPlan.point(source.get());
         if (plan.isEmpty()) {

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.kvcluster.crd.ArchiveLocation;
 import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.crd.LinkState;
 import io.kvcluster.crd.Operation;
 import io.kvcluster.crd.S3Location;
 import io.kvcluster.operator.observation.Archives;
@@ -93,6 +94,13 @@ final class Conditions {
         Optional<Problem> outage = health.get().outage();
         if (outage.isPresent()) {
             return make("Available", false, outage.get().reason(), outage.get().message());
+        }
+        if (ring.get().isLoading() && ring.get().link().isSecondary()) {
+            return make(
+                    "Available",
+                    false,
+                    LinkState.INITIAL_COPY,
+                    "the secondary serves no requests until its initial copy is complete; see the Linked condition");
         }
         if (ring.get().isLoading()) {
             return make(

@@ -25,7 +25,7 @@ final class RestoreReport {
     /** @param keeps whether the nodes' reports are still missing after a start of the operator */
     static Optional<RestoreStatus> of(Observation observation, List<Wait> waits, boolean keeps) {
         Optional<Ring> ring = observation.ring();
-        boolean loading = ring.filter(Ring::isLoading).isPresent();
+        boolean loading = ring.filter(Archives::isRestoring).isPresent();
         if (!loading && observation.spec().restoreSource().isEmpty()) {
             return Optional.empty();
         }

@@ -9,6 +9,7 @@ import io.kvcluster.crd.Operation;
 import io.kvcluster.crd.RestoreStatus;
 import io.kvcluster.crd.RingStatus;
 import io.kvcluster.operator.moves.MoveProgress;
+import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.EffectiveSpec;
 import io.kvcluster.operator.observation.Observation;
@@ -74,6 +75,8 @@ public final class StatusCalculator {
                         all.add(kept(keeps, conditions, Recoverability.TYPE, () -> archive.condition(members))));
         Optional<RestoreStatus> restore = RestoreReport.of(observation, waits, keeps);
         restore.ifPresent(status -> all.add(RestoreReport.condition(status, conditions)));
+        LinkSummary.Result link = LinkSummary.of(observation, waits, conditions, keeps);
+        link.condition().ifPresent(all::add);
         String versions = MemberStatuses.versions(observation);
         return new KvClusterStatus(
                 generation(observation.cluster()),
@@ -96,7 +99,7 @@ public final class StatusCalculator {
                 operation.orElse(null),
                 restore.orElse(null),
                 before == null ? null : before.backup(),
-                null,
+                link.state().orElse(null),
                 members,
                 all,
                 blockers(before, waits, observation.now()));
@@ -165,7 +168,7 @@ public final class StatusCalculator {
             return "Pending";
         }
         if (observation.ring().get().isLoading()) {
-            return "Restoring";
+            return Archives.isRestoring(observation.ring().get()) ? "Restoring" : "Copying";
         }
         if (!is(conditions, "Available")) {
             return "Unavailable";

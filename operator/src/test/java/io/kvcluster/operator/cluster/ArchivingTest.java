@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.operator.observation.ArchiveClaim;
 import io.kvcluster.operator.observation.FakeKubernetes;
-import io.kvcluster.operator.status.ArchiveEvents;
+import io.kvcluster.operator.status.ConditionEvents;
 import io.kvcluster.proto.backup.ArchiveProblem;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import java.util.List;
@@ -114,10 +114,10 @@ class ArchivingTest {
         assertThat(recoverable(cluster.run())).startsWith("True");
         later(131);
         assertThat(recoverable(cluster.run())).startsWith("False RpoExceeded");
-        assertThat(ArchiveEvents.between(settled, cluster.status()))
+        assertThat(ConditionEvents.between(settled, cluster.status()))
                 .extracting(event -> event.warning() + " " + event.reason())
                 .containsExactly("true RpoExceeded");
-        assertThat(ArchiveEvents.between(cluster.status(), cluster.status())).isEmpty();
+        assertThat(ConditionEvents.between(cluster.status(), cluster.status())).isEmpty();
     }
 
     @Test

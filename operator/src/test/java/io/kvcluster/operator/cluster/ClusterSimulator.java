@@ -16,11 +16,14 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatusBuilder;
 import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.crd.Link;
+import io.kvcluster.operator.link.LinkPlan;
 import io.kvcluster.operator.moves.ReplacedStores;
 import io.kvcluster.operator.nodeadmin.CallResult;
 import io.kvcluster.operator.nodeadmin.Liveness;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
+import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.ReportBuilder;
@@ -90,6 +93,7 @@ final class ClusterSimulator {
     final List<String> executedSteps = new ArrayList<>();
     final List<String> startedPods = new ArrayList<>();
     final SimulatedImport imports = new SimulatedImport();
+    final SimulatedLink link = new SimulatedLink();
     private final Map<String, Store> stores = new TreeMap<>();
     private final Map<String, String> storeByClaim = new TreeMap<>();
     private final List<Ring> written = new ArrayList<>();
@@ -377,6 +381,11 @@ final class ClusterSimulator {
                 publish(recovery.next());
             }
             case Step.RefuseRecovery(String _, String annotation) -> world.annotate(Labels.FORCE_RECOVERY, annotation);
+            case Step.WithdrawLink(Ring next, String refusal) -> {
+                publish(next);
+                RingConfigMap.annotate(world.observe().ringMap().orElseThrow(), LinkPlan.REFUSAL_ANNOTATION, refusal);
+            }
+            case Step.RefuseUnlink(String _, String annotation) -> world.annotate(Link.UNLINK_ANNOTATION, annotation);
             case Step.PushRing push -> push.targets().forEach(target -> deliverRing(push, target));
             case Step.LabelClaim label -> world.claimLabel(podOf(label.claim()), Labels.CLUSTER_ID, label.clusterId());
             case Step.ProtectClaim protect ->
@@ -452,7 +461,7 @@ final class ClusterSimulator {
         for (String pod : running) {
             Ring ring = stores.get(storeOf(pod)).ring;
             if (ring != null
-                    && ring.isLoading()
+                    && Archives.isRestoring(ring)
                     && IntStream.range(0, ring.partitions())
                             .boxed()
                             .flatMap(p -> ring.holders(p).stream())
@@ -567,6 +576,7 @@ final class ClusterSimulator {
         assertThat(other).as("epoch %d is written once", next.epoch()).isNull();
         written.add(next);
         Ring before = ring();
+        link.check(before, next);
         newest = next;
         Observation look = world.observe();
         ConfigMap map = RingConfigMap.withRing(look.ringMap().orElseThrow(), RingJson.write(next.table()));
@@ -581,7 +591,7 @@ final class ClusterSimulator {
                 restartedEmptyAt = next.epoch();
                 imports.partitionLost(p);
             }
-            if (before.isLoading() && !next.isLoading()) {
+            if (Archives.isRestoring(before) && !next.isLoading()) {
                 imports.assertComplete(p);
                 assertThat(next.readers(p))
                         .as("partition %d has a replica when clients are admitted", p)
@@ -766,6 +776,7 @@ final class ClusterSimulator {
                         ? Phase.SERVING
                         : Phase.WAITING_FOR_RING;
                 told.copies = copies(ring, store);
+                told.link = link.report(ring, store.id);
                 told.restore = imports.report(pod).filter(_ -> ring.isLoading());
                 told.holds(ring.partitionsOf(store.id).size(), store.holds.size());
             }

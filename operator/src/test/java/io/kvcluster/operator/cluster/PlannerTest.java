@@ -564,6 +564,7 @@ class PlannerTest {
 
     private static String text(Step step) {
         return switch (step) {
+            case Step.WithdrawLink _, Step.RefuseUnlink _ -> step.describe();
             case Step.ForcedRecovery _, Step.RefuseRecovery _ -> step.name();
             case Step.Create create -> "Created " + object(create.desired());
             case Step.Apply apply -> "Updated " + object(apply.desired());

@@ -1,5 +1,6 @@
 package io.kvcluster.operator.observation;
 
+import io.kvcluster.operator.nodeadmin.LinkReport;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.Moves;
@@ -7,6 +8,7 @@ import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.RestoreStatus;
+import io.kvcluster.proto.link.LinkStatus;
 import io.kvcluster.ring.change.CopyProof;
 import io.kvcluster.ring.change.DrainProof;
 import io.kvcluster.ring.change.GroupReport;
@@ -43,6 +45,9 @@ public final class ReportBuilder {
     public Optional<ArchiveStatus> archive = Optional.empty();
     public Optional<RestoreStatus> restore = Optional.empty();
 
+    public boolean supportsLinks = true;
+    public Optional<LinkStatus> link = Optional.empty();
+
     ReportBuilder(String name, String storeId) {
         this.name = name;
         this.storeId = storeId;
@@ -74,6 +79,7 @@ public final class ReportBuilder {
                 new Moves(supportsMoves, copies, drain, groups),
                 health,
                 archive,
-                restore);
+                restore,
+                new LinkReport(supportsLinks, link));
     }
 }

@@ -1,45 +1,43 @@
-package io.kvcluster.operator.moves;
+package io.kvcluster.operator.observation;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.WatchState;
-import io.kvcluster.operator.observation.Observation;
-import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.proto.ring.Member;
-import io.kvcluster.proto.ring.Mode;
-import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a member runs a release that supports partition moves, even while the member is down. */
-final class MoveSupport {
-    private MoveSupport() {}
+/** Decides whether a member runs a release with a given feature, even while the member is down. */
+public final class ReleaseSupport {
+    private ReleaseSupport() {}
 
     /**
-     * The member's last report decides. Without one, there are two proofs. A release without moves rejects a ring in single-leader mode
-     * or with a recovery record, so it cannot take part in such a cluster. And a pod behaves like any other pod with the same image.
+     * The member's last report decides. Without one, there are two proofs: the ring, and the report of another pod with
+     * the same image.
+     *
+     * @param requiredByRing whether releases without the feature reject the current ring
      */
-    static boolean isSupportedBy(Observation observation, Ring ring, Member member) {
+    public static boolean isSupportedBy(
+            Observation observation, Member member, Predicate<NodeReport> feature, boolean requiredByRing) {
         Optional<NodeReport> last = observation
                 .pod(member.getName())
                 .flatMap(PodView::state)
                 .flatMap(WatchState::report)
                 .filter(report -> report.hasStoreOf(member));
         if (last.isPresent()) {
-            return last.get().moves().supported();
+            return feature.test(last.get());
         }
-        if (ring.table().getMode() == Mode.SINGLE_LEADER || ring.recoveryEpoch() > 0) {
+        if (requiredByRing) {
             return true;
         }
         List<String> images = imagesOf(observation, member.getName());
         return !images.isEmpty()
                 && observation.pods().values().stream()
-                        .filter(pod -> pod.report()
-                                .filter(report -> report.moves().supported())
-                                .isPresent())
+                        .filter(pod -> pod.report().filter(feature).isPresent())
                         .anyMatch(pod -> images(pod.pod().getSpec()).equals(images));
     }
 
