@@ -17,6 +17,7 @@ import io.kvcluster.crd.Blocker;
 import io.kvcluster.crd.Link;
 import io.kvcluster.crd.LinkState;
 import io.kvcluster.operator.link.LinkSupport;
+import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.resources.Labels;
@@ -25,6 +26,8 @@ import io.kvcluster.proto.link.LinkStatus.Connection;
 import io.kvcluster.ring.Ring;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -381,6 +384,8 @@ class LinkLifeCycleTest {
     @Test
     void aForcedRecoveryKeepsTheLinkAndSaysThatNothingIsResent() {
         ClusterSimulator cluster = linkedSecondary("", "")
+                .modifyReports((_, report) -> report.health =
+                        Optional.of(new NodeReport.PartitionHealth(Set.of(), Set.of(), Set.of(), Set.of(), false)))
                 .wipeVolume("demo-1")
                 .wipeVolume("demo-2")
                 .run();
