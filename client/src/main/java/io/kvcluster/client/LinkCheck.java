@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  */
 final class LinkCheck {
     private static final CallFailure NO_LINK = new CallFailure(
-            Reason.LINK_DOWN.name(), "replication is sync, but the cluster has no link", true, true, false);
+            Reason.LINK_DOWN.name(), "replication is sync, but the cluster has no link", true, false, false);
 
     private final ClientContext engine;
     private final Targets targets;

@@ -16,7 +16,10 @@ import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.proto.ring.Partition;
 import io.kvcluster.proto.ring.RingTable;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.RingJson;
+import io.kvcluster.ring.change.DesiredLink;
+import io.kvcluster.ring.change.LinkChange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -152,6 +155,12 @@ public final class FakeCluster implements AutoCloseable {
                         partition.setSingleLeader(true).setWrite(write).setChangedEpoch(table.getEpoch()));
         ring = Ring.require(
                 table.clearHash().setHash(RingJson.hash(table.build())).build());
+    }
+
+    /** Makes the cluster the primary of a link in the next epoch. */
+    public void link() {
+        DesiredLink link = new DesiredLink("west.invalid:50051", List.of(), false, 1 << 20, false);
+        ring = ((RingCheck.Valid) LinkChange.create(ring, link, "0123456789abcdef")).ring();
     }
 
     /** Replaces the ring with the first ring of a restore. */

@@ -44,7 +44,9 @@ import io.kvcluster.proto.kv.WatchRequest;
 import io.kvcluster.proto.kv.WatchResponse;
 import io.kvcluster.proto.kv.WriteResponse;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.proto.ring.RingTable;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.change.RingChange;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +100,7 @@ public final class FakeNode {
     private final AtomicInteger sessionRequests = new AtomicInteger();
     private volatile ByteString lastKey = ByteString.EMPTY;
     private volatile long lastTtlMillis;
+    private final Queue<io.kvcluster.proto.kv.Replication> replications = new ConcurrentLinkedQueue<>();
     private volatile boolean up = true;
     private volatile String ownAddress = "";
     private volatile Supplier<Behaviour> behaviour = () -> SERVE;
@@ -188,6 +191,17 @@ public final class FakeNode {
     /** Returns the key of the put being served. Reliable only if the client has one put in flight. */
     public ByteString lastKey() {
         return lastKey;
+    }
+
+    /** Returns the replication option of each put, delete and batch that had one. */
+    public List<io.kvcluster.proto.kv.Replication> replications() {
+        return List.copyOf(replications);
+    }
+
+    private void recordReplication(io.kvcluster.proto.kv.Replication replication) {
+        if (replication.getNumber() != 0) {
+            replications.add(replication);
+        }
     }
 
     /** Returns the TTL of the most recent put. */
@@ -340,6 +354,7 @@ public final class FakeNode {
         public void put(PutRequest request, StreamObserver<WriteResponse> observer) {
             puts.incrementAndGet();
             lastKey = request.getKey();
+            recordReplication(request.getReplication());
             lastTtlMillis = request.getTtlMillis();
             if (!checkCondition(
                     request.hasIfVersion(),
@@ -360,6 +375,7 @@ public final class FakeNode {
 
         @Override
         public void delete(DeleteRequest request, StreamObserver<WriteResponse> observer) {
+            recordReplication(request.getReplication());
             if (!checkCondition(
                     request.hasIfVersion(),
                     request.getIfVersion(),
@@ -548,6 +564,7 @@ public final class FakeNode {
         @Override
         public void batch(BatchRequest request, StreamObserver<BatchResponse> observer) {
             batches.incrementAndGet();
+            recordReplication(request.getReplication());
             BatchResponse.Builder response = BatchResponse.newBuilder();
             for (BatchOperation operation : request.getOperationsList()) {
                 response.addResults(serveBatchOperation(operation, request));
@@ -623,8 +640,13 @@ public final class FakeNode {
             if (withholdsRing) {
                 return;
             }
-            observer.onNext(
-                    GetRingResponse.newBuilder().setRing(owner.ring().table()).build());
+            RingTable.Builder table = owner.ring().table().toBuilder();
+            if (!request.getIncludeLink()) {
+                table.clearLoading().clearLink().clearReadOnly();
+            }
+            observer.onNext(GetRingResponse.newBuilder()
+                    .setRing(RingChange.withHash(table))
+                    .build());
             observer.onCompleted();
         }
 

@@ -10,9 +10,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One benchmark run: load the keys, warm up, then measure. The load continues without a pause from warm-up to
@@ -59,7 +60,7 @@ public final class Bench {
      * Runs the benchmark and blocks until it has finished.
      *
      * @param measured notified when the measurement starts and ends, to scrape the servers' metrics
-     * @throws IllegalStateException if a key cannot be loaded
+     * @throws LoadFailure if a key cannot be loaded
      */
     public BenchResult run(MeasureListener measured) throws InterruptedException {
         if (plan.load()) {
@@ -74,6 +75,22 @@ public final class Bench {
         measured.measuring(false);
         load.stop();
         return result;
+    }
+
+    /** A key could not be written before the run. */
+    public static final class LoadFailure extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        private final String reason;
+
+        LoadFailure(String reason, String message) {
+            super("failed to load the keys: " + message + " [" + reason + "]");
+            this.reason = reason;
+        }
+
+        public String reason() {
+            return reason;
+        }
     }
 
     /** Called on the thread that runs the benchmark. */
@@ -133,29 +150,34 @@ public final class Bench {
     private void load() throws InterruptedException {
         int inFlight = Math.min(plan.pace().inFlight(), 100);
         Semaphore permits = new Semaphore(inFlight);
-        AtomicLong failed = new AtomicLong();
+        AtomicReference<@Nullable LoadFailure> failure = new AtomicReference<>();
         SplittableRandom random = new SplittableRandom(plan.seed());
-        for (int i = 0; i < plan.keys() && failed.get() == 0; i++) {
+        for (int i = 0; i < plan.keys() && failure.get() == null; i++) {
             permits.acquire();
-            load(i, random.split(), LOAD_ATTEMPTS).thenAccept(done -> {
-                (done ? loaded : new LongAdder()).increment();
-                failed.addAndGet(done ? 0 : 1);
+            load(i, random.split(), LOAD_ATTEMPTS).thenAccept(outcome -> {
+                switch (outcome) {
+                    case WriteOutcome.Applied _ -> loaded.increment();
+                    case WriteOutcome.NotApplied(String reason, String message, boolean _) ->
+                        failure.set(new LoadFailure(reason, message));
+                    case WriteOutcome.Unknown(String reason, String message) ->
+                        failure.set(new LoadFailure(reason, message));
+                }
                 permits.release();
             });
         }
         permits.acquire(inFlight);
-        if (failed.get() > 0) {
-            throw new IllegalStateException("failed to load the keys: a put failed " + LOAD_ATTEMPTS + " times");
+        LoadFailure failed = failure.get();
+        if (failed != null) {
+            throw failed;
         }
     }
 
-    private CompletableFuture<Boolean> load(int index, RandomGenerator random, int attempts) {
+    private CompletableFuture<WriteOutcome> load(int index, RandomGenerator random, int attempts) {
         return operations.load(index, random).thenCompose(outcome -> {
-            if (outcome instanceof WriteOutcome.Applied) {
-                return CompletableFuture.completedFuture(true);
-            }
-            return attempts == 1
-                    ? CompletableFuture.completedFuture(false)
+            boolean isFinal = outcome instanceof WriteOutcome.Applied
+                    || (outcome instanceof WriteOutcome.NotApplied refused && !refused.retryable());
+            return isFinal || attempts == 1
+                    ? CompletableFuture.completedFuture(outcome)
                     : CompletableFuture.supplyAsync(
                                     () -> load(index, random, attempts - 1),
                                     CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS))

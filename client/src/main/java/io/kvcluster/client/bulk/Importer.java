@@ -130,10 +130,10 @@ public final class Importer {
         });
     }
 
-    private boolean concernsAllWrites(WriteOutcome.NotApplied refused) {
+    /** LINK_DOWN is final if the cluster has no link at all. */
+    private static boolean concernsAllWrites(WriteOutcome.NotApplied refused) {
         return refused.reason().equals(Reason.READ_ONLY.name())
-                || (refused.reason().equals(Reason.LINK_DOWN.name())
-                        && client.ring().filter(ring -> !ring.link().exists()).isPresent());
+                || (refused.reason().equals(Reason.LINK_DOWN.name()) && !refused.retryable());
     }
 
     private void throwLogFailure() throws IOException {

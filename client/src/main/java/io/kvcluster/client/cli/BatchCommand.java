@@ -13,6 +13,7 @@ import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.Remedies;
 import io.kvcluster.client.cli.common.ReplicationOption;
 import io.kvcluster.client.cli.common.Table;
 import io.kvcluster.client.records.Operations;

@@ -1,6 +1,8 @@
 package io.kvcluster.client.cli;
 
+import io.kvcluster.client.bench.Bench;
 import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.common.Remedies;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -28,6 +30,7 @@ final class Errors {
                 err.println("kv: " + e.getMessage());
                 return ExitCode.USAGE;
             }
+            case Bench.LoadFailure load -> err.println("kv: " + load.getMessage() + Remedies.of(load.reason(), false));
             case NoSuchFileException file -> err.println("kv: no such file: " + file.getFile());
             case FileNotFoundException file -> err.println("kv: " + file.getMessage());
             case AccessDeniedException file -> err.println("kv: permission denied: " + file.getFile());

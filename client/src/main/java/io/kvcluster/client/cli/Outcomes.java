@@ -13,6 +13,7 @@ import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.Remedies;
 import io.kvcluster.client.records.Bytes;
 import java.util.Base64;
 import java.util.List;

@@ -1,9 +1,9 @@
-package io.kvcluster.client.cli;
+package io.kvcluster.client.cli.common;
 
 import java.util.Map;
 
 /** The advice that follows an error message. */
-final class Remedies {
+public final class Remedies {
     private static final Map<String, String> OF_LINKS = Map.of(
             "READ_ONLY", "Use the primary cluster. kv status shows the role of this one, and whether it is read-only",
             "MULTI_WRITER_KEY",
@@ -13,12 +13,12 @@ final class Remedies {
 
     private Remedies() {}
 
-    static boolean concernsLink(String reason) {
+    public static boolean concernsLink(String reason) {
         return OF_LINKS.containsKey(reason);
     }
 
     /** Returns a line break and the advice, or an empty string if there is none. */
-    static String of(String reason, boolean retryable) {
+    public static String of(String reason, boolean retryable) {
         if (concernsLink(reason)) {
             return "\n" + OF_LINKS.get(reason);
         }
