@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,8 @@ public final class RpcFixture implements AutoCloseable {
 
     public final MapHandler store = new MapHandler();
     public final ScriptedWatcher watcher = new ScriptedWatcher();
+    public final ScriptedEndpoint replication = new ScriptedEndpoint();
+    public volatile UnaryOperator<RingTable.Builder> ringEdit = table -> table;
     public volatile boolean hasRing = true;
     public volatile boolean moving;
     /** The leader's name in single-leader mode, or null in leaderless mode. */
@@ -85,7 +88,14 @@ public final class RpcFixture implements AutoCloseable {
                 () -> health,
                 accept -> new MetricsView.Page("text/plain", ("accept=" + accept).getBytes(StandardCharsets.UTF_8)));
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        grpc = GrpcApiServer.start(ListenAddresses.of(free), eventLoops, backend, new FixedRepair(), CLOCK, limits);
+        grpc = GrpcApiServer.start(
+                ListenAddresses.of(free),
+                eventLoops,
+                backend,
+                new FixedRepair(),
+                Optional.of(replication),
+                CLOCK,
+                limits);
         http = HttpServer.start(
                 ListenAddresses.of(free), backend, CLOCK, limits, new HttpOrigins(Set.of("https://shop.example")));
     }
@@ -98,6 +108,7 @@ public final class RpcFixture implements AutoCloseable {
     public void reset() {
         store.reset();
         watcher.reset();
+        ringEdit = table -> table;
         hasRing = true;
         moving = false;
         health = new HealthView.Health(NodeStatus.Phase.SERVING, "");
@@ -135,16 +146,16 @@ public final class RpcFixture implements AutoCloseable {
         @Override
         public Optional<RingTable> ring() {
             return hasRing
-                    ? Optional.of(RingTable.newBuilder()
-                            .setCluster("demo")
-                            .setEpoch(7)
-                            .setMode(leader == null ? Mode.LEADERLESS : Mode.SINGLE_LEADER)
-                            .addMembers(Member.newBuilder().setIndex(1).setName("demo-0"))
-                            .addPartitions(Partition.newBuilder()
-                                    .addReplicas(1)
-                                    .setRead(1)
-                                    .setWrite(1))
-                            .setDefaults(Defaults.newBuilder().setConsistency("eventual"))
+                    ? Optional.of(ringEdit.apply(RingTable.newBuilder()
+                                    .setCluster("demo")
+                                    .setEpoch(7)
+                                    .setMode(leader == null ? Mode.LEADERLESS : Mode.SINGLE_LEADER)
+                                    .addMembers(Member.newBuilder().setIndex(1).setName("demo-0"))
+                                    .addPartitions(Partition.newBuilder()
+                                            .addReplicas(1)
+                                            .setRead(1)
+                                            .setWrite(1))
+                                    .setDefaults(Defaults.newBuilder().setConsistency("eventual")))
                             .build())
                     : Optional.empty();
         }
