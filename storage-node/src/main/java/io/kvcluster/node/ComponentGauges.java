@@ -17,6 +17,7 @@ import io.kvcluster.node.storage.log.LogReport;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.telemetry.NodeGauges;
 import io.kvcluster.node.telemetry.OperationTelemetry;
+import io.kvcluster.proto.link.LinkStatus;
 import io.kvcluster.proto.raft.GroupState;
 import io.kvcluster.proto.repair.RepairStatus;
 import io.kvcluster.proto.ring.Member;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Reads the gauge values for a metrics scrape from the snapshots that components publish. Thread-safe. */
 record ComponentGauges(
@@ -66,6 +68,19 @@ record ComponentGauges(
                 .map(Archiver::report)
                 .map(report -> new ArchiveState(report.lag(), rpo, report.bufferedBytes()))
                 .orElse(ArchiveState.NONE);
+    }
+
+    @Override
+    public Optional<LinkState> link() {
+        return core.links()
+                .status()
+                .map(status -> new LinkState(
+                        status.getConnection() == LinkStatus.Connection.CONNECTED,
+                        Duration.ofMillis(status.getSendLagMillis()),
+                        Duration.ofMillis(status.getReceiveLagMillis()),
+                        status.getSentBytes(),
+                        status.getReceivedBytes(),
+                        Duration.ofMillis(status.getCollectionDelayMillis())));
     }
 
     @Override

@@ -5,10 +5,12 @@ import io.kvcluster.node.admin.NodeAdminService;
 import io.kvcluster.node.admin.NodeStatusReport;
 import io.kvcluster.node.admin.RepairService;
 import io.kvcluster.node.backup.Archiver;
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.consensus.GroupEvents;
 import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.coordinator.OperationSettings;
 import io.kvcluster.node.feed.FeedSettings;
+import io.kvcluster.node.link.LinkSettings;
 import io.kvcluster.node.membership.Membership;
 import io.kvcluster.node.membership.MountedRing;
 import io.kvcluster.node.peer.GrpcTransport;
@@ -20,6 +22,7 @@ import io.kvcluster.node.rpc.NodeInfo;
 import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.rpc.grpc.GrpcApiServer;
+import io.kvcluster.node.rpc.grpc.GrpcRemoteCluster;
 import io.kvcluster.node.rpc.http.HttpOrigins;
 import io.kvcluster.node.rpc.http.HttpServer;
 import io.kvcluster.node.seams.EventLoops;
@@ -71,6 +74,7 @@ final class Node {
     private final HttpServer http;
     private final GrpcApiServer clients;
     private final GrpcTransport transport;
+    private final GrpcRemoteCluster remoteCluster;
     private final NodeCore core;
 
     /**
@@ -125,6 +129,10 @@ final class Node {
         transport = new GrpcTransport(
                 new GrpcTransport.Config(config.bindAddress(), config.peerPort(), config.peerPort()), eventLoops);
         Optional<Archiver.Target> backup = config.backup().map(settings -> settings.target(heap, metrics.archive()));
+        LinkSettings link = LinkSettings.forHeap(heap);
+        // The change feed and synchronous writes each have the link's budget, which one large record may exceed.
+        remoteCluster = new GrpcRemoteCluster(
+                eventLoops, environment.clock(), 2 * link.memoryBytes() + Limits.PEER_MESSAGE_BYTES);
         core = new NodeCore(
                 new NodeCore.Dependencies(
                         environment,
@@ -132,7 +140,8 @@ final class Node {
                         seams.network(transport),
                         ResolverJars.load(config.resolverDir()),
                         backup,
-                        config.restore().map(ArchiveLocation::open)),
+                        config.restore().map(ArchiveLocation::open),
+                        remoteCluster),
                 new NodeCore.Settings(
                         config.name(),
                         config.address(),
@@ -145,7 +154,8 @@ final class Node {
                         GroupSettings.DEFAULT
                                 .withMemory(heap / RAFT_SHARE_OF_HEAP)
                                 .withElectionTimeout(config.electionTimeoutMillis()),
-                        FeedSettings.forHeap(heap)),
+                        FeedSettings.forHeap(heap),
+                        link),
                 NodeComponents.PRODUCTION,
                 new NodeCore.Listeners(
                         new StoreEvents(metrics),
@@ -175,6 +185,7 @@ final class Node {
                         page,
                         tracing.requests()),
                 repairs,
+                Optional.of(core.links()),
                 environment.clock(),
                 rpcLimits);
 
@@ -204,7 +215,8 @@ final class Node {
                         core.peers(),
                         repairs,
                         core.moves(),
-                        core.backups()));
+                        core.backups(),
+                        core.links()));
         transport.start(List.of(
                 new NodeAdminService(
                         core.keeper(),
@@ -292,6 +304,7 @@ final class Node {
                         "Stopping before the last recovery points were uploaded; the next archiver reads their changes again");
             }
             core.stopServing();
+            remoteCluster.close();
             transport.close();
             CountDownLatch closed = new CountDownLatch(1);
             core.close(closed::countDown);

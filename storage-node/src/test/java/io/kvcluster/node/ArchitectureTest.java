@@ -72,6 +72,7 @@ class ArchitectureTest {
                     "admin",
                     Set.of(
                             "backup",
+                            "link",
                             "membership",
                             "peer",
                             "consensus",

@@ -1,6 +1,7 @@
 package io.kvcluster.node.admin;
 
 import io.kvcluster.node.backup.Backups;
+import io.kvcluster.node.link.Links;
 import io.kvcluster.node.membership.Members;
 import io.kvcluster.node.membership.RingKeeper;
 import io.kvcluster.node.peer.PeerNetwork;
@@ -26,7 +27,8 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
             PeerNetwork peers,
             RepairService repair,
             MoveReport moves,
-            Backups backups) {}
+            Backups backups,
+            Links links) {}
 
     private final NodeInfo info;
     private final Clock clock;
@@ -90,6 +92,7 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
                 .flatMap(archiver -> archiver.report().status())
                 .ifPresent(status::setArchive);
         components.backups().restoreStatus().ifPresent(status::setRestore);
+        components.links().status().ifPresent(status::setLink);
         return status.addAllCopies(moves.copies())
                 .addAllGroups(moves.groups())
                 .addAllLed(moves.ledGroups())

@@ -74,6 +74,7 @@ final class GaugeMetrics {
         groups(node, registry);
         feed(node, registry);
         archive(node, registry);
+        link(node, registry);
         CounterWithCallback.builder()
                 .name("kvstore_overload_rejections_total")
                 .help("Requests and tasks rejected because a queue or memory limit was reached")
@@ -195,6 +196,39 @@ final class GaugeMetrics {
                 "kvstore_archive_buffered_bytes",
                 "Bytes of records that wait for an upload to the backup archive",
                 () -> node.archive().bufferedBytes());
+    }
+
+    /** These metrics have no samples without a link, so that an alert on a down link cannot fire there. */
+    private static void link(NodeGauges node, PrometheusRegistry registry) {
+        GaugeWithCallback.builder()
+                .name("kvstore_link_up")
+                .help("1 if this node is connected to the linked cluster")
+                .callback(gauge -> node.link().ifPresent(link -> gauge.call(link.up() ? 1 : 0)))
+                .register(registry);
+        GaugeWithCallback.builder()
+                .name("kvstore_link_lag_seconds")
+                .help("Time since the start of the latest delivered round, for the partition that is furthest behind")
+                .labelNames("direction")
+                .callback(gauge -> node.link().ifPresent(link -> {
+                    gauge.call(link.sendLag().toMillis() / 1e3, "send");
+                    gauge.call(link.receiveLag().toMillis() / 1e3, "receive");
+                }))
+                .register(registry);
+        CounterWithCallback.builder()
+                .name("kvstore_link_bytes_total")
+                .help("Bytes of keys and records exchanged with the linked cluster")
+                .labelNames("direction")
+                .callback(counter -> node.link().ifPresent(link -> {
+                    counter.call(link.sentBytes(), "send");
+                    counter.call(link.receivedBytes(), "receive");
+                }))
+                .register(registry);
+        GaugeWithCallback.builder()
+                .name("kvstore_link_collection_delay_seconds")
+                .help("Time by which the link holds back tombstone collection")
+                .callback(gauge -> node.link()
+                        .ifPresent(link -> gauge.call(link.collectionDelay().toMillis() / 1e3)))
+                .register(registry);
     }
 
     private static void feed(NodeGauges node, PrometheusRegistry registry) {

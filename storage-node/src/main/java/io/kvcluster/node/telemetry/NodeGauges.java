@@ -2,6 +2,7 @@ package io.kvcluster.node.telemetry;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /** The node state that a metrics scrape reads. Thread-safe and non-blocking: methods return published snapshots. */
 public interface NodeGauges {
@@ -55,6 +56,22 @@ public interface NodeGauges {
     FeedState feed();
 
     ArchiveState archive();
+
+    /** Returns empty unless the ring has a link to another cluster. */
+    Optional<LinkState> link();
+
+    /**
+     * This node's view of the link. Bytes are counted since startup.
+     *
+     * @param collectionDelay how far the link holds back tombstone collection
+     */
+    record LinkState(
+            boolean up,
+            Duration sendLag,
+            Duration receiveLag,
+            long sentBytes,
+            long receivedBytes,
+            Duration collectionDelay) {}
 
     /** State of the backup archiver. All values are zero without backup. */
     record ArchiveState(Duration lag, Duration rpo, long bufferedBytes) {

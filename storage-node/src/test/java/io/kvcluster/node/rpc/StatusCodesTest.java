@@ -44,6 +44,9 @@ class StatusCodesTest {
             VERSION_MISMATCH          FAILED_PRECONDITION 412
             NEEDS_LAST_WRITER_WINS    FAILED_PRECONDITION 409
             HISTORY_GONE              OUT_OF_RANGE        410
+            MULTI_WRITER_KEY          FAILED_PRECONDITION 409
+            READ_ONLY                 FAILED_PRECONDITION 403
+            LINK_DOWN                 UNAVAILABLE         503
             NO_RING                   UNAVAILABLE         503
             LOADING                   UNAVAILABLE         503
             NOT_ENOUGH_REPLICAS       UNAVAILABLE         503

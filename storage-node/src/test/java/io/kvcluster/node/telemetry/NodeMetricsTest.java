@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -248,7 +249,36 @@ class NodeMetricsTest {
                 .contains("kvstore_feed_memory_bytes 36.0");
     }
 
-    private static final class FixedGauges implements NodeGauges {
+    @Test
+    void linkMetricsExistOnlyWithALink() {
+        assertThat(text())
+                .contains(
+                        "kvstore_link_up 0.0",
+                        "kvstore_link_lag_seconds{direction=\"send\"} 0.25",
+                        "kvstore_link_lag_seconds{direction=\"receive\"} 2.0",
+                        "kvstore_link_bytes_total{direction=\"send\"} 51.0",
+                        "kvstore_link_bytes_total{direction=\"receive\"} 52.0",
+                        "kvstore_link_collection_delay_seconds 60.0");
+
+        NodeMetrics unlinked = new NodeMetrics("demo", "demo-0", "test");
+        unlinked.registerGauges(new FixedGauges() {
+            @Override
+            public Optional<LinkState> link() {
+                return Optional.empty();
+            }
+        });
+        assertThat(new String(unlinked.render("").body(), StandardCharsets.UTF_8).lines())
+                .anyMatch(line -> line.startsWith("kvstore_ready"))
+                .noneMatch(line -> line.startsWith("kvstore_link"));
+    }
+
+    private static class FixedGauges implements NodeGauges {
+        @Override
+        public Optional<LinkState> link() {
+            return Optional.of(
+                    new LinkState(false, Duration.ofMillis(250), Duration.ofSeconds(2), 51, 52, Duration.ofMinutes(1)));
+        }
+
         @Override
         public ArchiveState archive() {
             return new ArchiveState(Duration.ofMillis(41_500), Duration.ofSeconds(42), 43);
