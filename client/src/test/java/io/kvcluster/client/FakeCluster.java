@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * A cluster of fake nodes that behaves as a replicated map: a write immediately reaches every replica of its partition.
@@ -165,9 +166,13 @@ public final class FakeCluster implements AutoCloseable {
 
     /** Replaces the ring with the first ring of a restore. */
     public void startLoading() {
-        RingTable.Builder table = ring.table().toBuilder()
-                .setLoading(Loading.newBuilder().setPlanSha256("a".repeat(64)))
-                .clearHash();
+        editRing(table -> table.setLoading(Loading.newBuilder().setPlanSha256("a".repeat(64))));
+    }
+
+    /** Replaces the ring with one of the same epoch. */
+    public void editRing(Consumer<RingTable.Builder> edit) {
+        RingTable.Builder table = ring.table().toBuilder().clearHash();
+        edit.accept(table);
         ring = Ring.require(table.setHash(RingJson.hash(table.build())).build());
     }
 

@@ -5,6 +5,8 @@ import io.kvcluster.client.cli.backup.RestoreCommand;
 import io.kvcluster.client.cli.bench.BenchCommand;
 import io.kvcluster.client.cli.common.BinaryOutput;
 import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.link.PromoteCommand;
+import io.kvcluster.client.cli.link.UnlinkCommand;
 import io.kvcluster.client.cli.lock.LockCommand;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -54,6 +56,8 @@ public final class KvMain implements Runnable, BinaryOutput {
         COMMANDS.put("verify", VerifyCommand.class);
         COMMANDS.put("backup", BackupCommand.class);
         COMMANDS.put("restore", RestoreCommand.class);
+        COMMANDS.put("promote", PromoteCommand.class);
+        COMMANDS.put("unlink", UnlinkCommand.class);
         COMMANDS.put("status", StatusCommand.class);
         COMMANDS.put("ring", RingCommand.class);
         COMMANDS.put("nodes", NodesCommand.class);

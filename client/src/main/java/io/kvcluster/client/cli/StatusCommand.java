@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true,
         description = {
             "Show cluster availability and repair status.",
-            "The exit code is 1 if some partitions cannot serve quorum reads and writes, or while a restore is loading data."
+            "The exit code is 1 if some partitions cannot serve quorum reads and writes, or while a restore or a new secondary is loading data."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class StatusCommand implements Callable<Integer> {
@@ -56,6 +56,10 @@ final class StatusCommand implements Callable<Integer> {
         json.put("durability", ring.defaults().getDurability());
         json.put("members", cluster.nodes().size()).put("membersUp", cluster.membersUp());
         json.put("loading", ring.isLoading());
+        json.put("readOnly", ring.isReadOnly());
+        if (ring.link().exists()) {
+            json.set("link", LinkSummary.json(ring.link()));
+        }
         json.put("degradedPartitions", cluster.degraded());
         json.put("partitionsWithoutMajority", cluster.withoutMajority());
         json.put("partitionsWithoutSpace", cluster.withoutSpace());
@@ -85,6 +89,7 @@ final class StatusCommand implements Callable<Integer> {
                 ring.defaults().getConsistency(),
                 ring.defaults().getConflictResolution(),
                 ring.defaults().getDurability());
+        LinkSummary.print(ring, out);
         if (!cluster.fullDisks().isEmpty()) {
             out.println("disks        full: " + String.join(", ", cluster.fullDisks())
                     + "; delete keys or increase spec.storage.size");
@@ -104,9 +109,8 @@ final class StatusCommand implements Callable<Integer> {
 
     private String verdict(ClusterView cluster) {
         if (cluster.ring().isLoading()) {
-            return output.ansi()
-                    .string(
-                            "@|yellow,bold none served until the restore has loaded its data; see kubectl describe kvclusters|@");
+            String source = cluster.ring().link().isSecondary() ? "the initial copy from the primary is complete" : "the restore has loaded its data";
+            return output.ansi().string("@|yellow,bold none served until " + source + "; see kubectl describe kvclusters|@");
         }
         if (cluster.withoutMajority() > 0) {
             return output.ansi()

@@ -21,6 +21,7 @@ import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,10 +39,11 @@ import picocli.CommandLine.Option;
         name = "verify",
         mixinStandardHelpOptions = true,
         description = {
-            "Verify an import, or check that all replicas are equal.",
+            "Verify an import, or check that replicas or linked clusters are equal.",
             "With --acked, the command reads every key that kv import logged and reports missing or different values. A value logged in FILE.unknown is also accepted, because that write may have been applied later.",
             "With --equal, it compares the replicas of all partitions.",
-            "The exit code is 1 if a key is wrong or unreadable, or if the replicas do not become equal within --limit."
+            "With --against, it compares the keys, versions and values of two clusters at quorum. It reads a key that differs again until --limit has passed, so writes in transit are not reported. It stops after 10,000 differences.",
+            "The exit code is 1 if a key is wrong or unreadable, or if the replicas or clusters do not become equal within --limit."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class VerifyCommand implements Callable<Integer> {
@@ -58,18 +61,25 @@ final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--acked",
             paramLabel = "FILE",
-            description = "The log written by kv import --acked. Either this option or --equal is required.")
+            description = "The log written by kv import --acked. One of this option, --equal and --against is required.")
     private @Nullable Path acked;
 
     @Option(names = "--equal", description = "Compare the replicas of all partitions.")
     private boolean equal;
 
     @Option(
+            names = "--against",
+            split = ",",
+            paramLabel = "HOST:PORT",
+            description = "Compare with the cluster at these comma-separated addresses of nodes or of a Service.")
+    private List<Address> against = new ArrayList<>();
+
+    @Option(
             names = "--limit",
             paramLabel = "TIME",
             defaultValue = "30s",
             description =
-                    "With --equal, the maximum time to wait for the replicas to become equal. Default: ${DEFAULT-VALUE}.")
+                    "With --equal or --against, the maximum time to wait for a difference to disappear. Default: ${DEFAULT-VALUE}.")
     private Duration limit;
 
     @Option(
@@ -88,10 +98,16 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Path acknowledged = acked;
-        if (equal == (acknowledged != null)) {
-            throw new IllegalArgumentException("specify either --acked FILE or --equal");
+        if (Stream.of(acknowledged != null, equal, !against.isEmpty()).filter(set -> set).count() != 1) {
+            throw new IllegalArgumentException("specify exactly one of --acked FILE, --equal and --against HOST:PORT");
+        }
+        if (!against.isEmpty() && (replicas || level != Level.QUORUM)) {
+            throw new IllegalArgumentException("--against reads at quorum and cannot be combined with --replicas or another --consistency");
         }
         try (KvClient client = connection.open()) {
+            if (!against.isEmpty()) {
+                return new EqualClusters(client, connection, output).call(against, limit);
+            }
             return acknowledged == null
                     ? new EqualReplicas(client, connection, output).call(limit, replicas)
                     : verify(client, AckFile.read(acknowledged));

@@ -44,8 +44,8 @@ class EqualReplicasTest {
     }
 
     @Test
-    void requiresExactlyOneOfAckedAndEqual() {
-        assertThat(Kv.run("verify", server).err()).contains("specify either --acked FILE or --equal");
+    void requiresExactlyOneKindOfCheck() {
+        assertThat(Kv.run("verify", server).err()).contains("specify exactly one of --acked FILE, --equal and --against");
         assertThat(Kv.run("verify", server, "--equal", "--acked=x").code()).isEqualTo(2);
     }
 }

@@ -30,6 +30,7 @@ final class FakeKubernetes implements AutoCloseable {
     private final List<String> writes = new CopyOnWriteArrayList<>();
     private final Queue<String> statuses = new ConcurrentLinkedQueue<>();
     private volatile String followed = "";
+    private volatile boolean followsPatches;
 
     FakeKubernetes(Path stateDirectory) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -66,6 +67,12 @@ final class FakeKubernetes implements AutoCloseable {
         statuses.addAll(List.of(next));
     }
 
+    /** Like {@link #script}, for the reads that follow a patch. */
+    void scriptAfterPatch(String... next) {
+        followsPatches = true;
+        script(next);
+    }
+
     /** Returns the method and the key of each write. */
     List<String> writes() {
         return writes;
@@ -81,7 +88,8 @@ final class FakeKubernetes implements AutoCloseable {
                 objects.put(key, (ObjectNode) body);
                 followed = key;
             } else {
-                YAML.readerForUpdating(get(key)).readValue(body);
+                merge((ObjectNode) get(key), body);
+                followed = followsPatches ? key : followed;
             }
             writes.add(method + " " + key);
         } else if (!key.contains("/")) {
@@ -106,6 +114,18 @@ final class FakeKubernetes implements AutoCloseable {
             }
         }
         respond(exchange, objects.containsKey(key) ? 200 : 404, objects.getOrDefault(key, YAML.createObjectNode()));
+    }
+
+    private static void merge(ObjectNode target, JsonNode patch) {
+        patch.forEachEntry((field, value) -> {
+            if (value.isNull()) {
+                target.remove(field);
+            } else if (value.isObject()) {
+                merge(target.withObjectProperty(field), value);
+            } else {
+                target.set(field, value);
+            }
+        });
     }
 
     private static void respond(HttpExchange exchange, int code, JsonNode body) throws IOException {

@@ -47,7 +47,9 @@ class KubectlPluginTest {
                 echo "$*" >> "%1$s/asked"
                 case " $* " in
                 *" get kvclusters.kvcluster.io/shop "*) echo '{"spec": {"backup": {"volume": {"claimName": "nfs"}}}}' ;;
-                *" get kvclusters.kvcluster.io/secret "*) echo 'Error from server (Forbidden)' >&2; exit 1 ;;
+                *" get kvclusters.kvcluster.io/west "* | *" patch kvclusters.kvcluster.io/west "*)
+                        echo '{"metadata": {"name": "west", "uid": "u1"}, "status": {"link": {"id": "0a", "role": "Secondary"}}}' ;;
+                    *" get kvclusters.kvcluster.io/secret "*) echo 'Error from server (Forbidden)' >&2; exit 1 ;;
                 *" get kvclusters.kvcluster.io/"*) ;;
                 *" create "*) tee "%1$s/created" ;;
                 *" get kvclusters "*) echo shop ;;
@@ -100,6 +102,19 @@ class KubectlPluginTest {
         Run forbidden = run("backup", "secret", "--context=lab");
         assertThat(forbidden.code()).isEqualTo(1);
         assertThat(forbidden.text()).contains("Error from server (Forbidden)");
+    }
+
+    @Test
+    void promotePatchesOnlyItsOwnClusterThroughKubectl() throws Exception {
+        Run promote = run("promote", "west", "--confirm", "--no-wait", "-n", "prod", "--context=lab");
+
+        assertThat(promote.code()).as(promote.text()).isZero();
+        assertThat(Files.readAllLines(directory.resolve("asked")))
+                .hasSize(2)
+                .last()
+                .isEqualTo("--context=lab --namespace=prod patch kvclusters.kvcluster.io/west --type=merge --patch="
+                        + "{\"spec\":{\"link\":null},\"metadata\":{\"uid\":\"u1\",\"annotations\":{\"kvcluster.io/unlink\":\"0a\"}}}"
+                        + " --output=json");
     }
 
     @Test

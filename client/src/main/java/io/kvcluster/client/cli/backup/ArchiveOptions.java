@@ -2,6 +2,7 @@ package io.kvcluster.client.cli.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.kubernetes.KubernetesApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

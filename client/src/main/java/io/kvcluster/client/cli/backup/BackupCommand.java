@@ -5,6 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.Units;
+import io.kvcluster.client.cli.kubernetes.KubernetesApi;
+import io.kvcluster.client.cli.kubernetes.KubernetesOptions;
+import io.kvcluster.client.cli.kubernetes.LocalApi;
+import io.kvcluster.client.cli.kubernetes.Names;
+import io.kvcluster.client.cli.kubernetes.ObjectKind;
+import io.kvcluster.client.cli.kubernetes.WaitOptions;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -86,10 +92,8 @@ public final class BackupCommand implements Callable<Integer> {
             output.result(backups.json(), backups::print);
             return ExitCode.OK;
         }
-        String source = cluster != null ? cluster : api.onlyCluster();
-        JsonNode found = api.get(ObjectKind.CLUSTER, source)
-                .orElseThrow(() ->
-                        new IOException("KvCluster " + source + " was not found; select another namespace with -n"));
+        JsonNode found = api.cluster(cluster);
+        String source = ObjectKind.nameOf(found);
         ObjectNode backup =
                 ObjectKind.BACKUP.newObject(name != null ? name : source + NAME_SUFFIX.format(Instant.now()));
         if (api.get(ObjectKind.BACKUP, ObjectKind.nameOf(backup)).isPresent()) {
@@ -115,7 +119,7 @@ public final class BackupCommand implements Callable<Integer> {
         return report(waiting.follow(
                 api,
                 created,
-                each -> FINAL_STATES.contains(Statuses.backupState(each)),
+                each -> FINAL_STATES.contains(BackupStatus.state(each)),
                 BackupCommand::progress,
                 output.err()));
     }
@@ -162,14 +166,14 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private static String state(JsonNode backup) {
-        return Statuses.backupState(backup) + ": "
+        return BackupStatus.state(backup) + ": "
                 + backup.at("/status/message").asText("waiting for the operator");
     }
 
     private int report(JsonNode backup) {
-        ObjectNode json = Statuses.backupSummary(backup);
+        ObjectNode json = BackupStatus.summary(backup);
         String created = ObjectKind.nameOf(backup);
-        String state = Statuses.backupState(backup);
+        String state = BackupStatus.state(backup);
         boolean completed = state.equals("Completed");
         output.result(json, out -> {
             if (completed) {

@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.Table;
 import io.kvcluster.client.cli.common.Units;
+import io.kvcluster.client.cli.kubernetes.KubernetesApi;
+import io.kvcluster.client.cli.kubernetes.ObjectKind;
+import io.kvcluster.client.cli.kubernetes.Statuses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Comparator;
@@ -52,7 +55,7 @@ record BackupList(List<JsonNode> clusters, List<JsonNode> backups) {
             }
         }
         json.putArray("backups")
-                .addAll(backups.stream().map(Statuses::backupSummary).toList());
+                .addAll(backups.stream().map(BackupStatus::summary).toList());
         return json;
     }
 
@@ -71,14 +74,14 @@ record BackupList(List<JsonNode> clusters, List<JsonNode> backups) {
             table.row(
                     ObjectKind.nameOf(backup),
                     backup.at("/spec/cluster").asText(),
-                    Statuses.backupState(backup),
+                    BackupStatus.state(backup),
                     status.path("time").asText("-"),
                     status.has("bytes") ? Units.bytes(status.path("bytes").asDouble()) : "-",
                     status.path("expires").asText("-"));
         }
         table.print(out);
         for (JsonNode backup : backups) {
-            if (!Statuses.backupState(backup).equals("Completed")
+            if (!BackupStatus.state(backup).equals("Completed")
                     && backup.path("status").has("message")) {
                 out.println(ObjectKind.nameOf(backup) + ": "
                         + backup.at("/status/message").asText());

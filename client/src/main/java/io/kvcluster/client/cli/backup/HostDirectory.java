@@ -2,6 +2,9 @@ package io.kvcluster.client.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvcluster.client.cli.kubernetes.KubernetesApi;
+import io.kvcluster.client.cli.kubernetes.LocalApi;
+import io.kvcluster.client.cli.kubernetes.ObjectKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.kvcluster.client.cli.kubernetes.ObjectKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

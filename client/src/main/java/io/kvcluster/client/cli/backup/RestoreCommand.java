@@ -6,6 +6,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.kubernetes.KubernetesApi;
+import io.kvcluster.client.cli.kubernetes.KubernetesOptions;
+import io.kvcluster.client.cli.kubernetes.LocalApi;
+import io.kvcluster.client.cli.kubernetes.Names;
+import io.kvcluster.client.cli.kubernetes.ObjectKind;
+import io.kvcluster.client.cli.kubernetes.WaitOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,14 +30,14 @@ import picocli.CommandLine.Option;
         description = {
             "Restore a backup into a new cluster.",
             "The command creates a KvCluster with spec.bootstrap.restore, waits until it is ready, and prints the time up to which its data is complete. It never changes an existing cluster. On Kubernetes, the command runs kubectl.",
-            "The new cluster has the spec in --file. Without --file, it has the source's spec except spec.backup, or the default spec if the source no longer exists. The archive is that of the source or of the manifest, unless --directory, --volume or --s3-bucket is set.",
+            "The new cluster has the spec in --file. Without --file, it has the source's spec except spec.backup and spec.link, or the default spec if the source no longer exists. The archive is that of the source or of the manifest, unless --directory, --volume or --s3-bucket is set.",
             "The restore continues if this command is interrupted. The exit code is 1 if the restore is refused, fails, or does not complete within --limit."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class RestoreCommand implements Callable<Integer> {
     /** Fields that describe the source's history or temporary state. */
     private static final List<String> NOT_INHERITED =
-            List.of("backup", "bootstrap", "paused", "stopped", "faultInjection");
+            List.of("backup", "bootstrap", "paused", "stopped", "faultInjection", "link", "readOnly");
 
     private static final List<String> LOCATIONS = List.of("s3", "volume");
 

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.Units;
+import io.kvcluster.client.cli.kubernetes.ObjectKind;
+import io.kvcluster.client.cli.kubernetes.Statuses;
 
 /** The state of a restore, as the status of the new KvCluster reports it. */
 record RestoreProgress(JsonNode cluster) {

@@ -1,7 +1,6 @@
 /**
  * {@code kv backup} and {@code kv restore}. They create Kubernetes objects and follow their status; the operator does
- * the work. They run kubectl, so that every authentication method works without a Kubernetes client library. Local mode
- * is reached over plain HTTP and needs no kubectl.
+ * the work.
  */
 @NullMarked
 package io.kvcluster.client.cli.backup;

@@ -1,17 +1,17 @@
-package io.kvcluster.client.cli.backup;
+package io.kvcluster.client.cli.kubernetes;
 
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Checks names before anything is changed. The rules are those of the CRDs. An absent name is valid. */
-final class Names {
+public final class Names {
     private static final Pattern CLUSTER = Pattern.compile("[a-z]([-a-z0-9]{0,28}[a-z0-9])?");
     private static final Pattern BACKUP =
             Pattern.compile("(?=.{1,63}$)[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
 
     private Names() {}
 
-    static void checkCluster(String option, @Nullable String name) {
+    public static void checkCluster(String option, @Nullable String name) {
         if (name != null && !CLUSTER.matcher(name).matches()) {
             throw new IllegalArgumentException(
                     option + " is '" + name
@@ -19,7 +19,7 @@ final class Names {
         }
     }
 
-    static void checkBackup(String option, @Nullable String name) {
+    public static void checkBackup(String option, @Nullable String name) {
         if (name != null && !BACKUP.matcher(name).matches()) {
             throw new IllegalArgumentException(
                     option + " is '" + name

@@ -1,4 +1,4 @@
-package io.kvcluster.client.cli.backup;
+package io.kvcluster.client.cli.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -44,6 +44,11 @@ final class Kubectl implements KubernetesApi {
     public JsonNode create(ObjectKind kind, ObjectNode object) throws IOException, InterruptedException {
         return Output.JSON.readTree(
                 run(object.toString(), "create", "--validate=strict", "--save-config", "--filename=-"));
+    }
+
+    @Override
+    public JsonNode patch(ObjectKind kind, String name, ObjectNode patch) throws IOException, InterruptedException {
+        return Output.JSON.readTree(run("", "patch", kind.resource() + "/" + name, "--type=merge", "--patch=" + patch));
     }
 
     private String run(String input, String... arguments) throws IOException, InterruptedException {

@@ -1,4 +1,4 @@
-package io.kvcluster.client.cli.backup;
+package io.kvcluster.client.cli.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** The kinds of Kubernetes objects that the commands read or create. */
-enum ObjectKind {
+public enum ObjectKind {
     CLUSTER("kvcluster.io/v1beta1", "KvCluster"),
     BACKUP("kvcluster.io/v1beta1", "KvBackup"),
     VOLUME("v1", "PersistentVolume"),
@@ -24,18 +24,18 @@ enum ObjectKind {
         this.kind = kind;
     }
 
-    static Optional<ObjectKind> of(JsonNode object) {
+    public static Optional<ObjectKind> of(JsonNode object) {
         return Arrays.stream(values())
                 .filter(each -> each.kind.equals(object.path("kind").asText())
                         && each.apiVersion.equals(object.path("apiVersion").asText()))
                 .findFirst();
     }
 
-    static String nameOf(JsonNode object) {
+    public static String nameOf(JsonNode object) {
         return object.at("/metadata/name").asText();
     }
 
-    ObjectNode newObject(String name) {
+    public ObjectNode newObject(String name) {
         ObjectNode object = Output.object().put("apiVersion", apiVersion).put("kind", kind);
         object.putObject("metadata").put("name", name);
         return object;

@@ -1,4 +1,4 @@
-package io.kvcluster.client.cli.backup;
+package io.kvcluster.client.cli.kubernetes;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that select a Kubernetes cluster and a namespace. */
-final class KubernetesOptions {
+public final class KubernetesOptions {
     private static final String LOCAL_KUBECONFIG = ".kvlocal/kubeconfig";
     private static final Pattern NAMESPACE = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
 
@@ -35,7 +35,7 @@ final class KubernetesOptions {
     private @Nullable String namespace;
 
     /** Selects the namespace that a manifest names. */
-    void requireNamespace(String name) {
+    public void requireNamespace(String name) {
         if (namespace != null && !namespace.equals(name)) {
             throw new IllegalArgumentException("the manifest has metadata.namespace '" + name
                     + "', but must use the selected namespace '" + namespace + "'");
@@ -43,7 +43,7 @@ final class KubernetesOptions {
         namespace = name;
     }
 
-    KubernetesApi open() throws IOException {
+    public KubernetesApi open() throws IOException {
         if (namespace != null && !NAMESPACE.matcher(namespace).matches()) {
             throw new IllegalArgumentException("--namespace is '" + namespace
                     + "', but must consist of at most 63 lowercase letters, digits and inner hyphens");
@@ -64,7 +64,7 @@ final class KubernetesOptions {
     }
 
     /** Returns the options that select the same namespace, each with a leading space, for use in hints. */
-    String hint() {
+    public String hint() {
         return arguments().stream().map(argument -> " " + argument).collect(Collectors.joining());
     }
 

@@ -1,13 +1,14 @@
-package io.kvcluster.client.cli.backup;
+package io.kvcluster.client.cli.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Access to the objects of one namespace. An {@link IOException} carries the API server's message. */
-interface KubernetesApi {
+public interface KubernetesApi {
     Optional<JsonNode> get(ObjectKind kind, String name) throws IOException, InterruptedException;
 
     List<JsonNode> list(ObjectKind kind) throws IOException, InterruptedException;
@@ -17,6 +18,20 @@ interface KubernetesApi {
      * otherwise drop {@code spec.bootstrap}, and an empty cluster would start.
      */
     JsonNode create(ObjectKind kind, ObjectNode object) throws IOException, InterruptedException;
+
+    /** Applies a JSON merge patch and returns the object as stored. */
+    JsonNode patch(ObjectKind kind, String name, ObjectNode patch) throws IOException, InterruptedException;
+
+    /**
+     * Returns the KvCluster with this name, or without a name the namespace's only one.
+     *
+     * @throws IOException if it does not exist
+     */
+    default JsonNode cluster(@Nullable String name) throws IOException, InterruptedException {
+        String selected = name != null ? name : onlyCluster();
+        return get(ObjectKind.CLUSTER, selected)
+                .orElseThrow(() -> new IOException("KvCluster " + selected + " was not found; select another namespace with -n"));
+    }
 
     /**
      * Returns the name of the namespace's only KvCluster.

@@ -1,4 +1,4 @@
-package io.kvcluster.client.cli.backup;
+package io.kvcluster.client.cli.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvcluster.client.cli.common.ProgressLine;
@@ -15,12 +15,12 @@ import picocli.CommandLine.Option;
 
 /** The options for following an object's status, and the loop that does so. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-final class WaitOptions {
+public final class WaitOptions {
     private static final long POLL_MILLIS = 500;
     /** An API server that restarts must not abort a long restore's progress report. */
     private static final Duration MAX_OUTAGE = Duration.ofMinutes(1);
 
-    @Option(names = "--no-wait", description = "Create the object and return immediately.")
+    @Option(names = "--no-wait", description = "Submit the request and return immediately.")
     private boolean noWait;
 
     @Option(
@@ -30,11 +30,11 @@ final class WaitOptions {
             description = "Maximum time to wait. Default: ${DEFAULT-VALUE}.")
     private Duration limit;
 
-    boolean waits() {
+    public boolean waits() {
         return !noWait;
     }
 
-    String limitText() {
+    public String limitText() {
         return Units.duration(limit);
     }
 
@@ -43,7 +43,7 @@ final class WaitOptions {
      *
      * @throws IOException if the object is deleted, or cannot be read for a minute
      */
-    JsonNode follow(
+    public JsonNode follow(
             KubernetesApi api,
             JsonNode created,
             Predicate<JsonNode> finished,
@@ -60,7 +60,9 @@ final class WaitOptions {
         long begin = System.nanoTime();
         long lastRead = begin;
         try (ProgressLine _ = ProgressLine.start(err, () -> String.valueOf(line.get()))) {
-            while (!finished.test(object) && since(begin).compareTo(limit) < 0) {
+            for (boolean first = true;
+                    !finished.test(object) && (first || since(begin).compareTo(limit) < 0);
+                    first = false) {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 Optional<JsonNode> current;
                 try {

@@ -1,4 +1,4 @@
-package io.kvcluster.client.cli.backup;
+package io.kvcluster.client.cli.kubernetes;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reaches the API server of local mode, which has no TLS and no authentication. */
-final class LocalApi implements KubernetesApi {
+public final class LocalApi implements KubernetesApi {
     private static final String CONTEXT = "kvcluster-local";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -62,11 +62,11 @@ final class LocalApi implements KubernetesApi {
                 kubeconfig.toRealPath().resolveSibling("")));
     }
 
-    String namespace() {
+    public String namespace() {
         return namespace;
     }
 
-    Path stateDirectory() {
+    public Path stateDirectory() {
         return stateDirectory;
     }
 
@@ -90,8 +90,8 @@ final class LocalApi implements KubernetesApi {
                 .POST(HttpRequest.BodyPublishers.ofString(object.toString()))));
     }
 
-    /** Applies a JSON merge patch and returns the object as stored. */
-    JsonNode patch(ObjectKind kind, String name, ObjectNode patch) throws IOException, InterruptedException {
+    @Override
+    public JsonNode patch(ObjectKind kind, String name, ObjectNode patch) throws IOException, InterruptedException {
         return body(send(request(kind, "/" + name + "?fieldManager=kv&fieldValidation=Strict")
                 .header("Content-Type", "application/merge-patch+json")
                 .method("PATCH", HttpRequest.BodyPublishers.ofString(patch.toString()))));
