@@ -48,8 +48,8 @@ class KubectlPluginTest {
                 case " $* " in
                 *" get kvclusters.kvcluster.io/shop "*) echo '{"spec": {"backup": {"volume": {"claimName": "nfs"}}}}' ;;
                 *" get kvclusters.kvcluster.io/west "* | *" patch kvclusters.kvcluster.io/west "*)
-                        echo '{"metadata": {"name": "west", "uid": "u1"}, "status": {"link": {"id": "0a", "role": "Secondary"}}}' ;;
-                    *" get kvclusters.kvcluster.io/secret "*) echo 'Error from server (Forbidden)' >&2; exit 1 ;;
+                    echo '{"metadata": {"name": "west", "uid": "u1"}, "status": {"link": {"id": "0a", "role": "Secondary"}}}' ;;
+                *" get kvclusters.kvcluster.io/secret "*) echo 'Error from server (Forbidden)' >&2; exit 1 ;;
                 *" get kvclusters.kvcluster.io/"*) ;;
                 *" create "*) tee "%1$s/created" ;;
                 *" get kvclusters "*) echo shop ;;
