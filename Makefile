@@ -210,6 +210,13 @@ bench-backup: linux jdk ## Measure the cost of archiving and the speed of a rest
 	$(E2E) -q '-Dit.test=$(foreach part,$(or $(BACKUP_PARTS),none),$(or $(BACKUP_BENCH_$(part)),$(error BACKUP_PARTS has "$(part)", but each part must be throughput or restore)),)' \
 	  -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)' '-De2e.bench.keys=$(KEYS)'
 
+.PHONY: bench-regions
+bench-regions: linux jdk ## Measure linked and stretched clusters with a 50 ms round trip (docs/results/regions.md)
+#> REGIONS_PARTS="lag sync cpu stretched"  parts to run
+#> WARM=60 ROUND=12 RATE=2000  seconds of warm-up and per round, and operations per second
+	$(E2E) -q -Dit.test=RegionsBench -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g \
+	  '-De2e.bench.parts=$(REGIONS_PARTS)' '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)' '-De2e.bench.rate=$(RATE)'
+
 .PHONY: bench-growth
 bench-growth: package ## Measure CPU time at 3 to 9 nodes and 10k to 1M keys (client/target/growth)
 #> BENCH="600 20 30"  op/s per node, seconds of warm-up per node and of measurement
@@ -315,7 +322,7 @@ FREE_DISK ?=
 CLOCK ?=
 NODE_KILL ?=
 NODE_START ?=
-# This machine's address as pods reach it, for the S3 server of the backup scenarios, and a storage class with ReadWriteMany volumes.
+# This machine's address as pods reach it, for the S3 server and the link proxy, and a storage class with ReadWriteMany volumes.
 S3_HOST ?=
 SHARED_STORAGE_CLASS ?=
 # The MinIO server binary, which then replaces S3Proxy.
@@ -326,7 +333,7 @@ NO_AUDIT_LOG = $(if $(AUDIT_LOG),, | needs-read-audit-log)
 NO_API_DOWN = $(if $(API_DOWN),, | needs-stop-api-server)
 NO_PARTITION = $(if $(PARTITION),, | needs-partition)
 NO_NODE_KILL = $(if $(NODE_KILL),, | needs-node-loss)
-NO_S3 = $(if $(S3_HOST),, | needs-s3)
+NO_S3 = $(if $(S3_HOST),, | needs-s3 | needs-proxy)
 NO_SHARED_VOLUME = $(if $(SHARED_STORAGE_CLASS),, | needs-shared-volume)
 K8S = -De2e.target=kubernetes -De2e.kubeconfig=$(KUBECONFIG) \
 	  -De2e.operatorImage=$(OPERATOR_IMAGE) -De2e.nodeImage=$(NODE_IMAGE) -De2e.chart=$(CURDIR)/helm/kvcluster \
@@ -351,6 +358,12 @@ BACKUP_E2E = $(E2E) -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) -De2e.lo
 e2e-backup: jdk ## Run only the backup and restore scenarios
 #> MINIO=PATH  use this MinIO server binary instead of S3Proxy
 	$(BACKUP_E2E) -Dit.test=$(BACKUP_SCENARIOS)
+
+.PHONY: e2e-link
+e2e-link: jdk ## Run only the scenarios of linked clusters
+#> KUBECTL=kubectl  kubectl binary, for the runbooks
+	$(E2E) -Dit.test=LinkE2E,LinkOutagesE2E,FailoverE2E -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) \
+	  -De2e.kubectl=$(or $(KUBECTL),kubectl) -De2e.results=$(E2E_RESULTS)
 
 .PHONY: operator-killed
 operator-killed: jdk ## Kill the operator every 20 s during scaling and replacement
@@ -398,7 +411,7 @@ OTHER_NODE_IMAGE ?=
 e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
 #> KUBECONFIG=FILE  Kubernetes to use; e2e/README.md lists the fault commands
 #> OPERATOR_IMAGE= NODE_IMAGE=  images available on its machines
-#> S3_HOST=ADDRESS SHARED_STORAGE_CLASS=NAME  also run the backup scenarios
+#> S3_HOST=ADDRESS SHARED_STORAGE_CLASS=NAME  also run the backup and link outage scenarios
 #> SUITE=chaos  run the chaos suite instead (also for e2e-k3d)
 	$(SUITE_$(SUITE))
 

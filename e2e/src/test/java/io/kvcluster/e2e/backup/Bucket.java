@@ -40,7 +40,7 @@ final class Bucket implements AutoCloseable {
     private static final String SECRET = "s3-keys";
     private static final String REGION = "us-east-1";
     private static final String ACCESS_KEY = "e2e-access-key";
-    private static final String HOST = Settings.text("s3.host").orElse("127.0.0.1");
+    private static final String HOST = Settings.host();
 
     private final Target target;
     private final String secretKey = UUID.randomUUID().toString();

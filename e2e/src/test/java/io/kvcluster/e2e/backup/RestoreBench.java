@@ -10,6 +10,8 @@ import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
+import io.kvcluster.e2e.bench.BenchNodes;
+import io.kvcluster.e2e.bench.BenchReport;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.testbed.Scenario;
@@ -51,7 +53,7 @@ final class RestoreBench {
 
     @Test
     void measure(@TempDir Path directory) throws Exception {
-        BenchReport report = new BenchReport("restore");
+        BenchReport report = new BenchReport("backup-restore");
         report.line(
                 "| keys | backup, MiB | compressed to | `kv import`, s | restore, s | of that loading, s | live heap while loading, MiB | live heap afterwards, MiB |%n|---|---|---|---|---|---|---|---|");
         Restored small = run(keys / 10, directory, report).restored();

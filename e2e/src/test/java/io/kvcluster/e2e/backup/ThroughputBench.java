@@ -1,5 +1,7 @@
 package io.kvcluster.e2e.backup;
 
+import io.kvcluster.e2e.bench.BenchNodes;
+import io.kvcluster.e2e.bench.BenchReport;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.testbed.Scenario;
@@ -39,7 +41,7 @@ final class ThroughputBench {
                     backups.create("archived", BenchNodes.spec("archived").with("backup", volume.location()));
             plain.awaitSettled();
             Backups.awaitRecoverable(archived);
-            compare(plain, archived, new BenchReport("throughput"));
+            compare(plain, archived, new BenchReport("backup-throughput"));
             backups.backUp(archived, "archived-last");
         }
     }
@@ -66,13 +68,13 @@ final class ThroughputBench {
                     plainRates.add(run(plain, without, round, readPercent));
                     archivedRates.add(run(archived, with, round, readPercent));
                 }
-                double ratio = (double) median(archivedRates) / median(plainRates);
+                double ratio = (double) BenchReport.median(archivedRates) / BenchReport.median(plainRates);
                 report.line(
                         "| %d%% | %,d %s | %,d %s | %.2f | %.1f, %s |",
                         readPercent,
-                        median(plainRates),
+                        BenchReport.median(plainRates),
                         plainRates,
-                        median(archivedRates),
+                        BenchReport.median(archivedRates),
                         archivedRates,
                         ratio,
                         MIN_RATIO,
@@ -91,9 +93,5 @@ final class ThroughputBench {
         long rate = Math.round(load.run(duration, readPercent));
         BenchNodes.awaitIdle(cluster);
         return rate;
-    }
-
-    private static long median(List<Long> rates) {
-        return rates.stream().sorted().toList().get(rates.size() / 2);
     }
 }

@@ -21,7 +21,7 @@ import java.util.zip.GZIPInputStream;
  * @param nodeClassPath the class path of the node, in the format of {@code java -cp}
  * @param classes the loader of its client library
  */
-record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
+public record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
     private static final String PROJECT_PACKAGE = "io.kvcluster.";
     /** Matches the class path entries that this build produced, as opposed to libraries. */
     private static final Pattern BUILT = Pattern.compile(".*/target/(classes|test-classes|[^/]+\\.jar)/?");
@@ -29,11 +29,11 @@ record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
     private static final Pattern TESTS = Pattern.compile(".*/(test-classes|[^/]+-tests\\.jar)/?");
 
     /** Runs {@code kv} with the arguments and returns its exit code. */
-    interface Kv {
+    public interface Kv {
         int run(PrintWriter out, PrintWriter err, String... arguments) throws ReflectiveOperationException;
     }
 
-    static Release current() {
+    public static Release current() {
         return new Release(
                 "today",
                 classPath(entry -> !TESTS.matcher(entry).matches()),
@@ -42,7 +42,7 @@ record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
     }
 
     /** @param folder receives the unpacked jar, and must exist for as long as the release is used */
-    static Release of(String commit, Path folder) throws IOException, ReflectiveOperationException {
+    public static Release of(String commit, Path folder) throws IOException, ReflectiveOperationException {
         Path jar = folder.resolve(commit + ".jar");
         try (InputStream kept = Release.class.getResourceAsStream("/earlier/" + commit + ".jar.gz")) {
             Files.copy(new GZIPInputStream(kept), jar);

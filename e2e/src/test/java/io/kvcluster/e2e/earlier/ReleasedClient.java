@@ -19,7 +19,7 @@ public final class ReleasedClient implements AutoCloseable {
     private final ClassLoader classes;
     private final Object client;
 
-    ReleasedClient(Release release, List<Address> seeds) throws ReflectiveOperationException {
+    public ReleasedClient(Release release, List<Address> seeds) throws ReflectiveOperationException {
         this.classes = release.classes();
         Class<?> address = released(Address.class);
         Object addresses = Array.newInstance(address, seeds.size());
@@ -62,7 +62,7 @@ public final class ReleasedClient implements AutoCloseable {
     }
 
     /** The epoch of the ring by which the client routes requests, or 0 if it has none. */
-    long ringEpoch() throws ReflectiveOperationException {
+    public long ringEpoch() throws ReflectiveOperationException {
         Optional<?> ring = (Optional<?>) call(client, "ring");
         return ring.isEmpty() ? 0 : (long) call(ring.get(), "epoch");
     }

@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs the {@code kv} command of one release. */
-record Shell(Release release, String servers) {
+public record Shell(Release release, String servers) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The exit code and output of a command. */
-    record CommandResult(int code, String out, String err) {
-        JsonNode json() {
+    public record CommandResult(int code, String out, String err) {
+        public JsonNode json() {
             try {
                 return JSON.readTree(out);
             } catch (IOException e) {
@@ -28,7 +28,7 @@ record Shell(Release release, String servers) {
         }
     }
 
-    CommandResult run(String... arguments) {
+    public CommandResult run(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         String[] whole = Stream.concat(Stream.of(arguments), Stream.of("--server", servers))
@@ -42,7 +42,7 @@ record Shell(Release release, String servers) {
     }
 
     /** Runs a command and asserts that it succeeds. */
-    CommandResult runSuccessfully(String... arguments) {
+    public CommandResult runSuccessfully(String... arguments) {
         CommandResult ended = run(arguments);
         assertThat(ended.code())
                 .as("kv of %s: %s: %s", release.name(), List.of(arguments), ended)

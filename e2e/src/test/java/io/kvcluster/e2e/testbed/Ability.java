@@ -41,7 +41,9 @@ public enum Ability {
     /** Provision a ReadWriteMany volume. */
     SHARED_VOLUME,
     /** Run an S3 server on this machine that the pods can reach. */
-    S3;
+    S3,
+    /** Run a TCP proxy on this machine that the pods can reach. */
+    PROXY;
 
     public static final String NEEDS_KILL_9 = "needs-kill-9";
     public static final String NEEDS_PAUSE = "needs-pause";
@@ -60,6 +62,7 @@ public enum Ability {
     public static final String NEEDS_DISK_FAULTS = "needs-disk-faults";
     public static final String NEEDS_SHARED_VOLUME = "needs-shared-volume";
     public static final String NEEDS_S3 = "needs-s3";
+    public static final String NEEDS_PROXY = "needs-proxy";
 
     public String tag() {
         return "needs-" + name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -66,11 +66,17 @@ public final class Kubectl {
         command.addAll(List.of(arguments));
         command.addAll(List.of("--kubeconfig", kubeconfig.toString(), "--namespace", namespace));
         ProcessBuilder plugin = new ProcessBuilder(command);
-        String folders = Path.of("../bin").toAbsolutePath()
-                + File.pathSeparator
-                + Path.of(program).toAbsolutePath().resolveSibling("");
-        plugin.environment().merge("PATH", folders, (path, first) -> first + File.pathSeparator + path);
+        plugin.environment().merge("PATH", programDirectories(), (path, first) -> first + File.pathSeparator + path);
         return execute("", plugin);
+    }
+
+    /** Returns the directories of {@code kv}, its plugin and kubectl, in the format of {@code PATH}. */
+    public static String programDirectories() {
+        return Path.of("../bin").toAbsolutePath()
+                + File.pathSeparator
+                + Path.of(Settings.text("kubectl").orElseThrow())
+                        .toAbsolutePath()
+                        .resolveSibling("");
     }
 
     private ExitResult execute(String input, String... arguments) {

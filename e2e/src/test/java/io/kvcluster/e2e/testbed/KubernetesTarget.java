@@ -33,6 +33,7 @@ class KubernetesTarget implements Target {
 
     private final String name;
     private final String kubeconfig;
+    private final String namespace;
     private final KubernetesClient client;
     private final OperatorRelease operator;
     private final PodAccess access;
@@ -41,7 +42,13 @@ class KubernetesTarget implements Target {
     private final NodeHooks hooks;
 
     KubernetesTarget(String name, String kubeconfig) {
+        this(name, kubeconfig, "");
+    }
+
+    /** @param suffix distinguishes the namespace and the Helm release from those of other targets */
+    private KubernetesTarget(String name, String kubeconfig, String suffix) {
         this.name = name;
+        this.namespace = Settings.namespace() + suffix;
         this.kubeconfig = kubeconfig;
         this.client = new KubernetesClientBuilder()
                 .withConfig(Config.fromKubeconfig(kubeconfig))
@@ -57,7 +64,7 @@ class KubernetesTarget implements Target {
                         .endMetadata()
                         .build())
                 .serverSideApply();
-        this.operator = new OperatorRelease(client, kubeconfig, namespace());
+        this.operator = new OperatorRelease(client, kubeconfig, namespace, suffix);
         if (Settings.installOperator()) {
             operator.install();
         }
@@ -95,6 +102,7 @@ class KubernetesTarget implements Target {
         }
         if (Settings.text("s3.host").isPresent()) {
             abilities.add(Ability.S3);
+            abilities.add(Ability.PROXY);
         }
         if (Settings.auditLog().isPresent()) {
             abilities.add(Ability.READ_AUDIT_LOG);
@@ -117,7 +125,19 @@ class KubernetesTarget implements Target {
 
     @Override
     public String namespace() {
-        return Settings.namespace();
+        return namespace;
+    }
+
+    @Override
+    public Optional<Target> openSecondNamespace() {
+        return Settings.installOperator()
+                ? Optional.of(new KubernetesTarget(name, kubeconfig, "-second"))
+                : Optional.empty();
+    }
+
+    @Override
+    public Optional<String> serviceHost(String service) {
+        return Optional.of(service + "." + namespace + ".svc");
     }
 
     @Override

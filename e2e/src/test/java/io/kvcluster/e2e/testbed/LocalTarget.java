@@ -111,7 +111,8 @@ final class LocalTarget implements Target {
                 Ability.DISK_FAULTS,
                 Ability.CLOCK_OFFSET,
                 Ability.SHARED_VOLUME,
-                Ability.S3);
+                Ability.S3,
+                Ability.PROXY);
         if (isOperatorSeparateProcess()) {
             abilities.add(Ability.KILL_OPERATOR);
         }
@@ -134,6 +135,16 @@ final class LocalTarget implements Target {
     @Override
     public String namespace() {
         return "default";
+    }
+
+    @Override
+    public Optional<Target> openSecondNamespace() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> serviceHost(String service) {
+        return Optional.empty();
     }
 
     @Override

@@ -19,8 +19,7 @@ import java.util.stream.Collectors;
 
 /** The operator as a helm release. */
 final class OperatorRelease {
-    static final String RELEASE = "kv-e2e";
-    static final String DEPLOYMENT = RELEASE + "-operator";
+
     /** With two replicas, the standby has synced caches, so failover takes only the lease duration. */
     private static final int REPLICAS = (int) Settings.number("operator.replicas", 1);
 
@@ -29,9 +28,13 @@ final class OperatorRelease {
     private final KubernetesClient client;
     private final Path kubeconfig;
     private final String namespace;
+    private final String release;
+    private final String deployment;
 
-    OperatorRelease(KubernetesClient client, String kubeconfig, String namespace) {
+    OperatorRelease(KubernetesClient client, String kubeconfig, String namespace, String suffix) {
         this.client = client;
+        this.release = "kv-e2e" + suffix;
+        this.deployment = release + "-operator";
         this.namespace = namespace;
         try {
             this.kubeconfig = Files.createTempFile("kubeconfig", ".yaml");
@@ -44,7 +47,7 @@ final class OperatorRelease {
 
     void install() {
         List<String> command = new ArrayList<>(
-                List.of("upgrade", "--install", RELEASE, Settings.chart().toString()));
+                List.of("upgrade", "--install", release, Settings.chart().toString()));
         command.addAll(List.of("--wait", "--timeout", START.toSeconds() + "s"));
         command.addAll(image("image", Settings.operatorImage()));
         command.addAll(image("nodeImage", Settings.nodeImage()));
@@ -55,16 +58,16 @@ final class OperatorRelease {
     }
 
     void uninstall() {
-        helm(List.of("uninstall", RELEASE, "--wait", "--timeout", START.toSeconds() + "s"));
+        helm(List.of("uninstall", release, "--wait", "--timeout", START.toSeconds() + "s"));
     }
 
     void stop() {
-        client.apps().deployments().inNamespace(namespace).withName(DEPLOYMENT).scale(0);
+        client.apps().deployments().inNamespace(namespace).withName(deployment).scale(0);
         await("operator gone")
                 .atMost(START)
                 .until(() -> client.pods()
                         .inNamespace(namespace)
-                        .withLabel("app.kubernetes.io/instance", RELEASE)
+                        .withLabel("app.kubernetes.io/instance", release)
                         .list()
                         .getItems()
                         .isEmpty());
@@ -78,7 +81,7 @@ final class OperatorRelease {
         Set<String> holders = client.leases().inNamespace(namespace).list().getItems().stream()
                 .map(lease -> String.valueOf(lease.getSpec().getHolderIdentity()))
                 .collect(Collectors.toSet());
-        client.pods().inNamespace(namespace).withLabel("app.kubernetes.io/instance", RELEASE).list().getItems().stream()
+        client.pods().inNamespace(namespace).withLabel("app.kubernetes.io/instance", release).list().getItems().stream()
                 .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
                 .min(Comparator.comparing(
                                 (Pod pod) -> !holders.contains(pod.getMetadata().getName()))
@@ -90,7 +93,7 @@ final class OperatorRelease {
         return client
                 .pods()
                 .inNamespace(namespace)
-                .withLabel("app.kubernetes.io/instance", RELEASE)
+                .withLabel("app.kubernetes.io/instance", release)
                 .list()
                 .getItems()
                 .stream()
@@ -101,7 +104,7 @@ final class OperatorRelease {
     }
 
     void start() {
-        client.apps().deployments().inNamespace(namespace).withName(DEPLOYMENT).scale(REPLICAS);
+        client.apps().deployments().inNamespace(namespace).withName(deployment).scale(REPLICAS);
     }
 
     private void helm(List<String> arguments) {

@@ -27,7 +27,7 @@ final class PodAccess implements AutoCloseable {
         this.decided = alwaysForward;
     }
 
-    PodAddress reach(Pod pod) {
+    synchronized PodAddress reach(Pod pod) {
         String address = Objects.requireNonNull(
                 pod.getStatus().getPodIP(), () -> "pod " + pod.getMetadata().getName() + " has no address yet");
         if (!decided) {
@@ -67,7 +67,7 @@ final class PodAccess implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         for (LocalPortForward forward : forwards.values()) {
             try {
                 forward.close();

@@ -68,6 +68,11 @@ public final class Settings {
         return number("slowness", 1);
     }
 
+    /** Returns the address at which pods reach this machine. */
+    public static String host() {
+        return text("s3.host").orElse("127.0.0.1");
+    }
+
     /** Returns the API server's audit log, in JSON Lines format. */
     public static Optional<Path> auditLog() {
         return text("auditLog").map(Path::of);

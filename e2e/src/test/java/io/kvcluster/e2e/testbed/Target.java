@@ -30,6 +30,15 @@ public interface Target extends AutoCloseable {
     /** Returns the namespace of the test clusters, which the operator watches. */
     String namespace();
 
+    /**
+     * Installs another operator, which watches only a new namespace. Closing the result uninstalls it. Empty if the
+     * target does not install operators.
+     */
+    Optional<Target> openSecondNamespace();
+
+    /** Returns the name by which pods reach a Service of this namespace, or empty if the target has no DNS. */
+    Optional<String> serviceHost(String service);
+
     /** Returns the zones available to pods. With fewer than two, clusters are created without zones. */
     List<String> zones();
 

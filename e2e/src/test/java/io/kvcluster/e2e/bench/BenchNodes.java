@@ -1,4 +1,4 @@
-package io.kvcluster.e2e.backup;
+package io.kvcluster.e2e.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Starts and observes the node processes of a benchmark in local mode. */
-final class BenchNodes {
+public final class BenchNodes {
     private static final String MARKER = "-Dbench.cluster=";
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
     private static final Duration IDLE_CPU_PER_SECOND = Duration.ofMillis(400);
@@ -26,7 +26,7 @@ final class BenchNodes {
     private BenchNodes() {}
 
     /** Three members with the default partition count, the optimizing compiler and 512 MiB each. */
-    static Spec spec(String cluster) {
+    public static Spec spec(String cluster) {
         Map<String, Object> container = Map.of(
                 "name", Cluster.CONTAINER,
                 "resources", Map.of("limits", Map.of("memory", "512Mi")),
@@ -56,14 +56,14 @@ final class BenchNodes {
         }
     }
 
-    static Duration cpuTime(Cluster cluster) {
+    public static Duration cpuTime(Cluster cluster) {
         return processes(cluster).stream()
                 .map(process -> process.info().totalCpuDuration().orElseThrow())
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
     /** Waits for compaction and snapshots to end, so that they do not slow down the next measurement. */
-    static void awaitIdle(Cluster cluster) {
+    public static void awaitIdle(Cluster cluster) {
         AtomicReference<Duration> last = new AtomicReference<>(cpuTime(cluster));
         await(cluster.name() + " is idle")
                 .atMost(Duration.ofMinutes(10))
@@ -75,7 +75,7 @@ final class BenchNodes {
     }
 
     /** Returns the first node's heap usage after a full garbage collection. */
-    static long liveHeapBytes(Cluster cluster) throws IOException {
+    public static long liveHeapBytes(Cluster cluster) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         Process process = new ProcessBuilder(
                         jcmd,
@@ -91,7 +91,7 @@ final class BenchNodes {
     }
 
     /** Returns the greatest value of the metric on the nodes. */
-    static double greatest(List<NodeClient> nodes, String metric) {
+    public static double greatest(List<NodeClient> nodes, String metric) {
         return nodes.stream()
                 .flatMap(node -> node.getPath("/metrics").text().lines())
                 .filter(line -> line.startsWith(metric + " ") || line.startsWith(metric + "{"))

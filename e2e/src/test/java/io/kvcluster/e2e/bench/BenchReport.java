@@ -1,4 +1,4 @@
-package io.kvcluster.e2e.backup;
+package io.kvcluster.e2e.bench;
 
 import com.google.errorprone.annotations.FormatMethod;
 import io.kvcluster.e2e.result.Machine;
@@ -7,31 +7,36 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Locale;
 
-/** Prints Markdown tables and keeps them in {@code e2e/target/bench-backup-PART.md}. */
-final class BenchReport {
+/** Prints Markdown tables and keeps them in {@code e2e/target/bench-NAME.md}. */
+public final class BenchReport {
     private final Path file;
 
-    BenchReport(String part) throws IOException {
-        this.file = Path.of("target", "bench-backup-" + part + ".md");
+    public BenchReport(String name) throws IOException {
+        this.file = Path.of("target", "bench-" + name + ".md");
         Files.deleteIfExists(file);
         line("%nMachine: %s%n", Machine.describe());
     }
 
     @FormatMethod
-    void line(String format, Object... values) throws IOException {
+    public void line(String format, Object... values) throws IOException {
         String text = String.format(Locale.ROOT, format, values) + "\n";
         System.out.print(text);
         Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
-    static String verdict(boolean met) {
+    public static <T extends Comparable<T>> T median(List<T> rounds) {
+        return rounds.stream().sorted().toList().get(rounds.size() / 2);
+    }
+
+    public static String verdict(boolean met) {
         return met ? "met" : "MISSED";
     }
 
     /** Returns a setting of the benchmark, which the user passes to make under the given name. */
-    static int setting(String property, String variable, int otherwise, int least) {
+    public static int setting(String property, String variable, int otherwise, int least) {
         String text = Settings.text("bench." + property).orElse(Integer.toString(otherwise));
         if (!text.matches("\\d{1,9}") || Integer.parseInt(text) < least) {
             throw new IllegalArgumentException(

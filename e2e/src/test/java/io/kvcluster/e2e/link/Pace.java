@@ -1,0 +1,15 @@
+package io.kvcluster.e2e.link;
+
+import java.util.concurrent.locks.LockSupport;
+
+/** Schedules delayed traffic and fixed request rates. */
+final class Pace {
+    private Pace() {}
+
+    /** Returns once {@link System#nanoTime} has reached this value. */
+    static void until(long nanos) {
+        for (long left; (left = nanos - System.nanoTime()) > 0; ) {
+            LockSupport.parkNanos(left);
+        }
+    }
+}
