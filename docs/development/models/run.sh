@@ -11,11 +11,13 @@
 #   C:PATH:OLD:NEW:NEW_R:NEW_W      Change     R W epochs lost-disks
 #   T:PATH                          Tombstone  none
 #   W:                              Watermark  none
+#   L:WRITES[:PROPERTY]             Link       east-replicas west-replicas repair-from [restart|replace]
 #   K:LEADERS[+reads]               Ownership  R W entries writes
 #   M:PATH                          OwnMove    part
 #   S:                              Semisync   Q epochs entries
 #   R:[PROPERTY]                    Recovery   part
 # PATH names a sequence of move phases that the model defines.
+# WRITES lists the writes in timestamp order: +E is a put in the cluster East, and -W a delete in West.
 jar=$(realpath "${1:?path of tla2tools.jar}"); want=${2:-.}; cd "$(dirname "$0")" || exit 2
 work=$(mktemp -d); trap 'rm -rf "$work"' EXIT; bad=0
 move="refuse since persist storeId writeBoth holdBoth holdAlways freshAcks ackFence copyBarrier copyEpoch copyProof copyFresh copyReads readNewStep doneBarrier backStep backBarrier barrierBoth dropFence dropBarrier lostSame lostAcks lostGone cas"
@@ -24,14 +26,25 @@ change="refuse writeBoth holdBoth copyProof proveAll doneBarrier backBarrier bar
 own="fenceQuorum fencedAnswer refuse refuseRepair refuseReads ackCheck durable question unknown genMessage oneGen notYet reset adoptGen firstAdopt demoteAdopted floor readIndex"
 ownmove="fenceBoth fenceEpoch copyApplied frozenCopy"
 mark="promise waitLeaver asBegun allPairs"
+link="hold remoteFloor asBegun restart unlimitedFeed delivered majority coordinator mergeFirst"
 semi="fence fenceFirst truncate ownEpoch lastEpoch reach"
 recovery="epochFence refuse mute stopServing neverJoin copyAll unanimous compare lastTerm"
+link_config() { # east-replicas west-replicas repair-from fault writes invariants
+  local east=(D E F) west=(A B C) top=$((${#5} / 2)) from_west=() deletes=() v IFS=,
+  for ((v = 1; v <= top; v++)); do
+    [[ ${5:2*v-2:1} == - ]] && deletes+=("$v")
+    [[ ${5:2*v-1:1} == W ]] && from_west+=("$v")
+  done
+  printf ' East = {%s}\n West = {%s}\n Faults = {%s}\n' "${east[*]:0:$1}" "${west[*]:0:$2}" "${4:+\"$4\"}"
+  printf ' Top = %s\n FromWest = {%s}\n Deletes = {%s}\n RepairFrom = %s\n' "$top" "${from_west[*]}" "${deletes[*]}" "$3"
+  printf 'SPECIFICATION Spec\nSYMMETRY Sym\nINVARIANTS %s\n' "${6:-NoLoss NotResurrected Agree Collected}"
+}
 one() { # name numbers script minus expected
   local name=$1 script=$3 minus=" $4 " expected=$5 module=Move all=$move rules="" r start=$SECONDS found
   read -r R W epochs lost down <<<"$2"
   case $script in
     T:*) module=Tombstone all=$tomb ;; W:*) module=Watermark all=$mark ;; C:*) module=Change all=$change ;; M:*) module=OwnMove all=$ownmove ;;
-    K:*) module=Ownership all=$own ;;  S:*) module=Semisync all=$semi ;; R:*) module=Recovery all=$recovery ;;
+    K:*) module=Ownership all=$own ;;  S:*) module=Semisync all=$semi ;; R:*) module=Recovery all=$recovery ;; L:*) module=Link all=$link ;;
   esac
   for r in $all; do [[ $minus == *" $r "* ]] || rules+=", \"$r\""; done
   { printf 'CONSTANTS A = A\n B = B\n C = C\n Rules = {%s}\n' "${rules#, }"
@@ -41,12 +54,13 @@ one() { # name numbers script minus expected
         "$path" "$(sed 's/./&, /g; s/, $//' <<<"$old")" "$(sed 's/./&, /g; s/, $//' <<<"$new")" "$R" "$W" "$r1" "$w1" "$epochs" "$lost"
     fi
     [[ $script == [RW]:* ]] && printf ' D = D\n'
-    [[ $script != [KSCRW]:* ]] && printf ' D = D\n Script <- %s\n' "${script#*:}"
+    [[ $script != [KSCRWL]:* ]] && printf ' D = D\n Script <- %s\n' "${script#*:}"
     [[ $module == Move ]] && printf ' R = %s\n W = %s\n MaxEpoch = %s\n MaxLost = %s\n Down = {%s}\n' "$R" "$W" "$epochs" "$lost" "$down"
     case $script in
       C:*)    printf 'SPECIFICATION Spec\nINVARIANTS %s\n' "$([[ $expected == Vacuous ]] && echo Vacuous || echo NoStaleRead NoLoss)" ;;
       T:*)    printf 'SPECIFICATION Spec\nINVARIANT NotResurrected\n' ;;
       W:*)    printf 'SPECIFICATION Spec\nINVARIANT %s\n' "$([[ $expected == Vacuous ]] && echo Vacuous || echo NoLoss)" ;;
+      L:*)    IFS=: read -r _ writes property <<<"$script"; link_config "$R" "$W" "$epochs" "$lost" "$writes" "$property" ;;
       K:*)    printf ' W1 = W1\n W2 = W2\n L1 = L1\n L2 = L2\n R = %s\n W = %s\n MaxLog = %s\n Writes = {%s}\n' "$R" "$W" "$epochs" "$([[ $lost == 2 ]] && echo W1, W2 || echo W1)"
               printf ' Leaders = {%s}\n Reads = %s\nSPECIFICATION Spec\nSYMMETRY Sym\nINVARIANTS %s\n' "$([[ $script == *2* ]] && echo L1, L2 || echo L1)" "$([[ $script == *reads* ]] && echo TRUE || echo FALSE)" \
                 "$([[ $expected == Vacuous ]] && echo Vacuous || echo NoLoss NoLate NoStaleRead StrongRead CasSound NoGhost NoRevival Once)" ;;
