@@ -1,5 +1,6 @@
 package io.kvcluster.node.seams;
 
+import java.time.Duration;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -73,6 +74,11 @@ public final class SimWorld {
         long end = nanos + durationNanos;
         runWhile(() -> !events.isEmpty() && events.peek().atNanos <= end);
         nanos = end;
+    }
+
+    /** Advances the time without running events, as if every machine had been suspended. Due events run late. */
+    public void skip(Duration duration) {
+        nanos += duration.toNanos();
     }
 
     public void runForMillis(long millis) {

@@ -6,6 +6,7 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.ReplicationMode;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.command.RequestContexts;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Simulated clients. Each runs a sequence of random operations on keys of the kinds that the policy allows ({@link
@@ -52,14 +54,36 @@ final class Clients {
     private final Map<String, Long> versions = new HashMap<>();
 
     final List<SimOperation> operations = new ArrayList<>();
-    private int values;
-    private int done;
+    private final Traffic traffic;
+    private long values;
+    private int running;
+    private boolean stopped;
     private int activeConcurrentReaders;
     private long ids;
 
+    /** Adapts the clients to a cluster that has a link. */
+    interface Traffic {
+        Traffic UNLINKED = new Traffic() {};
+
+        /** Returns the replication mode of a client's write; null for the ring's default. */
+        default @Nullable ReplicationMode replication(SimOperation write) {
+            return null;
+        }
+
+        default void onCompleted(SimOperation operation) {}
+    }
+
     Clients(SimCluster cluster) {
+        this(cluster, 0, Traffic.UNLINKED);
+    }
+
+    /** @param firstNumber the numbers of operations and values start here */
+    Clients(SimCluster cluster, long firstNumber, Traffic traffic) {
         this.cluster = cluster;
-        this.random = cluster.world.newRandom("clients");
+        this.traffic = traffic;
+        this.ids = firstNumber;
+        this.values = firstNumber;
+        this.random = cluster.newRandom("clients");
         List<String> all = new ArrayList<>(KeyKind.keysUnder(cluster.plan.policy()));
         Collections.rotate(all, random.nextInt(all.size()));
         this.keys = new ArrayList<>(all.subList(0, Math.min(all.size(), cluster.plan.keys())));
@@ -69,7 +93,10 @@ final class Clients {
         return keys;
     }
 
+    /** May be called again when the clients have finished. */
     void start() {
+        stopped = false;
+        running = cluster.plan.clients();
         for (int i = 0; i < cluster.plan.clients(); i++) {
             String client = "client-" + i;
             cluster.world.at(
@@ -78,13 +105,18 @@ final class Clients {
         }
     }
 
+    /** Lets each client finish after its current operation. */
+    void stop() {
+        stopped = true;
+    }
+
     boolean finished() {
-        return done == cluster.plan.clients() && activeConcurrentReaders == 0;
+        return running == 0 && activeConcurrentReaders == 0;
     }
 
     private void next(String client, int left) {
-        if (left == 0) {
-            done++;
+        if (left == 0 || stopped) {
+            running--;
             return;
         }
         String key = cluster.plan.policy().hasGroups() && random.nextInt(3) > 0
@@ -92,6 +124,7 @@ final class Clients {
                 : keys.get(random.nextInt(keys.size()));
         KeyKind kind = KeyKind.of(key);
         SimOperation operation = new SimOperation(++ids, client, request(client, key, kind), cluster.world.nanos());
+        operation.replication = isWrite(operation) ? traffic.replication(operation) : null;
         if (kind == KeyKind.REGISTER && isWrite(operation) && random.nextInt(CONCURRENT_READS_ONE_IN) == 0) {
             activeConcurrentReaders++;
             readDuringWrite(key, CONCURRENT_READS);
@@ -163,10 +196,19 @@ final class Clients {
         return dice < 17 || kind == KeyKind.SET ? Action.put("v" + values++) : Action.delete();
     }
 
+    /** Sends one request at quorum to a random machine, without a retry. */
+    void once(String key, Action action, byte[] context, Consumer<SimOperation> then) {
+        SimOperation.Request request = new SimOperation.Request(key, action, ConsistencyLevel.QUORUM, context, 0);
+        SimOperation operation = new SimOperation(++ids, "once-" + ids, request, cluster.world.nanos());
+        operation.replication = isWrite(operation) ? traffic.replication(operation) : null;
+        submit(operation, cluster.anyMachine(), 500, () -> then.accept(operation));
+    }
+
     /**
      * Records and sends the operation. Runs {@code then} on the response, or at the latest shortly after the deadline.
      */
     private void submit(SimOperation operation, SimMachine machine, int budgetMillis, Runnable then) {
+        operation.clusterId = cluster.setup.clusterId();
         operations.add(operation);
         cluster.trace.log(operation.client, () -> operation.describeRequest() + " of " + machine.name);
         cluster.reachedIf(cluster.isUnderMixedPolicies(), Mark.STARTED_UNDER_MIXED_POLICIES);
@@ -204,6 +246,7 @@ final class Clients {
         operation.completed = cluster.world.nanos();
         cluster.trace.log(operation.client, () -> "#" + operation.id + " " + operation.describeOutcome());
         recordMarks(operation, outcome);
+        traffic.onCompleted(operation);
         then.run();
     }
 
@@ -225,6 +268,7 @@ final class Clients {
     private static RequestContext context(SimOperation write, long deadline) {
         Long version = write.ifVersion;
         return RequestContexts.of(write.level, deadline)
+                .withReplication(write.replication)
                 .withCondition(version == null ? null : new RequestContext.Condition.IfVersion(version));
     }
 

@@ -23,20 +23,27 @@ final class Faults {
     private final List<Fault> kinds;
     private final Consumer<SimMachine> watcher;
     private boolean stopped;
+    private boolean scheduled;
 
     /** @param watcher called with each machine that is about to lose power */
     Faults(SimCluster cluster, Consumer<SimMachine> watcher) {
         this.cluster = cluster;
         this.watcher = watcher;
-        this.random = cluster.world.newRandom("faults");
+        this.random = cluster.newRandom("faults");
         this.kinds = new ArrayList<>(cluster.plan.faults());
     }
 
+    /** May be called again after {@link #stop}. */
     void start() {
+        stopped = false;
+        cluster.network.lossPerMillion(cluster.plan.lossPerMillion());
         for (SimMachine machine : cluster.machines) {
             setClock(machine);
         }
-        cluster.world.at(nextDelayNanos(), this::next);
+        if (!scheduled) {
+            scheduled = true;
+            cluster.world.at(nextDelayNanos(), this::next);
+        }
     }
 
     private long nextDelayNanos() {
@@ -45,6 +52,7 @@ final class Faults {
 
     private void next() {
         if (stopped) {
+            scheduled = false;
             return;
         }
         inject(kinds.get(random.nextInt(kinds.size())), cluster.machines.get(random.nextInt(cluster.machines.size())));

@@ -33,8 +33,11 @@ final class FeedSimulation implements SimExtension {
     private Clients clients;
 
     private FeedSimulation(long seed) {
-        RandomGenerator random = new SplittableRandom(seed * 31 + 5);
-        this.settings = new FeedSettings(
+        this.settings = settings(new SplittableRandom(seed * 31 + 5));
+    }
+
+    static FeedSettings settings(RandomGenerator random) {
+        return new FeedSettings(
                 random.nextBoolean() ? 300 + random.nextInt(1_500) : 1 << 20,
                 random.nextInt(4) == 0 ? 40_000 + random.nextInt(40_000) : 8 << 20,
                 random.nextBoolean() ? 1 + random.nextInt(600) : 64 << 10,
@@ -95,11 +98,11 @@ final class FeedSimulation implements SimExtension {
                 CATCH_UP_SECONDS,
                 () -> watchers.stream().allMatch(SimWatcher::isSynced),
                 () -> "");
-        awaitCachesEqualStore(serving);
+        awaitCachesEqualStore(cluster, clients, watchers, serving);
         // The watches are now idle and healthy, so their polls wait. A change must still wake them.
         IntSupplier left = clients.overwrite(serving);
         cluster.await("every key was written again", () -> left.getAsInt() == 0, clients::lastFailure);
-        awaitCachesEqualStore(serving);
+        awaitCachesEqualStore(cluster, clients, watchers, serving);
         watchers.forEach(SimWatcher::close);
         if (cluster.violation().isEmpty()) {
             List<SimOperation> history = new ArrayList<>(clients.operations);
@@ -116,7 +119,8 @@ final class FeedSimulation implements SimExtension {
     }
 
     /** Reads the store repeatedly, because values keep expiring and weak writes keep spreading. */
-    private void awaitCachesEqualStore(List<SimMachine> serving) {
+    static void awaitCachesEqualStore(
+            SimCluster cluster, Clients clients, List<SimWatcher> watchers, List<SimMachine> serving) {
         long until = cluster.world.nanos() + CATCH_UP_SECONDS * 1_000_000_000L;
         while (cluster.violation().isEmpty()) {
             List<SimOperation> reads = new ArrayList<>();

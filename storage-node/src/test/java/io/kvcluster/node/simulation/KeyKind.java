@@ -67,7 +67,11 @@ enum KeyKind {
     }
 
     String key(int number) {
-        return prefix + "-" + number;
+        return key(Integer.toString(number));
+    }
+
+    String key(String suffix) {
+        return prefix + "-" + suffix;
     }
 
     /** Returns the candidate keys. A run uses a consecutive range of them, starting at a random position. */

@@ -34,6 +34,21 @@ enum Mark {
     RESTORED_INTO_A_CLUSTER,
     RESTORED_INTO_SINGLE_LEADER,
     DISK_LOST_WHILE_LOADING,
+    // linked clusters
+    LINK_COPIED_UNDER_FAULTS,
+    LINK_SYNCHRONOUS_WRITE,
+    LINK_READ_AFTER_SYNCHRONOUS_WRITE,
+    LINK_REFUSED_DOWN,
+    LINK_REFUSED_READ_ONLY,
+    LINK_REFUSED_MULTI_WRITER_KEY,
+    LINK_WRITTEN_ON_SECONDARY,
+    LINK_FROM_SINGLE_LEADER,
+    LINK_LATE_DUPLICATE,
+    LINK_RESPONSE_LOST,
+    LINK_PAUSED,
+    LINK_DRAINED_UNDER_FAULTS,
+    LINK_PROMOTED_WHILE_PRIMARY_RUNS,
+    LINK_PROMOTED_AFTER_DESTRUCTION,
     // operations
     READ_WROTE_BACK,
     READ_WITH_DIGEST_FETCHED_VALUES,
@@ -192,6 +207,7 @@ enum Mark {
         still.removeAll(MODES);
         still.removeAll(FEED);
         still.removeAll(backup());
+        still.removeAll(link());
         still.removeAll(RECOVERY);
         return still;
     }
@@ -224,6 +240,11 @@ enum Mark {
                 RESTORED_INTO_A_CLUSTER,
                 RESTORED_INTO_SINGLE_LEADER,
                 DISK_LOST_WHILE_LOADING);
+    }
+
+    /** Returns the additional marks for runs with two linked clusters. */
+    static Set<Mark> link() {
+        return EnumSet.range(LINK_COPIED_UNDER_FAULTS, LINK_PROMOTED_AFTER_DESTRUCTION);
     }
 
     /** Returns the marks for runs with a disaster. */

@@ -72,7 +72,7 @@ final class MovingOperator {
         this.cluster = cluster;
         this.fault = fault;
         this.slowMoves = slowMoves;
-        this.random = cluster.world.newRandom("moving operator");
+        this.random = cluster.newRandom("moving operator");
         this.replacementPolicy = new ReplacementPolicy(cluster);
         this.members = cluster.machines.size();
     }
@@ -85,6 +85,11 @@ final class MovingOperator {
     void settle() {
         changing = false;
         unreachable.clear();
+    }
+
+    /** Resumes the random changes after {@link #settle}. */
+    void resumeChanges() {
+        changing = true;
     }
 
     /**
@@ -152,6 +157,23 @@ final class MovingOperator {
     /** For scripts: creates the ring that ends a restore. */
     void finishLoading() {
         ring = ((RingCheck.Valid) RingChange.next(Objects.requireNonNull(ring), table -> table.clearLoading())).ring();
+    }
+
+    /** Installs a ring that was derived from the current one. */
+    void install(String change, RingCheck next) {
+        switch (next) {
+            case RingCheck.Valid(Ring made) -> {
+                cluster.trace.log(
+                        "operator", () -> made.table().getCluster() + " epoch " + made.epoch() + ": " + change);
+                ring = made;
+            }
+            case RingCheck.Invalid invalid -> cluster.reportViolation(change + " made no ring: " + invalid.message());
+        }
+    }
+
+    /** Whether the store responded in the latest reconciliation. */
+    boolean reaches(String storeId) {
+        return reachableStores.contains(storeId);
     }
 
     /** For scripts: pauses or resumes the creation of rings. */
@@ -349,7 +371,7 @@ final class MovingOperator {
             Optional<SimMachine> earlier =
                     cluster.machines.stream().filter(machine -> machine.removed).findFirst();
             earlier.ifPresentOrElse(SimMachine::recreate, () -> {
-                SimMachine added = new SimMachine(cluster, "node-" + cluster.machines.size());
+                SimMachine added = new SimMachine(cluster, cluster.machineName(cluster.machines.size()));
                 added.receivesMoves = true;
                 cluster.machines.add(added);
                 added.boot();
@@ -427,7 +449,7 @@ final class MovingOperator {
     }
 
     private static RingChange.NewMember pod(SimMachine machine, NodeCore core) {
-        int ordinal = Integer.parseInt(machine.name.substring("node-".length()));
+        int ordinal = SimCluster.ordinal(machine.name);
         return new RingChange.NewMember(
                 machine.name,
                 core.store().identity().storeIdText(),

@@ -9,9 +9,11 @@ import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
+import io.kvcluster.node.version.SiblingMeta;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -26,8 +28,12 @@ final class Replicas {
         this.cluster = cluster;
     }
 
+    private List<SimMachine> serving() {
+        return cluster.serving().stream().filter(machine -> !machine.removed).toList();
+    }
+
     private boolean allUp() {
-        return cluster.serving().stream().allMatch(machine -> machine.core() != null);
+        return serving().stream().allMatch(machine -> machine.core() != null);
     }
 
     /** Counts the stored hints whose target machine can serve. */
@@ -36,12 +42,12 @@ final class Replicas {
             return Long.MAX_VALUE;
         }
         long hints = 0;
-        for (SimMachine machine : cluster.serving()) {
+        for (SimMachine machine : serving()) {
             var report = core(machine).store().hints().report();
             if (!report.recovered()) {
                 return Long.MAX_VALUE;
             }
-            for (SimMachine target : cluster.serving()) {
+            for (SimMachine target : serving()) {
                 var kept = report.targets().get(core(target).store().identity().storeId());
                 hints += kept == null ? 0 : kept.hints();
             }
@@ -164,14 +170,30 @@ final class Replicas {
         return Optional.empty();
     }
 
+    /** Returns the values that do not expire before the given time, as the first replica of each partition holds them. */
+    Map<Key, List<SiblingMeta>> values(long untilMillis) {
+        Map<Key, List<SiblingMeta>> values = new TreeMap<>();
+        for (int p = 0; p < SimCluster.PARTITIONS; p++) {
+            contents(holders(p).getFirst(), p)
+                    .forEach((key, meta) -> values.put(
+                            key,
+                            meta.siblings().stream()
+                                    .filter(sibling -> !sibling.tombstone()
+                                            && (sibling.expiryMillis() == 0 || sibling.expiryMillis() > untilMillis))
+                                    .toList()));
+        }
+        values.values().removeIf(List::isEmpty);
+        return values;
+    }
+
     void repairNow() {
         if (allUp()) {
-            cluster.serving().forEach(machine -> core(machine).repair().repairNow(_ -> true, false));
+            serving().forEach(machine -> core(machine).repair().repairNow(_ -> true, false));
         }
     }
 
     private List<SimMachine> holders(int partition) {
-        List<SimMachine> serving = cluster.serving();
+        List<SimMachine> serving = serving();
         Ring ring = Objects.requireNonNull(core(serving.getFirst()).keeper().current());
         List<String> stores =
                 ring.replicas(partition).stream().map(Member::getStoreId).toList();

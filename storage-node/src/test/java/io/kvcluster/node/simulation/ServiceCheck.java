@@ -224,14 +224,16 @@ final class ServiceCheck {
 
         /**
          * The exceptions to the check, besides {@link #waitsForMissingMember}. Without ring changes a member with a lost disk is never replaced, so its partitions cannot
-         * serve level all, nor eventual if that quorum needs every replica. Strong needs the policy LastWriterWins.
-         */
+         * serve level all, nor eventual if that quorum needs every replica. Strong needs the policy LastWriterWins and a key that the cluster does not import. A secondary accepts writes only of multi-writer keys. */
         private boolean expected(ConsistencyLevel level, boolean write) {
+            if (write && ring.link().isSecondary() && !ring.link().isMultiWriter(key.bytes())) {
+                return false;
+            }
             return switch (level) {
                 case LOCAL, ONE, QUORUM -> true;
                 case EVENTUAL -> replicas.size() >= (write ? ring.write(partition) : ring.read(partition));
                 case ALL -> replicas.size() == ring.replicas(partition).size();
-                case STRONG -> lastWriterWins();
+                case STRONG -> lastWriterWins() && !ring.link().imports(key.bytes());
             };
         }
 

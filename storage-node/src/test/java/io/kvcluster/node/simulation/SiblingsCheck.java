@@ -73,7 +73,7 @@ final class SiblingsCheck implements KeyCheck {
                         && write.usesOverlappingQuorums()
                         && read.usesOverlappingQuorums()
                         && write.precedes(read)
-                        && context(write.context, write.key).covers(dot))
+                        && context(write.context, write).covers(dot))
                 .findFirst();
     }
 
@@ -82,7 +82,7 @@ final class SiblingsCheck implements KeyCheck {
         return operations.stream()
                 .noneMatch(write -> write.mayHaveHappened()
                         && write.invoked < read.completed
-                        && context(write.context, write.key).covers(dot));
+                        && context(write.context, write).covers(dot));
     }
 
     /**
@@ -92,7 +92,7 @@ final class SiblingsCheck implements KeyCheck {
     private Dot dotOf(SimOperation put) {
         return dots.computeIfAbsent(put.id, _ -> {
             Outcome.Applied applied = (Outcome.Applied) Objects.requireNonNull(put.outcome);
-            Actor actor = context(applied.contextToken(), put.key).entries().stream()
+            Actor actor = context(applied.contextToken(), put).entries().stream()
                     .filter(entry -> entry.hlc() == applied.version())
                     .map(Context.Entry::actor)
                     .findFirst()
@@ -102,8 +102,8 @@ final class SiblingsCheck implements KeyCheck {
         });
     }
 
-    private static Context context(byte[] token, String key) {
-        return switch (ContextToken.decode(token, SimOperator.CLUSTER_ID, Key.of(key), Long.MAX_VALUE)) {
+    private static Context context(byte[] token, SimOperation operation) {
+        return switch (ContextToken.decode(token, operation.clusterId, Key.of(operation.key), Long.MAX_VALUE)) {
             case ContextToken.Valid valid -> valid.context();
             case ContextToken.Invalid invalid -> throw new AssertionError(invalid.why());
         };

@@ -3,6 +3,8 @@ package io.kvcluster.node.simulation;
 import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.NodeCore;
 import io.kvcluster.node.coordinator.OperationSettings;
+import io.kvcluster.node.link.LinkSettings;
+import io.kvcluster.node.link.RemoteCluster;
 import io.kvcluster.node.membership.Membership;
 import io.kvcluster.node.peer.PeerConfig;
 import io.kvcluster.node.peer.PeerReport;
@@ -17,7 +19,6 @@ import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,15 +52,15 @@ final class SimCluster {
     final SimNetwork<PeerFrame> network;
     final Trace trace;
     final List<SimMachine> machines = new ArrayList<>();
-    final Set<Mark> marks = EnumSet.noneOf(Mark.class);
+    final Set<Mark> marks;
     final PossibleLeaders possibleLeaders = new PossibleLeaders();
+    private final SimRun run;
     private final FrameObserver wire;
     private final RandomGenerator resolverRandom;
     /** Whether unreachable members and failed disks are replaced. A replaced member that returns joins again. */
     boolean replacesMembers;
 
     private boolean underLoad = true;
-    private Optional<String> violation = Optional.empty();
 
     SimCluster(SimPlan plan, NodeComponents components, boolean traced) {
         this(plan, components, NodeSetup.DEFAULT, traced);
@@ -69,17 +70,33 @@ final class SimCluster {
         this.setup = setup;
         this.plan = plan;
         this.components = components;
-        this.world = new SimWorld(plan.seed());
-        this.random = world.newRandom("happenings");
-        this.trace = new Trace(traced, world::nanos);
+        this.run = setup.site().map(site -> site.wan().run).orElseGet(() -> new SimRun(plan.seed(), traced));
+        this.world = run.world;
+        this.trace = run.trace;
+        this.marks = run.marks;
+        this.random = newRandom("happenings");
         this.network = new SimNetwork<>(world);
         this.wire = new FrameObserver(this);
-        this.resolverRandom = world.newRandom("resolver");
+        this.resolverRandom = newRandom("resolver");
         network.lossPerMillion(plan.lossPerMillion());
         network.watch(wire::onFrame);
         for (int i = 0; i < plan.nodes(); i++) {
-            machines.add(new SimMachine(this, "node-" + i));
+            machines.add(new SimMachine(this, machineName(i)));
         }
+        setup.site().ifPresent(site -> site.wan().attach(site.address(), this));
+    }
+
+    /** Returns a generator that is independent of other purposes and of other clusters. */
+    RandomGenerator newRandom(String purpose) {
+        return world.newRandom(setup.site().map(Site::name).orElse("") + purpose);
+    }
+
+    String machineName(int ordinal) {
+        return setup.site().map(Site::name).orElse("node") + "-" + ordinal;
+    }
+
+    static int ordinal(String machineName) {
+        return Integer.parseInt(machineName.substring(machineName.indexOf('-') + 1));
     }
 
     SimMachine anyMachine() {
@@ -87,7 +104,7 @@ final class SimCluster {
     }
 
     SimMachine machine(String name) {
-        return machines.get(Integer.parseInt(name.substring("node-".length())));
+        return machines.get(ordinal(name));
     }
 
     // --- node dependencies and settings
@@ -100,7 +117,8 @@ final class SimCluster {
                 network.join(machine, door),
                 Map.of(UnionResolver.NAME, new UnionResolver(resolverRandom)),
                 setup.backup(),
-                setup.restore().map(RestoreScript.Source::archive));
+                setup.restore().map(RestoreScript.Source::archive),
+                setup.site().map(site -> site.wan().client(machine(machine))).orElse(RemoteCluster.NONE));
     }
 
     /**
@@ -133,7 +151,8 @@ final class SimCluster {
                 OperationSettings.DEFAULT,
                 repairConfig(),
                 setup.groups(),
-                setup.feed());
+                setup.feed(),
+                setup.site().map(site -> site.wan().settings).orElse(LinkSettings.DEFAULT));
     }
 
     private RepairConfig repairConfig() {
@@ -232,8 +251,8 @@ final class SimCluster {
 
     /** Records a violation. Only the first is kept, because later ones are usually its consequences. */
     void reportViolation(String what) {
-        if (violation.isEmpty()) {
-            violation = Optional.of(what);
+        if (run.violation.isEmpty()) {
+            run.violation = Optional.of(what);
             machines.forEach(SimMachine::traceStorage);
             trace.log("VIOLATION", () -> what);
         }
@@ -245,7 +264,7 @@ final class SimCluster {
     }
 
     Optional<String> violation() {
-        return violation;
+        return run.violation;
     }
 
     void await(String what, BooleanSupplier condition) {
@@ -262,11 +281,11 @@ final class SimCluster {
     }
 
     void await(String what, long seconds, BooleanSupplier condition, Supplier<String> details) {
-        if (violation.isPresent()) {
+        if (run.violation.isPresent()) {
             return;
         }
         long until = world.nanos() + seconds * 1_000_000_000L;
-        while (violation.isEmpty() && !condition.getAsBoolean()) {
+        while (run.violation.isEmpty() && !condition.getAsBoolean()) {
             if (world.nanos() >= until) {
                 reportViolation("no progress within " + seconds + " s: " + what + "; " + details.get());
                 return;

@@ -490,6 +490,17 @@ final class SimMachine {
 
     // --- requests
 
+    /** Runs the task on the process's front-end thread. Returns false if no process serves requests. */
+    boolean post(Consumer<NodeCore> task) {
+        NodeProcess mine = process;
+        if (mine == null || mine.core == null) {
+            return false;
+        }
+        NodeCore core = mine.core;
+        mine.frontendLoop.post(() -> task.accept(core));
+        return true;
+    }
+
     /** Submits a prefix search, like {@link #submit}. The process must be running. */
     void find(KeyFinder.Query question, Consumer<KeyFinder.Result> done) {
         NodeProcess mine = Objects.requireNonNull(process);

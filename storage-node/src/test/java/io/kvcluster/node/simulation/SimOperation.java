@@ -4,6 +4,7 @@ import io.kvcluster.history.Action;
 import io.kvcluster.history.Operation;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.ReplicationMode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +49,12 @@ final class SimOperation {
 
     @Nullable Outcome outcome;
 
+    /** The cluster that received the request. */
+    String clusterId = SimOperator.CLUSTER_ID;
+
+    /** Null for the ring's default. */
+    @Nullable ReplicationMode replication;
+
     SimOperation(long id, String client, Request request, long invoked) {
         this.id = id;
         this.client = client;
@@ -78,6 +85,20 @@ final class SimOperation {
     /** The same request without its outcome. */
     SimOperation withoutOutcome() {
         return new SimOperation(id, client, new Request(key, action, level, context, ttlMillis, ifVersion), invoked);
+    }
+
+    /** The same operation and outcome, completed no earlier than the given time. */
+    SimOperation completedNotBefore(long nanos) {
+        SimOperation later = withoutOutcome();
+        later.outcome = outcome;
+        later.clusterId = clusterId;
+        later.replication = replication;
+        later.completed = Math.max(completed, nanos);
+        return later;
+    }
+
+    boolean isSynchronous() {
+        return replication == ReplicationMode.SYNC;
     }
 
     boolean isWrite() {
@@ -228,7 +249,7 @@ final class SimOperation {
         };
         return "#" + id + " " + what + " " + key + " at "
                 + (level == null ? "the default" : level.name().toLowerCase(Locale.ROOT))
-                + (ttlMillis > 0 ? " for " + ttlMillis + " ms" : "")
+                + (isSynchronous() ? ", synchronous," : "") + (ttlMillis > 0 ? " for " + ttlMillis + " ms" : "")
                 + (ifVersion == null ? "" : " if version " + Long.toHexString(ifVersion));
     }
 

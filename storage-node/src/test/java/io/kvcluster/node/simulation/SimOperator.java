@@ -89,9 +89,10 @@ final class SimOperator {
 
     static Ring first(SimCluster cluster, List<RingChange.NewMember> members, int copies, int read, int write) {
         Optional<PlannedRestore> plan = cluster.setup.restore().map(RestoreScript.Source::plan);
+        Optional<Site> site = cluster.setup.site();
         RingChange.InitialRing initial = new RingChange.InitialRing(
-                "sim",
-                plan.isPresent() ? RestoreScript.CLUSTER_ID : CLUSTER_ID,
+                site.map(Site::name).orElse("sim"),
+                cluster.setup.clusterId(),
                 members,
                 copies,
                 read,
@@ -105,10 +106,13 @@ final class SimOperator {
                                 .orElse(cluster.plan.policy() == Policy.CUSTOM ? UnionResolver.NAME : ""))
                         .setDurability(cluster.setup.fsyncIntervalMillis() == 0 ? "Fsync" : "Periodic")
                         .setFsyncIntervalMillis(cluster.setup.fsyncIntervalMillis())
+                        .mergeFrom(site.map(Site::defaults).orElse(Defaults.getDefaultInstance()))
                         .build());
         RingChange.Result made = plan.isPresent()
                 ? RingChange.firstLoading(initial, plan.get().getPlanSha256())
-                : RingChange.first(initial);
+                : site.flatMap(Site::secondaryOf)
+                        .map(link -> RingChange.firstSecondary(initial, link))
+                        .orElseGet(() -> RingChange.first(initial));
         return switch (made) {
             case RingChange.Created(Ring first, int sets) -> first;
             case RingChange.Refused refused -> throw new IllegalStateException(refused.toString());

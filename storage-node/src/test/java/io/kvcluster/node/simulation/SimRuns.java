@@ -94,6 +94,13 @@ final class SimRuns {
                 return BackupSimulation.run(seed, traced);
             }
         },
+        /** Two linked clusters. */
+        LINK(Mark.link()) {
+            @Override
+            Simulation.Result run(long seed, boolean traced) {
+                return LinkSimulation.run(seed, traced);
+            }
+        },
         /** Watches, in each of the simulations without disasters. */
         FEED(Mark.feed()) {
             @Override
@@ -265,7 +272,7 @@ final class SimRuns {
                 MoveFault.ofModes()
                         .forEach(fault -> faults.put(
                                 fault.name(), new Faulty(fault.planted, seed -> fault.runUnder(Policy.MODES, seed))));
-            case RECOVERY, FEED, BACKUP ->
+            case RECOVERY, FEED, BACKUP, LINK ->
                 throw new IllegalArgumentException(kind + " has no planted faults; use SEEDS or SEED");
             case MOVING ->
                 Stream.of(MoveFault.values())

@@ -41,9 +41,13 @@ final class Simulation {
             List<String> trace,
             String replay) {
         static Result of(SimCluster cluster, Clients clients, boolean moves, long epochs) {
+            return of(cluster, clients.operations, moves, epochs);
+        }
+
+        static Result of(SimCluster cluster, List<SimOperation> operations, boolean moves, long epochs) {
             int answered = 0;
             int unknown = 0;
-            for (SimOperation operation : clients.operations) {
+            for (SimOperation operation : operations) {
                 answered += operation.acknowledged() || operation.isSuccessfulRead() ? 1 : 0;
                 unknown += operation.outcome instanceof Outcome.Unknown ? 1 : 0;
             }
@@ -52,7 +56,7 @@ final class Simulation {
                     moves,
                     cluster.violation(),
                     EnumSet.copyOf(cluster.marks.isEmpty() ? EnumSet.noneOf(Mark.class) : cluster.marks),
-                    clients.operations.size(),
+                    operations.size(),
                     answered,
                     unknown,
                     cluster.world.nanos() / 1_000_000,
@@ -85,9 +89,11 @@ final class Simulation {
         }
 
         String describe() {
-            String summary = plan.policy() == Policy.RECOVERY
-                    ? RecoveryPlan.of(plan.seed()).summary()
-                    : plan.summary();
+            String summary = replay.equals(LinkSimulation.REPLAY)
+                    ? LinkPlan.of(plan.seed()).summary()
+                    : plan.policy() == Policy.RECOVERY
+                            ? RecoveryPlan.of(plan.seed()).summary()
+                            : plan.summary();
             return "seed " + plan.seed() + " FAILED (" + summary + ")\n  " + violation.orElse("")
                     + "\n  replay: make sim " + replay + " SEED=" + plan.seed();
         }

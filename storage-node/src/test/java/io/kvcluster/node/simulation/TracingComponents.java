@@ -34,7 +34,7 @@ final class TracingComponents implements NodeComponents {
         this.machine = machine;
     }
 
-    private static String text(byte[] encoded) {
+    static String text(byte[] encoded) {
         KeyRecord record = RecordCodec.decode(encoded);
         return record.siblings().stream().map(TracingComponents::text).toList()
                 + switch (record.ownership()) {

@@ -13,6 +13,10 @@ import java.util.Optional;
 final class VersionsCheck implements KeyCheck {
     @Override
     public Optional<String> violation(List<SimOperation> operations) {
+        return ambiguousVersion(operations).or(() -> decreasingVersions(operations));
+    }
+
+    static Optional<String> ambiguousVersion(List<SimOperation> operations) {
         Map<Long, SimOperation> writes = new HashMap<>();
         for (SimOperation write : operations) {
             SimOperation twin = write.acknowledged() ? writes.put(write.version(), write) : null;
@@ -20,7 +24,7 @@ final class VersionsCheck implements KeyCheck {
                 return Optional.of("one version for two writes: " + twin.describe() + " and " + write.describe());
             }
         }
-        return twoValuesForOneVersion(operations, writes).or(() -> decreasingVersions(operations));
+        return twoValuesForOneVersion(operations, writes);
     }
 
     private static Optional<String> twoValuesForOneVersion(

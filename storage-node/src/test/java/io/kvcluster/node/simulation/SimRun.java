@@ -1,0 +1,19 @@
+package io.kvcluster.node.simulation;
+
+import io.kvcluster.node.seams.SimWorld;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** What all clusters of a run share: the virtual time, the trace, the marks and the first violation. */
+final class SimRun {
+    final SimWorld world;
+    final Trace trace;
+    final Set<Mark> marks = EnumSet.noneOf(Mark.class);
+    Optional<String> violation = Optional.empty();
+
+    SimRun(long seed, boolean traced) {
+        this.world = new SimWorld(seed);
+        this.trace = new Trace(traced, world::nanos);
+    }
+}
