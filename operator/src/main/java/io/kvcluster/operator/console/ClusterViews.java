@@ -114,6 +114,7 @@ public final class ClusterViews {
                 members(found).map(NodeViews::all).orElse(List.of()),
                 status.map(KvClusterStatus::backup).orElse(null),
                 status.map(KvClusterStatus::restore).orElse(null),
+                status.map(KvClusterStatus::link).orElse(null),
                 ownBackups.stream()
                         .limit(BACKUPS_SHOWN)
                         .map(ClusterViews::backup)

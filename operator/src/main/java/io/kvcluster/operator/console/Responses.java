@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.kvcluster.crd.BackupStatus;
 import io.kvcluster.crd.Blocker;
 import io.kvcluster.crd.KvBackupStatus;
+import io.kvcluster.crd.LinkState;
 import io.kvcluster.crd.Operation;
 import io.kvcluster.crd.RestoreStatus;
 import java.util.List;
@@ -131,6 +132,7 @@ final class Responses {
      * @param movesInAll total number of moves
      * @param recovery status.backup of the KvCluster
      * @param restore status.restore of the KvCluster
+     * @param link status.link of the KvCluster
      * @param backups the newest KvBackups, at most {@link ClusterViews#BACKUPS_SHOWN}
      */
     @JsonInclude(Include.NON_NULL)
@@ -151,6 +153,7 @@ final class Responses {
             List<Node> nodes,
             @Nullable BackupStatus recovery,
             @Nullable RestoreStatus restore,
+            @Nullable LinkState link,
             List<Backup> backups,
             int backupsInAll) {}
 

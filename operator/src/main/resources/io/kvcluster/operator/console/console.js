@@ -173,6 +173,7 @@ function show(cluster) {
   operation(cluster.operation, now);
   moves(cluster);
   restore(cluster.restore);
+  link(cluster);
   recovery(cluster);
   conditions(cluster.conditions, now);
   draw(cluster, colours);
@@ -297,6 +298,28 @@ function restore(status) {
     status.partitions && (status.loadedPartitions ?? 0) + ' of ' + status.partitions + ' partitions',
     status.completeUntil && 'complete until ' + status.completeUntil,
     status.sourceClusterId && 'source cluster ' + status.sourceClusterId].filter(Boolean).join('; ');
+}
+
+/** The condition exists without status.link while a requested link is pending or refused. */
+function link(cluster) {
+  const box = $('link');
+  const linked = cluster.conditions.find(each => each.type === 'Linked');
+  box.hidden = !linked;
+  if (!linked) return;
+  const state = box.querySelector('b');
+  state.textContent = linked.reason;
+  state.className = { InSync: 'good', Drained: 'good', Disconnected: 'bad', Refused: 'bad' }[linked.reason] || 'warn';
+  box.querySelector('span').textContent = linked.message;
+  box.querySelector('p').textContent = cluster.link ? describeLink(cluster.link) : '';
+}
+
+/** The lag is rounded down, and its first step is 5 seconds. */
+function describeLink(status) {
+  const other = status.remoteCluster ? status.remoteCluster + ' at ' + status.address : status.address;
+  return [status.role + ' of ' + other,
+    status.lagSeconds !== undefined && (status.lagSeconds ? 'lag at least ' + status.lagSeconds + ' s' : 'lag below 5 s'),
+    'replication ' + status.replication,
+    status.id && 'link ' + status.id].filter(Boolean).join('; ');
 }
 
 /** Times stay in RFC 3339 format, so that they can be copied into a restore. */

@@ -125,6 +125,20 @@ class ConsoleCheck {
     }
 
     @Test
+    void showsTheRoleStateAndLagOfALink() {
+        console.publishObservation();
+        publishStatus();
+        visit();
+        assertThat(browser.count("#link[hidden]")).isEqualTo(1);
+
+        console.publishLink();
+        soon().until(() -> browser.count("#link[hidden]") == 0);
+        assertThat(browser.text("#link"))
+                .contains("Lagging", "Secondary of east at east.example:50051", "lag at least 30 s");
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    @Test
     void updatesWithoutAReload() {
         console.publishObservation();
         publishStatus();

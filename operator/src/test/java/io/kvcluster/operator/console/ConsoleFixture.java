@@ -2,12 +2,15 @@ package io.kvcluster.operator.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.kvcluster.crd.BackupState;
 import io.kvcluster.crd.BackupStatus;
 import io.kvcluster.crd.KvBackup;
 import io.kvcluster.crd.KvBackupStatus;
 import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.crd.Link;
+import io.kvcluster.crd.LinkState;
 import io.kvcluster.crd.RestoreStatus;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.observation.FakeKubernetes;
@@ -123,6 +126,30 @@ final class ConsoleFixture implements AutoCloseable {
                         "nightly",
                         new KvBackupStatus(
                                 BackupState.COMPLETED, "verified", time, "1.5Mi", 3L << 19, 70L, 100, "id", time)));
+        return this;
+    }
+
+    /** Adds the link of a lagging secondary to the published status. */
+    ConsoleFixture publishLink() {
+        ClusterKey key = new ClusterKey("ns", "demo");
+        KvClusterStatus before = reconciliations.latest().get(key).status().orElseThrow();
+        LinkState link = new LinkState(
+                "00000000000000a1",
+                Link.Role.SECONDARY,
+                "east.example:50051",
+                List.of("carts/"),
+                Link.Replication.ASYNC,
+                "east",
+                "east-id",
+                30L,
+                64,
+                64);
+        Condition linked =
+                new Condition(now.toString(), "the link is behind", 1L, LinkState.LAGGING, "True", LinkState.CONDITION);
+        ObjectNode status = JSON.valueToTree(before);
+        status.set("link", JSON.valueToTree(link));
+        status.withArray("conditions").add(JSON.<JsonNode>valueToTree(linked));
+        reconciliations.reported(key, JSON.convertValue(status, KvClusterStatus.class), now);
         return this;
     }
 

@@ -50,6 +50,17 @@ class ConsoleTest {
         assertThat(cluster.get("backupsInAll").intValue()).isEqualTo(80);
     }
 
+    @Test
+    void showsTheRoleStateAndLagOfALink() {
+        console.publishObservation().publishOtherCluster("ns", "demo");
+        assertThat(console.json(CLUSTER_PATH).has("link")).isFalse();
+
+        JsonNode cluster = console.publishLink().json(CLUSTER_PATH);
+        assertThat(cluster.at("/link/role").textValue()).isEqualTo("Secondary");
+        assertThat(cluster.at("/link/lagSeconds").intValue()).isEqualTo(30);
+        assertThat(cluster.get("conditions").findValuesAsText("reason")).contains("Lagging");
+    }
+
     @AfterEach
     void stop() {
         console.close();

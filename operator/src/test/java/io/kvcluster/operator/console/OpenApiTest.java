@@ -82,7 +82,7 @@ class OpenApiTest {
         console.publishObservation();
         paths().forEach(path -> assertDocumented(path, requestPath(path)));
         populateOptionalFields();
-        console.publishBackups();
+        console.publishBackups().publishLink();
         paths().forEach(path -> assertDocumented(path, requestPath(path)));
         assertDocumented("/mapping", "/mapping?key=a2V5&keyEncoding=base64url");
         console.role = new OperatorRole.Standby(Optional.of("kv-operator-7"));
