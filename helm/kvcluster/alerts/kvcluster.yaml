@@ -227,8 +227,33 @@ groups:
           summary: "A completed backup of cluster {{ $labels.namespace }}/{{ $labels.cluster }} can no longer be restored"
           description: "An object in the archive is missing or has changed. The backup's message names it: kubectl get kvb -n {{ $labels.namespace }} -o wide."
           runbook_url: "docs/guides/troubleshooting.md#kvbackupdamaged"
+      - alert: KvLinkDown
+        expr: min by (namespace, cluster) (kvstore_link_up) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The link of cluster {{ $labels.namespace }}/{{ $labels.cluster }} is down"
+          description: "For 5 minutes, at least one node has had no connection to the other cluster, or the link has been paused or refused. The Linked condition gives the cause: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}."
+          runbook_url: "docs/guides/troubleshooting.md#kvlinkdown"
+      - alert: KvLinkLagging
+        # Needs only the nodes' metrics. The operator's metrics, if present, exclude the initial copy.
+        expr: max by (namespace, cluster) (kvstore_link_lag_seconds) > 60 unless on (namespace, cluster) kvcluster_operator_link_copying > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The link of cluster {{ $labels.namespace }}/{{ $labels.cluster }} lags by more than 1 minute"
+          description: "A failover would lose the asynchronous writes within the lag. Check the members of both clusters, spec.link.bytesPerSecond and the network."
+          runbook_url: "docs/guides/troubleshooting.md#kvlinklagging"
+      - alert: KvLinkDelaysCollection
+        expr: max by (namespace, cluster) (kvstore_link_collection_delay_seconds) > 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The link of cluster {{ $labels.namespace }}/{{ $labels.cluster }} delays tombstone collection by more than a day"
+          description: "Deleted and expired values keep using disk space. Restore the link, or remove it if the other cluster is lost or was promoted."
+          runbook_url: "docs/guides/troubleshooting.md#kvlinkdelayscollection"
       - alert: KvClusterUnavailable
-        expr: kvcluster_operator_available == 0 unless kvcluster_operator_stopped > 0
+        expr: kvcluster_operator_available == 0 unless kvcluster_operator_stopped > 0 unless kvcluster_operator_awaiting_copy > 0
         for: 1m
         labels: {severity: critical}
         annotations:

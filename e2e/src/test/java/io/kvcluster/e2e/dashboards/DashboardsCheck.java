@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.Spec;
+import io.kvcluster.e2e.link.Regions;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.e2e.traffic.Traffic;
@@ -40,8 +41,9 @@ final class DashboardsCheck {
     void everyQueryReturnsData(@TempDir Path folder) throws IOException {
         Cluster cluster = Cluster.shared(target);
         try (BackedUpCluster backedUp = new BackedUpCluster(target);
-                Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("watched"));
-                Prometheus prometheus = Prometheus.start(folder, scraped(cluster))) {
+                Regions regions = Regions.direct(target);
+                Prometheus prometheus = Prometheus.start(folder, scrapedWithLink(cluster, regions));
+                Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("watched"))) {
             backedUp.awaitBackup();
             List<Observability.Query> empty = new ArrayList<>(Observability.panels());
             await("every query has data")
@@ -210,6 +212,15 @@ final class DashboardsCheck {
         List<Prometheus.ScrapeTarget> all = nodesOf(cluster);
         target.operatorConsole()
                 .ifPresent(console -> all.add(new Prometheus.ScrapeTarget(console.getAuthority(), "{}")));
+        return all;
+    }
+
+    /** Creates two linked clusters and adds the primary's node, because nodes without a link export no link metrics. */
+    private List<Prometheus.ScrapeTarget> scrapedWithLink(Cluster cluster, Regions regions) {
+        regions.create(
+                Spec.single(target).with("partitions", 8), Spec.single(target).with("partitions", 8), List.of());
+        List<Prometheus.ScrapeTarget> all = scraped(cluster);
+        all.addAll(nodesOf(regions.east()));
         return all;
     }
 

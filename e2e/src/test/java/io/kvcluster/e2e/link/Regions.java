@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 /** The clusters {@code east} and {@code west}, which need not exist yet, and the network between them. Closing it deletes them. */
-final class Regions implements AutoCloseable {
+public final class Regions implements AutoCloseable {
     static final String MULTI_WRITER_PREFIX = "carts/";
 
     private final Cluster east;
@@ -42,7 +42,7 @@ final class Regions implements AutoCloseable {
     }
 
     /** The clusters reach each other through their Services. Local mode has no DNS, so proxies replace them. */
-    static Regions direct(Target target) {
+    public static Regions direct(Target target) {
         return new Regions(target, Optional.empty());
     }
 
@@ -51,11 +51,11 @@ final class Regions implements AutoCloseable {
         return new Regions(target, Optional.of(roundTrip));
     }
 
-    Cluster east() {
+    public Cluster east() {
         return east;
     }
 
-    Cluster west() {
+    public Cluster west() {
         return west;
     }
 
@@ -92,7 +92,7 @@ final class Regions implements AutoCloseable {
     }
 
     /** Creates east as the primary and west as its secondary, and waits for the initial copy. */
-    void create(Spec primary, Spec secondary, List<String> multiWriterPrefixes) {
+    public void create(Spec primary, Spec secondary, List<String> multiWriterPrefixes) {
         east.apply(primary.with("link", link("Primary", west, multiWriterPrefixes)));
         west.apply(secondary.with("link", link("Secondary", east, multiWriterPrefixes)));
         awaitInSync();

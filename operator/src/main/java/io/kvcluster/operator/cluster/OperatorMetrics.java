@@ -1,6 +1,7 @@
 package io.kvcluster.operator.cluster;
 
 import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.crd.LinkState;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.status.StatusCalculator;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -20,6 +21,8 @@ public final class OperatorMetrics {
     private final Gauge underReplicated;
     private final Gauge stopped;
     private final Gauge available;
+    private final Gauge awaitingCopy;
+    private final Gauge linkCopying;
 
     public OperatorMetrics(PrometheusRegistry registry) {
         reconciliation = Histogram.builder()
@@ -63,6 +66,17 @@ public final class OperatorMetrics {
                 .help("1 if the Available condition is True, otherwise 0.")
                 .labelNames("namespace", "cluster")
                 .register(registry);
+        awaitingCopy = Gauge.builder()
+                .name("kvcluster_operator_awaiting_copy")
+                .help(
+                        "1 if the cluster is a secondary that is unavailable only because of its initial copy, otherwise 0.")
+                .labelNames("namespace", "cluster")
+                .register(registry);
+        linkCopying = Gauge.builder()
+                .name("kvcluster_operator_link_copying")
+                .help("1 if the Linked condition has the reason InitialCopy, otherwise 0.")
+                .labelNames("namespace", "cluster")
+                .register(registry);
     }
 
     void reconciled(String outcome, Duration duration) {
@@ -87,10 +101,18 @@ public final class OperatorMetrics {
                 .set(status.ring() == null ? 0 : status.ring().underReplicatedPartitions());
         stopped.labelValues(namespace, name).set(isStopped ? 1 : 0);
         available.labelValues(namespace, name).set(StatusCalculator.isAvailable(status) ? 1 : 0);
+        awaitingCopy.labelValues(namespace, name).set(isInitialCopy(status, "Available") ? 1 : 0);
+        linkCopying.labelValues(namespace, name).set(isInitialCopy(status, LinkState.CONDITION) ? 1 : 0);
+    }
+
+    private static boolean isInitialCopy(KvClusterStatus status, String type) {
+        return status.conditions().stream()
+                .anyMatch(condition ->
+                        type.equals(condition.getType()) && LinkState.INITIAL_COPY.equals(condition.getReason()));
     }
 
     void forget(ClusterKey cluster) {
-        List.of(members, membersLive, underReplicated, stopped, available)
+        List.of(members, membersLive, underReplicated, stopped, available, awaitingCopy, linkCopying)
                 .forEach(gauge -> gauge.remove(cluster.namespace(), cluster.name()));
     }
 }

@@ -62,6 +62,25 @@ class OperatorMetricsTest {
         assertThat(gauges()).containsEntry("kvcluster_operator_available", 0.0);
     }
 
+    @Test
+    void theInitialCopyIsExportedAndHidesNoOutage() {
+        ClusterSimulator secondary =
+                ClusterSimulator.justApplied(LinkFixture.secondary("", "")).run();
+        assertCopyGauges(secondary, 1, 1);
+
+        secondary.makeUnreachable("demo-1").makeUnreachable("demo-2").run();
+        assertCopyGauges(secondary, 0, 1);
+
+        assertCopyGauges(LinkFixture.linkedSecondary("", ""), 0, 0);
+    }
+
+    private void assertCopyGauges(ClusterSimulator cluster, double awaitingCopy, double linkCopying) {
+        metrics.cluster(ClusterKey.of(world.cluster()), cluster.status(), false);
+        assertThat(gauges())
+                .containsEntry("kvcluster_operator_awaiting_copy", awaitingCopy)
+                .containsEntry("kvcluster_operator_link_copying", linkCopying);
+    }
+
     private Map<String, Double> gauges() {
         Map<String, Double> values = new TreeMap<>();
         for (MetricSnapshot snapshot : registry.scrape()) {
