@@ -53,9 +53,10 @@ class ReferencePagesTest {
 
     @Test
     void undocumentedCrdFieldIsRejected() throws IOException {
-        String crd = Files.readString(CRD).replace("description: Number of partitions.", "title: None");
+        String crd = Files.readString(CRD)
+                .replace("description: Name of the cluster that last responded at the address.", "title: None");
         assertThatThrownBy(() -> CrdReference.generate(crd, ""))
-                .hasMessageContaining("status.ring.partitions has no description");
+                .hasMessageContaining("status.link.remoteCluster has no description");
     }
 
     private static void assertCurrent(String name, String generated) throws IOException {
