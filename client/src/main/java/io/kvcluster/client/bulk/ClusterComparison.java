@@ -3,12 +3,12 @@ package io.kvcluster.client.bulk;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.GetOutcome;
+import io.kvcluster.client.KeyValue;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.PrefixReadException;
 import io.kvcluster.client.Reading;
 import io.kvcluster.client.RequestOptions;
-import io.kvcluster.client.KeyValue;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -103,7 +103,11 @@ public final class ClusterComparison {
             }
         }
         boolean complete = next.isEmpty() && differences.size() <= MAX_DIFFERENCES;
-        return new Result(compared.get(), changing, differences.stream().limit(MAX_DIFFERENCES).toList(), complete);
+        return new Result(
+                compared.get(),
+                changing,
+                differences.stream().limit(MAX_DIFFERENCES).toList(),
+                complete);
     }
 
     private static Optional<ByteString> nextKey(Listing left, Listing right) throws IOException {
@@ -131,7 +135,8 @@ public final class ClusterComparison {
                 }
                 continue;
             }
-            List<CompletableFuture<Suspect>> reads = batch.stream().map(this::readAgain).toList();
+            List<CompletableFuture<Suspect>> reads =
+                    batch.stream().map(this::readAgain).toList();
             for (CompletableFuture<Suspect> read : reads) {
                 Suspect suspect = read.join();
                 if (!suspect.latest().failure().isEmpty()) {
@@ -152,7 +157,8 @@ public final class ClusterComparison {
         if (now.first().equals(now.second())) {
             return false;
         }
-        boolean bothChanged = !now.first().equals(before.first()) && !now.second().equals(before.second());
+        boolean bothChanged =
+                !now.first().equals(before.first()) && !now.second().equals(before.second());
         changing += bothChanged ? 1 : 0;
         return !bothChanged;
     }
@@ -173,9 +179,13 @@ public final class ClusterComparison {
     }
 
     private CompletableFuture<Read> read(Side side, ByteString key) {
-        return side.client().readAsync(key, quorum).thenApply(reading -> new Read(
-                values(reading),
-                reading.outcome() instanceof GetOutcome.Failed failed ? side.name() + ": " + failed.message() + " [" + failed.reason() + "]" : ""));
+        return side.client()
+                .readAsync(key, quorum)
+                .thenApply(reading -> new Read(
+                        values(reading),
+                        reading.outcome() instanceof GetOutcome.Failed failed
+                                ? side.name() + ": " + failed.message() + " [" + failed.reason() + "]"
+                                : ""));
     }
 
     /** Omits deleted siblings, which the clusters collect at different times. */
@@ -189,7 +199,10 @@ public final class ClusterComparison {
         }
         return IntStream.range(0, siblings.size())
                 .filter(i -> !siblings.get(i).deleted())
-                .mapToObj(i -> new Value(siblings.get(i).version(), checksum(siblings.get(i).value()), reading.siblingsExpireAt().get(i)))
+                .mapToObj(i -> new Value(
+                        siblings.get(i).version(),
+                        checksum(siblings.get(i).value()),
+                        reading.siblingsExpireAt().get(i)))
                 .toList();
     }
 
@@ -207,7 +220,8 @@ public final class ClusterComparison {
 
         Listing(Side side) {
             this.name = side.name();
-            this.items = side.client().values(ByteString.EMPTY, quorum.timeout()).iterator();
+            this.items =
+                    side.client().values(ByteString.EMPTY, quorum.timeout()).iterator();
         }
 
         Optional<ByteString> peek() throws IOException {

@@ -52,18 +52,23 @@ final class EqualClusters {
             otherRing = servingRing(probe, "--against " + address);
         }
         if (ring.clusterId().equals(otherRing.clusterId())) {
-            throw new IllegalArgumentException("--server " + connection.serversText() + " and --against " + address
-                    + " lead to the same cluster, " + ring.cluster() + " (ID " + ring.clusterId() + "). To compare its replicas, use --equal");
+            throw new IllegalArgumentException(
+                    "--server " + connection.serversText() + " and --against " + address + " lead to the same cluster, "
+                            + ring.cluster() + " (ID " + ring.clusterId() + "). To compare its replicas, use --equal");
         }
         boolean sameName = ring.cluster().equals(otherRing.cluster());
         String name = sameName ? connection.serversText() : ring.cluster();
         String otherName = sameName ? address : otherRing.cluster();
         try (KvClient other = KvClient.connect(throughSeeds(config, otherRing))) {
             ClusterComparison comparison = new ClusterComparison(
-                    new ClusterComparison.Side(name, client), new ClusterComparison.Side(otherName, other), connection.timeout(), limit);
+                    new ClusterComparison.Side(name, client),
+                    new ClusterComparison.Side(otherName, other),
+                    connection.timeout(),
+                    limit);
             long begin = System.nanoTime();
             ClusterComparison.Result result;
-            try (ProgressLine _ = ProgressLine.start(output.err(), () -> Units.count(comparison.compared(), "key") + " compared")) {
+            try (ProgressLine _ =
+                    ProgressLine.start(output.err(), () -> Units.count(comparison.compared(), "key") + " compared")) {
                 result = comparison.run();
             }
             report(result, name, otherName, Duration.ofNanos(System.nanoTime() - begin));
@@ -73,7 +78,8 @@ final class EqualClusters {
 
     private Ring servingRing(KvClient of, String option) throws IOException {
         Ring ring = of.awaitRing(connection.timeout())
-                .orElseThrow(() -> new IOException("no ring received from " + option + ": check that the cluster is running and has a ring"));
+                .orElseThrow(() -> new IOException(
+                        "no ring received from " + option + ": check that the cluster is running and has a ring"));
         if (ring.isLoading()) {
             throw new IOException(ring.cluster() + " (" + option + ") is still loading its "
                     + (ring.link().isSecondary() ? "initial copy" : "restore") + " and serves no reads yet");
@@ -85,17 +91,26 @@ final class EqualClusters {
     private static KvClientConfig throughSeeds(KvClientConfig config, Ring ring) {
         Map<String, Address> forwards = new HashMap<>();
         for (Member member : ring.members()) {
-            forwards.put(member.getName(), config.seeds().get(member.getIndex() % config.seeds().size()));
+            forwards.put(
+                    member.getName(),
+                    config.seeds().get(member.getIndex() % config.seeds().size()));
         }
         return config.withForwards(forwards);
     }
 
     private void report(ClusterComparison.Result result, String name, String otherName, Duration elapsed) {
         List<Difference> differences = result.differences();
-        long unreadable = differences.stream().filter(each -> !each.failure().isEmpty()).count();
+        long unreadable =
+                differences.stream().filter(each -> !each.failure().isEmpty()).count();
         long different = differences.size() - unreadable;
-        ObjectNode json = Output.object().put("equal", differences.isEmpty()).put("cluster", name).put("against", otherName);
-        json.put("keys", result.compared()).put("different", different).put("unreadable", unreadable).put("changing", result.changing());
+        ObjectNode json = Output.object()
+                .put("equal", differences.isEmpty())
+                .put("cluster", name)
+                .put("against", otherName);
+        json.put("keys", result.compared())
+                .put("different", different)
+                .put("unreadable", unreadable)
+                .put("changing", result.changing());
         json.put("complete", result.complete()).put("seconds", elapsed.toMillis() / 1e3);
         ArrayNode findings = json.putArray("findings");
         differences.forEach(difference -> write(difference, findings.addObject()));
@@ -103,16 +118,26 @@ final class EqualClusters {
             print(differences, name, otherName, out);
             out.printf(
                     "%s in %s and %s, compared in %s: %s%s%s%s%n",
-                    Units.count(result.compared(), "key"), name, otherName, Units.duration(elapsed),
+                    Units.count(result.compared(), "key"),
+                    name,
+                    otherName,
+                    Units.duration(elapsed),
                     differences.isEmpty() ? "no differences" : Units.count(different) + " DIFFERENT",
                     unreadable > 0 ? ", " + Units.count(unreadable) + " unreadable" : "",
-                    result.changing() > 0 ? "; " + Units.count(result.changing()) + " kept changing in both clusters" : "",
+                    result.changing() > 0
+                            ? "; " + Units.count(result.changing()) + " kept changing in both clusters"
+                            : "",
                     result.complete() ? "" : "; stopped early");
         });
-        differences.stream().map(Difference::failure).filter(failure -> !failure.isEmpty()).findFirst()
-                .ifPresent(failure -> output.hint("A read failed in " + failure + ". Check kv status, then verify again."));
+        differences.stream()
+                .map(Difference::failure)
+                .filter(failure -> !failure.isEmpty())
+                .findFirst()
+                .ifPresent(failure ->
+                        output.hint("A read failed in " + failure + ". Check kv status, then verify again."));
         if (different > 0) {
-            output.hint("Linked clusters differ while the link is down or lagging. See the condition Linked: kubectl describe kvclusters");
+            output.hint(
+                    "Linked clusters differ while the link is down or lagging. See the condition Linked: kubectl describe kvclusters");
         }
     }
 
@@ -130,8 +155,13 @@ final class EqualClusters {
             return;
         }
         Table table = new Table("KEY", "FINDING", "VERSION IN " + name, "VERSION IN " + otherName);
-        differences.stream().limit(SHOWN).forEach(difference -> table.row(
-                KeyText.abbreviated(difference.key()), finding(difference), cell(difference.first()), cell(difference.second())));
+        differences.stream()
+                .limit(SHOWN)
+                .forEach(difference -> table.row(
+                        KeyText.abbreviated(difference.key()),
+                        finding(difference),
+                        cell(difference.first()),
+                        cell(difference.second())));
         table.print(out);
         if (differences.size() > SHOWN) {
             out.println("… and " + Units.count(differences.size() - SHOWN) + " more; see -o json");
@@ -154,6 +184,8 @@ final class EqualClusters {
 
     /** Versions exceed 2^53, so JSON has them as strings. */
     private static List<String> versions(List<Value> values) {
-        return values.stream().map(value -> Long.toUnsignedString(value.version())).toList();
+        return values.stream()
+                .map(value -> Long.toUnsignedString(value.version()))
+                .toList();
     }
 }

@@ -109,8 +109,11 @@ final class StatusCommand implements Callable<Integer> {
 
     private String verdict(ClusterView cluster) {
         if (cluster.ring().isLoading()) {
-            String source = cluster.ring().link().isSecondary() ? "the initial copy from the primary is complete" : "the restore has loaded its data";
-            return output.ansi().string("@|yellow,bold none served until " + source + "; see kubectl describe kvclusters|@");
+            String source = cluster.ring().link().isSecondary()
+                    ? "the initial copy from the primary is complete"
+                    : "the restore has loaded its data";
+            return output.ansi()
+                    .string("@|yellow,bold none served until " + source + "; see kubectl describe kvclusters|@");
         }
         if (cluster.withoutMajority() > 0) {
             return output.ansi()

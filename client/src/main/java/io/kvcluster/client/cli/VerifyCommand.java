@@ -61,7 +61,8 @@ final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--acked",
             paramLabel = "FILE",
-            description = "The log written by kv import --acked. One of this option, --equal and --against is required.")
+            description =
+                    "The log written by kv import --acked. One of this option, --equal and --against is required.")
     private @Nullable Path acked;
 
     @Option(names = "--equal", description = "Compare the replicas of all partitions.")
@@ -98,11 +99,15 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Path acknowledged = acked;
-        if (Stream.of(acknowledged != null, equal, !against.isEmpty()).filter(set -> set).count() != 1) {
+        if (Stream.of(acknowledged != null, equal, !against.isEmpty())
+                        .filter(set -> set)
+                        .count()
+                != 1) {
             throw new IllegalArgumentException("specify exactly one of --acked FILE, --equal and --against HOST:PORT");
         }
         if (!against.isEmpty() && (replicas || level != Level.QUORUM)) {
-            throw new IllegalArgumentException("--against reads at quorum and cannot be combined with --replicas or another --consistency");
+            throw new IllegalArgumentException(
+                    "--against reads at quorum and cannot be combined with --replicas or another --consistency");
         }
         try (KvClient client = connection.open()) {
             if (!against.isEmpty()) {

@@ -45,7 +45,8 @@ class EqualReplicasTest {
 
     @Test
     void requiresExactlyOneKindOfCheck() {
-        assertThat(Kv.run("verify", server).err()).contains("specify exactly one of --acked FILE, --equal and --against");
+        assertThat(Kv.run("verify", server).err())
+                .contains("specify exactly one of --acked FILE, --equal and --against");
         assertThat(Kv.run("verify", server, "--equal", "--acked=x").code()).isEqualTo(2);
     }
 }

@@ -166,8 +166,7 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private static String state(JsonNode backup) {
-        return BackupStatus.state(backup) + ": "
-                + backup.at("/status/message").asText("waiting for the operator");
+        return BackupStatus.state(backup) + ": " + backup.at("/status/message").asText("waiting for the operator");
     }
 
     private int report(JsonNode backup) {

@@ -48,18 +48,24 @@ record LinkedCluster(JsonNode object) {
     }
 
     String remote() {
-        return link().path("remoteCluster").asText("the cluster at " + link().path("address").asText());
+        return link().path("remoteCluster")
+                .asText("the cluster at " + link().path("address").asText());
     }
 
     /** Whether a secondary lacks part of its initial copy. */
     boolean isLoading() {
-        return linkId().isEmpty() || Statuses.condition(object, "Available").path("reason").asText().equals("InitialCopy");
+        return linkId().isEmpty()
+                || Statuses.condition(object, "Available")
+                        .path("reason")
+                        .asText()
+                        .equals("InitialCopy");
     }
 
     String copyProgress() {
         return link().path("partitions").asInt() == 0
                 ? "the copy has not started"
-                : link().path("copiedPartitions").asInt() + " of " + link().path("partitions").asInt() + " partitions";
+                : link().path("copiedPartitions").asInt() + " of "
+                        + link().path("partitions").asInt() + " partitions";
     }
 
     /** The reason of the condition {@code Linked}. */
@@ -77,7 +83,9 @@ record LinkedCluster(JsonNode object) {
         if (!seconds.isNumber()) {
             return "unknown";
         }
-        return seconds.asLong() == 0 ? "less than 5s" : "at least " + Units.duration(Duration.ofSeconds(seconds.asLong()));
+        return seconds.asLong() == 0
+                ? "less than 5s"
+                : "at least " + Units.duration(Duration.ofSeconds(seconds.asLong()));
     }
 
     /** One edit, so that an interruption never leaves a removal without its confirmation. */
@@ -85,7 +93,8 @@ record LinkedCluster(JsonNode object) {
         ObjectNode patch = Output.object();
         patch.putObject("spec").putNull("link");
         // The API server refuses the patch if the cluster was recreated since it was read.
-        ObjectNode metadata = patch.putObject("metadata").put("uid", object.at("/metadata/uid").asText());
+        ObjectNode metadata = patch.putObject("metadata")
+                .put("uid", object.at("/metadata/uid").asText());
         if (!linkId().isEmpty()) {
             metadata.putObject("annotations").put(ANNOTATION, linkId());
         }
@@ -97,7 +106,8 @@ record LinkedCluster(JsonNode object) {
         long epoch = object.at("/status/ring/epoch").asLong();
         return !requestsLink()
                 && !hasLink()
-                && object.at("/status/observedGeneration").asLong() >= object.at("/metadata/generation").asLong()
+                && object.at("/status/observedGeneration").asLong()
+                        >= object.at("/metadata/generation").asLong()
                 && object.at("/status/members")
                         .valueStream()
                         .filter(member -> member.path("live").asBoolean())
@@ -114,7 +124,10 @@ record LinkedCluster(JsonNode object) {
         String step = hasLink()
                 ? "waiting for the operator to remove the link"
                 : isUnlinked()
-                        ? "the link is removed, but the cluster is not available: " + Statuses.condition(object, "Available").path("message").asText()
+                        ? "the link is removed, but the cluster is not available: "
+                                + Statuses.condition(object, "Available")
+                                        .path("message")
+                                        .asText()
                         : "waiting for the nodes to adopt the new ring";
         return blockers.isEmpty() ? step : step + "; " + blockers;
     }

@@ -1,9 +1,9 @@
 package io.kvcluster.client.cli.link;
 
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import java.io.IOException;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code kv promote}. */
 @Command(
