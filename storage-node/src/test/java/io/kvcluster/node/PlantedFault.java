@@ -196,6 +196,69 @@ public enum PlantedFault {
     POLL_REPORTS_RELEASE(patch("feed.journal.LoopPoll", "record.ownership() != KeyOwnership.RELEASED", "true")),
     WATERMARK_IGNORES_HOLD(patch("repair.WatermarkProgress", "Math.min(coveredWithAll(), hold)", "coveredWithAll()")),
 
+    // --- linked clusters
+    WATERMARK_IGNORES_SENT_FLOOR(patch("repair.WatermarkProgress", "link.sent(replica.partition())", "Long.MAX_VALUE")),
+    SENT_FLOOR_HOLDS_FOR_A_DAY(
+            patch(
+                    "repair.WatermarkProgress",
+                    "link.sent(replica.partition())",
+                    "Math.max(link.sent(replica.partition()), replica.now() - (86_400_000L << io.kvcluster.node.version.Hlc.COUNTER_BITS))")),
+    SESSION_IGNORES_RECEIVED_FLOOR(
+            patch("repair.WatermarkProgress", "pair.covered, Math.min(upTo, importFloor)", "pair.covered, upTo")),
+    SINGLE_REPLICA_IGNORES_RECEIVED_FLOOR(patch(
+            "repair.WatermarkProgress",
+            "singleReplicaCovered, Math.min(upTo, importFloor)",
+            "singleReplicaCovered, upTo")),
+    INITIATOR_READS_FLOOR_AFTER_SESSION(patch("repair.PartitionRepair", "result.importFloor()", "importFloor()")),
+    RESPONDER_READS_FLOOR_AFTER_SESSION(
+            patch("repair.PartitionRepair", "pair.peerSessionImportFloor)", "importFloor())")),
+    WATCH_IGNORES_RECEIVED_FLOOR(patch("repair.NodeRepair", "local ? progress", "true ? progress")),
+    LINK_FEED_WAITS_FOR_RECEIVED_FLOOR(patch("repair.NodeRepair", "local ? progress", "false ? progress")),
+    CHECKPOINT_BEFORE_DELIVERY(
+            patch("link.SendQueue", "if (batches.isEmpty()) { task.run();", "if (true) { task.run();")),
+    INITIAL_COPY_STARTS_AT_WATERMARK(patch("link.Sender", "remoteLoading ? 0", "false ? 0")),
+    IMPORT_IGNORES_WATERMARK(
+            patch("replica.ImportedRecords", "LateWrites.withoutCovered(incoming, meta, watermark)", "incoming")),
+    SUSPECT_REPLICA_COORDINATES_IMPORT(patch("replica.ImportedRecords", "|| state.suspect()", "")),
+    LINK_IMPORT_IGNORES_CLOCK(
+            patch("link.ImportWrite", "!services.hlc().tryObserve(item.record().greatestHlc())", "false")),
+    REPLICA_IGNORES_LINK_ID(patch("coordinator.PeerRequests", "!hasLink(write.getLinkId())", "false")),
+    ACCEPT_ANY_LINK(ringPatch("RingLink", "isBound() && !table.getPaused() && linkId.equals(id())", "true")
+            .and(patch(
+                    "link.Receiver",
+                    "String refusal(Ring ring, ImportRequest request) {",
+                    "String refusal(Ring ring, ImportRequest request) { if (ring != null) return \"\";"))),
+    EXPORT_OWNERSHIP(patch("link.LinkCalls", "record.withOwnership(KeyOwnership.LEADERLESS)", "record")),
+    FENCE_IMPORTED_KEY(patch("replica.RaftStateMachine", "gate.imports(key)", "false")),
+    OWNERSHIP_CHECK_FINDS_NOTHING(patch("link.OwnershipCheck", "OptionalLong.of(found)", "OptionalLong.of(0)")),
+    BIND_BEFORE_ALL_CHECKS(ringPatch("change.LinkChange", "reported.unchecked().isEmpty() &&", "")),
+    LATER_RING_MAKES_SECONDARY(ringPatch("LinkRules", "after.isSecondary() && !before.isSecondary()", "false")),
+    RING_REBINDS_LINK(ringPatch("LinkRules", "if (before.isBound()", "if (false")),
+    RING_CHANGES_LINKED_SETTINGS(ringPatch("LinkRules", "return sameSettings", "return true")),
+    IMPORTER_MAY_SKIP_FSYNC(ringPatch("LinkRules", "defaults.getDurability().equals(\"Fsync\")", "true")),
+    HANDSHAKE_ACCEPTS_OTHER_CLUSTER(
+            patch("link.HandshakeRules", "link.isBound() && !remote.getClusterId().equals(bound)", "false")),
+    HANDSHAKE_IGNORES_SETTINGS(patch("link.HandshakeRules", "here.equals(there)", "true")),
+    HANDSHAKE_IGNORES_CLOCKS(patch("link.HandshakeRules", "skewMillis <= Limits.MAX_CLOCK_OFFSET_MILLIS", "true")),
+    CLUSTERS_SHARE_SUFFIXES(ringPatch("RingLink", "isSecondary() ? MemberIndexes.LINKED_SUFFIXES : 0", "0")),
+    REPLICATE_BEFORE_LOCAL_SUCCESS(
+            patch(
+                            "coordinator.QuorumWrite",
+                            "versionAssigned(KeyRecord record, byte[] bytes) {",
+                            "versionAssigned(KeyRecord record, byte[] bytes) { execution.onWritten(record);")
+                    .and(
+                            patch(
+                                    "coordinator.Execution",
+                                    "written = record;",
+                                    "coordinator.link.replicate(command.key(), record, lane.loop, deadlineNanos(), java.util.Objects::isNull);"))),
+    SYNCHRONOUS_WRITE_IGNORES_DOWN_LINK(patch("coordinator.Execution", "coordinator.link.refusal(ring)", "null")),
+    SYNCHRONOUS_WRITE_FALLS_BACK(patch("coordinator.Execution", "failure == null ? outcome : failure", "outcome")),
+    DRAIN_WITH_A_QUORUM(patch("link.Sender", "feed.startRound(drainEpoch != 0)", "feed.startRound(false)")),
+    DRAIN_BEFORE_MEMBERS_QUIESCE(patch("link.Sender", "gossip.allQuiesced(ring)", "ring.isReadOnly()")),
+    QUIESCE_WITH_WRITES_IN_FLIGHT(patch("link.Links", "count == 0", "true")),
+    SECONDARY_ACCEPTS_WRITES(patch("coordinator.WriteRestrictions", "!multiWriter && link.isSecondary()", "false")),
+    MULTI_WRITER_KEY_ALLOWS_STRONG(patch("coordinator.WriteRestrictions", "multiWriter && strong", "false")),
+
     // --- reverts of earlier fixes
     MOVE_IGNORES_INCOMPLETE_REPLICA(patch(
             "consensus.RaftReplica",
@@ -208,6 +271,7 @@ public enum PlantedFault {
             "replica.RepairWrites",
             "meta.digest() != digest)",
             "meta.digest() != digest || !OwnershipRules.isLeaderless(meta))")),
+    END_PAUSED_LINK_FEED(patch("feed.LoopFeeds", "&& !feed.isLinkFeed()", "")),
     LEAVE_DORMANT_REPLICAS_ASLEEP(patch("consensus.RaftReplica", "wakeDormantReplicas();", ""));
 
     @SuppressWarnings("ImmutableEnumChecker") // SourcePatch is immutable
@@ -220,6 +284,10 @@ public enum PlantedFault {
     /** Runs the task with the fault planted in every node of this JVM. */
     public <T> T apply(Supplier<T> task) {
         return patch.apply(task);
+    }
+
+    private static SourcePatch ringPatch(String className, String original, String replacement) {
+        return SourcePatch.replacing("io.kvcluster.ring." + className, original, replacement);
     }
 
     private static SourcePatch patch(String className, String original, String replacement) {

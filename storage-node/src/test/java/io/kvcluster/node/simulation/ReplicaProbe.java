@@ -76,6 +76,26 @@ record ReplicaProbe(MoveScript script, SimMachine machine, int partition) {
                 done -> replica().stateMachine().fence(key, script.ring().epoch(), reader(done)));
     }
 
+    /** Like {@link #fence}, but returns whether the replica accepted the fence. */
+    boolean tryFence(Key key) {
+        return call(done -> replica().stateMachine().fence(key, script.ring().epoch(), new ReadListener() {
+            @Override
+            public void onRecord(RecordView held) {
+                done.accept(true);
+            }
+
+            @Override
+            public void refused(Refusal why) {
+                done.accept(false);
+            }
+        }));
+    }
+
+    /** The timestamp up to which the replica claims to hold every write, including imported ones. */
+    long coverage() {
+        return call(done -> done.accept(core().repair().coverage(partition, false)));
+    }
+
     /** Marks the replica as repaired, as anti-entropy repair does. That does not restore its Raft log. */
     void clearSuspicion() {
         this.<Boolean>call(done -> replica().repair().clearSuspicion(() -> done.accept(true)));

@@ -25,7 +25,6 @@ final class SimLinkOperator {
     private final RandomGenerator random;
     private final List<LinkChange.Kind> steps = new ArrayList<>();
     private DesiredLink desired;
-    private boolean suspended;
 
     SimLinkOperator(SimCluster cluster, MovingOperator operator, DesiredLink desired) {
         this.cluster = cluster;
@@ -63,11 +62,6 @@ final class SimLinkOperator {
 
     void setDesired(DesiredLink link) {
         desired = link;
-    }
-
-    /** For scripts: suspends or resumes the steps of {@link LinkChange#advance}. */
-    void suspend(boolean now) {
-        suspended = now;
     }
 
     List<LinkChange.Kind> steps() {
@@ -115,7 +109,7 @@ final class SimLinkOperator {
     private void reconcile() {
         cluster.world.at((60 + random.nextInt(80)) * MILLIS, this::reconcile);
         Ring ring = operator.ring();
-        if (!suspended && ring != null && ring.link().exists()) {
+        if (ring != null && ring.link().exists()) {
             LinkChange.advance(ring, desired, statuses()).ifPresent(step -> {
                 steps.add(step.kind());
                 operator.install("link step " + step.kind(), step.next());

@@ -38,7 +38,7 @@ final class SimWan {
     private int latencyMillis = 5;
     private int faultPercent;
     private long bytesInFlight;
-    private Predicate<SimMachine> receivers = _ -> true;
+
     private Predicate<Import> dropped = _ -> false;
 
     /** An import request that a node has sent, whether or not it arrived. */
@@ -108,11 +108,6 @@ final class SimWan {
         run.trace.log("wan", () -> "heals");
         muted.clear();
         dropped = _ -> false;
-    }
-
-    /** Restricts the machines that receive requests. */
-    void routeTo(Predicate<SimMachine> allowed) {
-        receivers = allowed;
     }
 
     // --- inspection
@@ -243,7 +238,7 @@ final class SimWan {
         List<SimMachine> running = cluster == null
                 ? List.of()
                 : cluster.machines.stream()
-                        .filter(machine -> machine.core() != null && receivers.test(machine))
+                        .filter(machine -> machine.core() != null)
                         .toList();
         if (running.isEmpty()) {
             done.accept(new Reply.Failed<>("connection refused"));
