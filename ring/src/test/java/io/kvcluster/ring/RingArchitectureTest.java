@@ -7,6 +7,8 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.kvcluster.ring.change.LinkChange;
+import io.kvcluster.ring.change.LinkReports;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Random;
@@ -29,10 +31,23 @@ class RingArchitectureTest {
                 .resideInAnyPackage(
                         "io.kvcluster.ring..",
                         "io.kvcluster.proto.ring",
+                        "io.kvcluster.proto.link",
                         "com.google.protobuf..",
                         "com.google.common..",
                         "org.jspecify..",
                         "java..")
+                .check(ring);
+    }
+
+    /** The operator and the node's simulation share these two classes, and both have the reports in that form. */
+    @Test
+    void onlyTheLinksChangeRulesReadNodeReports() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(LinkChange.class, LinkReports.class)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.kvcluster.proto.link")
                 .check(ring);
     }
 

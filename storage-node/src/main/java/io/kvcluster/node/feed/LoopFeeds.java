@@ -89,11 +89,12 @@ final class LoopFeeds {
         return services.memory().reports().hasRoom();
     }
 
-    /** Ends the feeds whose consumers are not ready, to free the memory of their reported keys. A link pauses its feed
-     * routinely and is exempt: its next feed would repeat the same scan, and never finish it. */
+    /**
+     * Ends the feeds whose consumers are not ready, to free the memory of their reported keys. A link pauses its feed
+     * routinely and is exempt: its next feed would repeat the same scan, and never finish it.
+     */
     private void failPausedFeeds() {
         for (Feed feed : List.copyOf(feeds)) {
-
             if (feed.reads().isPaused() && !feed.isLinkFeed()) {
                 feed.fail(FeedConsumer.Failure.OUT_OF_MEMORY);
             }

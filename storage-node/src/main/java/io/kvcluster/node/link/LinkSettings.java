@@ -11,7 +11,8 @@ import java.time.Duration;
  * @param handshakeInterval from the end of one handshake to the next
  * @param requestTimeout of a handshake, and of a request to another member
  * @param importTimeout of a batch of records
- * @param memoryBytes for each of: unacknowledged records, waiting synchronous writes, and running imports
+ * @param memoryBytes for each of: unacknowledged records, waiting synchronous writes, and running imports. Work that
+ *     is already admitted may exceed it, such as the feed's reads in flight (1 MiB).
  */
 public record LinkSettings(
         Duration roundInterval,

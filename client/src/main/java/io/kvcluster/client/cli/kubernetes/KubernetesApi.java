@@ -30,8 +30,8 @@ public interface KubernetesApi {
     default JsonNode cluster(@Nullable String name) throws IOException, InterruptedException {
         String selected = name != null ? name : onlyCluster();
         return get(ObjectKind.CLUSTER, selected)
-                .orElseThrow(() ->
-                        new IOException("KvCluster " + selected + " was not found; select another namespace with -n"));
+                .orElseThrow(() -> new IOException("KvCluster " + selected
+                        + " was not found; check the name, or select another namespace with -n"));
     }
 
     /**
