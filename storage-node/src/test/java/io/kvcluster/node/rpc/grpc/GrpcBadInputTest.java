@@ -410,7 +410,7 @@ class GrpcBadInputTest {
         StatusRuntimeException error = catchThrowableOfType(
                 StatusRuntimeException.class, () -> raw(huge, null).accept(channel));
         assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-        assertThat(error.getStatus().getDescription()).contains("16777216");
+        assertThat(error.getStatus().getDescription()).contains("33619968");
     }
 
     @Test
