@@ -1,6 +1,7 @@
 package io.kvcluster.e2e.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Lists;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -136,18 +138,32 @@ record Restore(Cluster cluster, List<Write> history) {
 
     /** Covers keys that Raft owned in the source, and keys that it did not. */
     private void assertSourceVersionsMatch(Contents contents) {
-        NodeClient node = cluster.nodes().getFirst();
         IntStream.range(0, 20).mapToObj(Workload::key).forEach(key -> {
             Contents.Value value = contents.values().get(key);
             if (value != null && value.expiryMillis() == 0) {
-                assertThat(node.putIfMatch(key, "first", value.version()))
+                assertThat(putOnLeader(key, "first", value.version()))
                         .as("If-Match on %s", key)
                         .returns(200, NodeClient.Response::status);
-                assertThat(node.putIfMatch(key, "second", value.version()))
+                assertThat(putOnLeader(key, "second", value.version()))
                         .as("outdated If-Match on %s", key)
                         .returns(412, NodeClient.Response::status);
             }
         });
+    }
+
+    /** A restored cluster enters single-leader mode in the background. Its followers then refuse writes, unapplied. */
+    private NodeClient.Response putOnLeader(String key, String value, long version) {
+        return await("a node accepts writes of " + key)
+                .atMost(cluster.target().patience())
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> cluster.nodes().stream()
+                                .map(node -> node.putIfMatch(key, value, version))
+                                .filter(response -> response.status() != 403
+                                        || !response.reason().equals("NOT_LEADER"))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     /** Uses level eventual, which does not query the stored version first. The write wins only if the restore advanced the clocks. */
