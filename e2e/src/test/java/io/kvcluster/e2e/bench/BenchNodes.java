@@ -56,6 +56,21 @@ public final class BenchNodes {
         }
     }
 
+    /** Restricts the cluster's nodes to a range of cores, such as {@code 0-3}. */
+    public static void pin(Cluster cluster, String cores) {
+        processes(cluster).forEach(process -> pin(process, cores));
+    }
+
+    /** {@code taskset} fails if one of the process's threads exits meanwhile, so it is repeated. */
+    public static void pin(ProcessHandle process, String cores) {
+        ProcessBuilder taskset = new ProcessBuilder(
+                        "taskset", "--all-tasks", "--cpu-list", "--pid", cores, Long.toString(process.pid()))
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+        await("process " + process.pid() + " is restricted to cores " + cores)
+                .until(() -> taskset.start().waitFor() == 0);
+    }
+
     public static Duration cpuTime(Cluster cluster) {
         return processes(cluster).stream()
                 .map(process -> process.info().totalCpuDuration().orElseThrow())

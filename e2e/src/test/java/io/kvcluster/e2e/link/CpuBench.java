@@ -1,5 +1,7 @@
 package io.kvcluster.e2e.link;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvcluster.e2e.bench.BenchNodes;
 import io.kvcluster.e2e.bench.BenchReport;
 import io.kvcluster.e2e.cluster.Cluster;
@@ -16,30 +18,45 @@ final class CpuBench {
 
     private CpuBench() {}
 
-    static void run(Regions regions, FixedLoad linkedLoad, int rate, Duration warmUp, Duration round)
-            throws IOException {
+    static void run(Regions regions, int rate, Duration warmUp, Duration round) throws IOException {
         Cluster unlinked = new Cluster(regions.east().target(), "unlinked");
         unlinked.apply(BenchNodes.spec(unlinked.name()));
         unlinked.awaitSettled();
-        try (FixedLoad unlinkedLoad = new FixedLoad(unlinked, rate)) {
+        int cores = Runtime.getRuntime().availableProcessors();
+        assertThat(cores).as("cores for the part cpu").isGreaterThan(1);
+        String all = "0-" + (cores - 1);
+        BenchReport report = new BenchReport("regions-cpu");
+        try (FixedLoad unlinkedLoad = new FixedLoad(unlinked, rate);
+                FixedLoad linkedLoad = new FixedLoad(regions.east(), rate / 2);
+                FixedLoad measuredLoad = new FixedLoad(unlinked, rate / 2)) {
             RegionsBench.warmUp(unlinkedLoad, warmUp);
             BenchNodes.awaitIdle(unlinked);
-            BenchReport report = new BenchReport("regions-cpu");
+            // Sharing cores with the secondary lowers the measured CPU time, which would hide the cost of the link.
+            pin(regions, unlinked, "0-" + (cores / 2 - 1), cores / 2 + "-" + (cores - 1));
+
             report.line(
                     "| reads | lowest op/s | without a link, µs per operation (rounds) | primary, µs per operation (rounds) | increase | target |%n|---|---|---|---|---|---|");
             for (int readPercent : List.of(0, 50)) {
                 List<Round> without = new ArrayList<>();
                 List<Round> with = new ArrayList<>();
                 for (int i = 0; i < ROUNDS; i++) {
-                    without.add(measure(unlinked, unlinkedLoad, round, readPercent));
+                    without.add(measure(unlinked, measuredLoad, round, readPercent));
                     with.add(measure(regions.east(), linkedLoad, round, readPercent));
                     BenchNodes.awaitIdle(regions.west());
                 }
                 addRow(report, readPercent, without, with);
             }
         } finally {
+            pin(regions, unlinked, all, all);
             Regions.delete(unlinked);
         }
+    }
+
+    private static void pin(Regions regions, Cluster unlinked, String measuredCores, String otherCores) {
+        BenchNodes.pin(regions.east(), measuredCores);
+        BenchNodes.pin(unlinked, measuredCores);
+        BenchNodes.pin(regions.west(), otherCores);
+        BenchNodes.pin(ProcessHandle.current(), otherCores);
     }
 
     private record Round(long microsPerOperation, double perSecond) {}

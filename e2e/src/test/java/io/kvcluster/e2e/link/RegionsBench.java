@@ -55,7 +55,7 @@ final class RegionsBench {
                 warmUp(load, warmUp);
                 regions.awaitInSync();
                 if (parts.contains("cpu")) {
-                    CpuBench.run(regions, load, rate, warmUp, round);
+                    CpuBench.run(regions, rate, warmUp, round);
                 }
                 if (parts.contains("lag")) {
                     LagBench.run(regions, load, rate, round.multipliedBy(5));
