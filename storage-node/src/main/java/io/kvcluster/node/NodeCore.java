@@ -101,28 +101,10 @@ public final class NodeCore {
             Optional<Archiver.Target> backup,
             Optional<Archive> restore,
             RemoteCluster remote) {
-        /** Without access to other clusters. */
-        public Dependencies(
-                Environment environment,
-                IndexFactory indexes,
-                Transport<PeerFrame> peers,
-                Map<String, ConflictResolver> resolvers,
-                Optional<Archiver.Target> backup,
-                Optional<Archive> restore) {
-            this(environment, indexes, peers, resolvers, backup, restore, RemoteCluster.NONE);
-        }
-        /** Without archives. */
-        public Dependencies(
-                Environment environment,
-                IndexFactory indexes,
-                Transport<PeerFrame> peers,
-                Map<String, ConflictResolver> resolvers) {
-            this(environment, indexes, peers, resolvers, Optional.empty(), Optional.empty());
-        }
 
-        /** Without custom resolvers and archives. */
+        /** Without custom resolvers, archives and access to other clusters. */
         public Dependencies(Environment environment, IndexFactory indexes, Transport<PeerFrame> peers) {
-            this(environment, indexes, peers, Map.of());
+            this(environment, indexes, peers, Map.of(), Optional.empty(), Optional.empty(), RemoteCluster.NONE);
         }
     }
 
@@ -142,40 +124,7 @@ public final class NodeCore {
             RepairConfig repair,
             GroupSettings groups,
             FeedSettings feed,
-            LinkSettings link) {
-        /** Uses the default settings for a link. */
-        public Settings(
-                String name,
-                String address,
-                int loops,
-                StoreConfig store,
-                PeerConfig peers,
-                OperationSettings operations,
-                RepairConfig repair,
-                GroupSettings groups,
-                FeedSettings feed) {
-            this(name, address, loops, store, peers, operations, repair, groups, feed, LinkSettings.DEFAULT);
-        }
-        /** Uses the default settings for repair, Raft and the change feed. */
-        public Settings(
-                String name,
-                String address,
-                int loops,
-                StoreConfig store,
-                PeerConfig peers,
-                OperationSettings operations) {
-            this(
-                    name,
-                    address,
-                    loops,
-                    store,
-                    peers,
-                    operations,
-                    RepairConfig.defaults(),
-                    GroupSettings.DEFAULT,
-                    FeedSettings.DEFAULT);
-        }
-    }
+            LinkSettings link) {}
 
     /**
      * Event listeners. They run on the node's loops and must be fast.

@@ -12,6 +12,7 @@ import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.coordinator.OperationEvents;
 import io.kvcluster.node.coordinator.OperationSettings;
 import io.kvcluster.node.feed.FeedSettings;
+import io.kvcluster.node.link.LinkSettings;
 import io.kvcluster.node.peer.PeerConfig;
 import io.kvcluster.node.replica.ReplicaEvents;
 import io.kvcluster.node.seams.Clock;
@@ -148,7 +149,8 @@ final class RepairCluster {
                                 OperationSettings.DEFAULT,
                                 config,
                                 GroupSettings.DEFAULT,
-                                FeedSettings.DEFAULT),
+                                FeedSettings.DEFAULT,
+                                LinkSettings.DEFAULT),
                         components,
                         new NodeCore.Listeners(
                                 StoreListener.NONE,
