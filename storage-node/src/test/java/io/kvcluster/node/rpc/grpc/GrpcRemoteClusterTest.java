@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -23,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -240,7 +242,7 @@ class GrpcRemoteClusterTest {
     @Test
     void anUnknownHostIsNamed() {
         Status status = Status.UNAVAILABLE.withCause(new RuntimeException(new UnknownHostException("west")));
-        assertThat(RemoteFailures.describe("west:50051", status, LONG))
+        assertThat(RemoteFailures.describe("west:50051", Optional.empty(), status, new Metadata(), LONG))
                 .isEqualTo("cannot resolve the host name in west:50051");
     }
 }
