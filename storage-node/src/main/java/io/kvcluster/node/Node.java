@@ -115,6 +115,8 @@ final class Node {
         ClientAccess access = new ClientAccess();
         RpcLimits rpcLimits = RpcLimits.of(heap, EventLoops.directMemoryBytes());
         Tracing tracing = new Tracing(GlobalOpenTelemetry.get(), info.name());
+        SecurityComponents security =
+                SecurityComponents.load(config.securityDir(), environment, metrics.security(), health, () -> () -> {});
         http = HttpServer.start(
                 listenAddresses(config.httpPort(), config.leaderHttpPort()),
                 new RpcBackend(
@@ -187,7 +189,8 @@ final class Node {
                 repairs,
                 Optional.of(core.links()),
                 environment.clock(),
-                rpcLimits);
+                rpcLimits,
+                security.clients());
 
         // 3. start serving peers and the operator
         metrics.registerGauges(new ComponentGauges(
@@ -216,7 +219,8 @@ final class Node {
                         repairs,
                         core.moves(),
                         core.backups(),
-                        core.links()));
+                        core.links(),
+                        () -> security.status(transport)));
         transport.start(List.of(
                 new NodeAdminService(
                         core.keeper(),
@@ -227,6 +231,7 @@ final class Node {
                         repairs::startRepair),
                 new BackupService(core.backups())));
         mounted.ifPresent(MountedRing::start);
+        security.follow();
         core.peerLoop().post(this::awaitClockComparison);
         LOG.info("event=started httpPort={} clientPort={} peerPort={}", http.port(), clients.port(), transport.port());
     }

@@ -87,7 +87,9 @@ class ArchitectureTest {
                             "telemetry",
                             "ring",
                             "proto")),
-            Map.entry("telemetry", Set.of("command", "resolver", "coordinator", "replica", "repair", "backup")),
+            Map.entry(
+                    "telemetry",
+                    Set.of("formats", "proto", "command", "resolver", "coordinator", "replica", "repair", "backup")),
             Map.entry("training", Set.of("node", "formats", "telemetry", "ring", "proto"))));
 
     static List<String> packages() {

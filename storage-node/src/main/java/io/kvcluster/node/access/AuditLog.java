@@ -24,7 +24,8 @@ public final class AuditLog {
     private static final int MAX_DISTINCT_EVENTS = 2 * MAX_DISTINCT_REJECTIONS;
     private static final int MAX_TEXT_LENGTH = 400;
     private static final Logger LOG = LoggerFactory.getLogger("audit");
-    private static final CharMatcher UNSAFE = CharMatcher.inRange(' ', '~').negate().or(CharMatcher.anyOf("\"\\"));
+    private static final CharMatcher UNSAFE =
+            CharMatcher.inRange(' ', '~').negate().or(CharMatcher.anyOf("\"\\"));
 
     /** Counts rejections. Called on any thread. */
     public interface Listener {
@@ -33,7 +34,12 @@ public final class AuditLog {
 
     /** @param reason null for an admin call that was allowed */
     private record Event(
-            @Nullable Reason reason, boolean enforced, String identity, String address, String permission, String operation) {}
+            @Nullable Reason reason,
+            boolean enforced,
+            String identity,
+            String address,
+            String permission,
+            String operation) {}
 
     private final Loop loop;
     private final Listener listener;
@@ -52,7 +58,8 @@ public final class AuditLog {
     }
 
     /** @param enforced false if the request was served nevertheless */
-    public void rejected(Reason reason, boolean enforced, String identity, String address, String permission, String operation) {
+    public void rejected(
+            Reason reason, boolean enforced, String identity, String address, String permission, String operation) {
         listener.onRejection(reason, enforced);
         record(new Event(reason, enforced, identity, address, permission, operation), MAX_DISTINCT_REJECTIONS);
     }
@@ -70,7 +77,11 @@ public final class AuditLog {
                 return;
             }
             if (repeats.compareAndSet(
-                    seen, ImmutableMap.<Event, LongAdder>builder().putAll(seen).put(event, new LongAdder()).buildOrThrow())) {
+                    seen,
+                    ImmutableMap.<Event, LongAdder>builder()
+                            .putAll(seen)
+                            .put(event, new LongAdder())
+                            .buildOrThrow())) {
                 loop.post(() -> write(event, 1));
                 return;
             }
@@ -79,7 +90,8 @@ public final class AuditLog {
 
     private void endInterval() {
         loop.schedule(INTERVAL.toNanos(), this::endInterval);
-        Objects.requireNonNull(repeats.getAndSet(ImmutableMap.of())).forEach((event, count) -> write(event, count.sum()));
+        Objects.requireNonNull(repeats.getAndSet(ImmutableMap.of()))
+                .forEach((event, count) -> write(event, count.sum()));
         long count = omitted.sumThenReset();
         if (count > 0) {
             LOG.warn("event=omitted count={}", count);

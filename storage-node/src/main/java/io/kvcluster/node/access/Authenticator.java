@@ -50,7 +50,8 @@ final class Authenticator implements AccessControl {
         policy = next;
         loop.post(() -> {
             // A stream may have been opened before the signing keys arrived, or while clientAuth was Disabled.
-            streams.forEach(stream -> stream.caller.verifyAgain(token -> verifier.verifyNow(token, next.signingKeys())));
+            streams.forEach(
+                    stream -> stream.caller.verifyAgain(token -> verifier.verifyNow(token, next.signingKeys())));
             streams.forEach(stream -> stream.recheck.run());
         });
     }
@@ -63,7 +64,9 @@ final class Authenticator implements AccessControl {
         if (current.isDisabled() || !(credential instanceof Credential.UnverifiedToken unverified)) {
             done.accept(new CheckedCaller(this, credential, address, false));
         } else if (!verifier.verify(
-                unverified.token(), current.signingKeys(), result -> done.accept(new CheckedCaller(this, result, address, false)))) {
+                unverified.token(),
+                current.signingKeys(),
+                result -> done.accept(new CheckedCaller(this, result, address, false)))) {
             done.accept(new CheckedCaller(this, credential, address, true));
         }
     }

@@ -60,7 +60,8 @@ final class CheckedCaller extends Caller {
             return null;
         }
         if (denial.reason() != Reason.OVERLOADED && (policy.isEnforced() || recordIfServed)) {
-            authenticator.audit.rejected(denial.reason(), policy.isEnforced(), identity(principal), address, need.permission, operation);
+            authenticator.audit.rejected(
+                    denial.reason(), policy.isEnforced(), identity(principal), address, need.permission, operation);
         }
         return policy.isEnforced() ? denial : null;
     }
@@ -69,18 +70,22 @@ final class CheckedCaller extends Caller {
         return switch (principal) {
             case Principal.Unknown unknown ->
                 verifierWasFull ? OVERLOADED : new Outcome.NotApplied(unknown.reason(), false, unknown.problem());
-            case Principal.Known known when expiresWithin(known, Duration.ZERO) ->
+            case Principal.Known known
+            when expiresWithin(known, Duration.ZERO) ->
                 new Outcome.NotApplied(
                         Reason.UNAUTHENTICATED,
                         false,
-                        "the " + (credential instanceof Credential.Certificate ? "client certificate" : "token") + " of " + known.identity()
-                                + " expired at " + Instant.ofEpochMilli(known.expiresAtMillis()) + "; reload it from its file, or renew it");
+                        "the " + (credential instanceof Credential.Certificate ? "client certificate" : "token")
+                                + " of " + known.identity() + " expired at "
+                                + Instant.ofEpochMilli(known.expiresAtMillis())
+                                + "; reload it from its file, or renew it");
             case Principal.Known known -> {
                 Grants grants = known.grants();
                 yield grants != null && grants.allow(need, prefix)
                         ? null
                         : Outcome.NotApplied.forbidden(
-                                known.identity() + " " + (grants == null ? Need.RULE : need).problem + "; grant it in spec.security.access",
+                                known.identity() + " " + (grants == null ? Need.RULE : need).problem
+                                        + "; grant it in spec.security.access",
                                 new Outcome.MissingPermission(known.identity(), need.permission));
             }
         };

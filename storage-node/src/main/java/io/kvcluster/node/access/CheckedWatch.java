@@ -22,7 +22,8 @@ final class CheckedWatch implements KeyWatcher.Sink, KeyWatcher.Subscription {
         this.sink = sink;
     }
 
-    static KeyWatcher.Subscription start(Caller caller, KeyWatcher watcher, KeyWatcher.Query query, KeyWatcher.Sink sink) {
+    static KeyWatcher.Subscription start(
+            Caller caller, KeyWatcher watcher, KeyWatcher.Query query, KeyWatcher.Sink sink) {
         Outcome.NotApplied denial = caller.authorize(Need.READ, query.range().prefix(), OPERATION, true);
         if (denial != null) {
             sink.fail(denial);

@@ -35,7 +35,8 @@ final class ClientCertificates {
         this.clock = clock;
         this.results = CacheBuilder.newBuilder()
                 .maximumWeight(CACHE_BYTES)
-                .<List<X509Certificate>, Principal>weigher((chain, _) -> chain.stream().mapToInt(ClientCertificates::size).sum())
+                .<List<X509Certificate>, Principal>weigher((chain, _) ->
+                        chain.stream().mapToInt(ClientCertificates::size).sum())
                 // A certificate that is not valid yet becomes valid.
                 .expireAfterWrite(Duration.ofMinutes(1))
                 .ticker(new Ticker() {
@@ -62,9 +63,13 @@ final class ClientCertificates {
             return rejected("has a chain of more than " + MAX_CHAIN_LENGTH + " certificates");
         }
         if (now.isBefore(Certificates.notBefore(leaf)) || now.isAfter(Certificates.notAfter(leaf))) {
-            return rejected("is valid only from " + Certificates.notBefore(leaf) + " to " + Certificates.notAfter(leaf) + "; renew it");
+            return rejected("is valid only from " + Certificates.notBefore(leaf) + " to " + Certificates.notAfter(leaf)
+                    + "; renew it");
         }
-        long expiry = chain.stream().mapToLong(each -> Certificates.notAfter(each).toEpochMilli()).min().orElseThrow();
+        long expiry = chain.stream()
+                .mapToLong(each -> Certificates.notAfter(each).toEpochMilli())
+                .min()
+                .orElseThrow();
         if (Certificates.dnsNames(leaf).contains(TlsNames.NODE) && Certificates.isTrusted(chain, volume.trust(), now)) {
             return new Principal.Known("node", Grants.RELAY, expiry);
         }

@@ -30,7 +30,8 @@ sealed interface Credential {
      * @param key the key that signed it
      * @param account NAMESPACE/NAME
      */
-    record SignedToken(JWK key, String issuer, String audience, String account, long expiresAtMillis) implements Credential {}
+    record SignedToken(JWK key, String issuer, String audience, String account, long expiresAtMillis)
+            implements Credential {}
 
     /** An Authorization header takes precedence over a certificate. Nothing sent in plaintext is accepted. */
     static Credential of(Evidence evidence) {
@@ -41,7 +42,8 @@ sealed interface Credential {
             return ofHeader(evidence.authorization().strip());
         }
         return evidence.certificates().isEmpty()
-                ? new Invalid("the request has no credentials; send a token as 'Authorization: Bearer TOKEN', or a client certificate (kv: --credentials DIR)")
+                ? new Invalid(
+                        "the request has no credentials; send a token as 'Authorization: Bearer TOKEN', or a client certificate (kv: --credentials DIR)")
                 : new Certificate(evidence.certificates());
     }
 
@@ -66,7 +68,9 @@ sealed interface Credential {
         Token token = Token.parse("the header", text);
         // A JSON Web Token has three parts, and starts with the base64 of '{"'.
         return token.reveal().startsWith("eyJ") && token.reveal().indexOf('.') > 0
-                ? new UnverifiedToken(token, "the ServiceAccount token could not be verified, because the node was overloaded; try again")
+                ? new UnverifiedToken(
+                        token,
+                        "the ServiceAccount token could not be verified, because the node was overloaded; try again")
                 : new ApiToken(token.sha256());
     }
 

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param authorization the Authorization header; null for none
  * @param address the client's IP address, without the port
  */
-public record Evidence(boolean tls, List<X509Certificate> certificates, @Nullable String authorization, String address) {
+public record Evidence(
+        boolean tls,
+        List<X509Certificate> certificates,
+        @Nullable String authorization,
+        String address) {
     @Override
     public String toString() {
         return address + (tls ? " over TLS" : " in plaintext");

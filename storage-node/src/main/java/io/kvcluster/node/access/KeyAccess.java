@@ -102,6 +102,8 @@ public record KeyAccess(Caller caller) {
         // The level and the number of replicas would reveal that Raft controls the key.
         Outcome.ServingInfo served = read.servedBy();
         return new Outcome.Read(
-                List.of(), EMPTY, new Outcome.ServingInfo(served.node(), ConsistencyLevel.QUORUM, 0, served.ringEpoch()));
+                List.of(),
+                EMPTY,
+                new Outcome.ServingInfo(served.node(), ConsistencyLevel.QUORUM, 0, served.ringEpoch()));
     }
 }

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /** Verifies ServiceAccount tokens with the API server's public keys. Thread-safe. */
 final class SigningKeys {
     private static final Logger LOG = LoggerFactory.getLogger(SigningKeys.class);
-    private static final Pattern SUBJECT = Pattern.compile("system:serviceaccount:([a-z0-9-]{1,63}):([a-z0-9.-]{1,253})");
+    private static final Pattern SUBJECT =
+            Pattern.compile("system:serviceaccount:([a-z0-9-]{1,63}):([a-z0-9.-]{1,253})");
     /** A token that was just issued is accepted even if this node's clock is behind the API server's. */
     private static final long CLOCK_SKEW_MILLIS = 60_000;
 
@@ -44,7 +45,9 @@ final class SigningKeys {
         try {
             return jwks.isEmpty() ? List.of() : JWKSet.parse(jwks).getKeys();
         } catch (ParseException malformed) {
-            LOG.warn("Rejecting all ServiceAccount tokens, because the signing keys are malformed: {}", malformed.getMessage());
+            LOG.warn(
+                    "Rejecting all ServiceAccount tokens, because the signing keys are malformed: {}",
+                    malformed.getMessage());
             return List.of();
         }
     }
@@ -59,7 +62,9 @@ final class SigningKeys {
     /** Checks everything but the expiry, which {@link Caller} checks on each request. Takes up to a millisecond. */
     Credential verify(Token token, long nowMillis) {
         if (keys.get().isEmpty()) {
-            return rejected(token, "cannot be verified, because the operator has not copied the API server's signing keys; see the condition Secured");
+            return rejected(
+                    token,
+                    "cannot be verified, because the operator has not copied the API server's signing keys; see the condition Secured");
         }
         try {
             SignedJWT jwt = SignedJWT.parse(token.reveal());
@@ -73,7 +78,8 @@ final class SigningKeys {
                     return checkClaims(token, jwt.getJWTClaimsSet(), key, nowMillis);
                 }
             }
-            return rejected(token, "is not signed by this Kubernetes cluster; a new signing key takes a few minutes to arrive");
+            return rejected(
+                    token, "is not signed by this Kubernetes cluster; a new signing key takes a few minutes to arrive");
         } catch (ParseException | JOSEException | RuntimeException malformed) {
             // The library's message may quote the token.
             return rejected(token, "is not a signed JSON Web Token");
@@ -94,13 +100,18 @@ final class SigningKeys {
             return rejected(token, "must have the issuer " + issuer.getIssuer() + "; use a projected token");
         }
         if (!claims.getAudience().contains(issuer.getAudience())) {
-            return rejected(token, "must have the audience " + issuer.getAudience() + "; set it in the pod's serviceAccountToken projection");
+            return rejected(
+                    token,
+                    "must have the audience " + issuer.getAudience()
+                            + "; set it in the pod's serviceAccountToken projection");
         }
         Matcher subject = SUBJECT.matcher(Objects.requireNonNullElse(claims.getSubject(), ""));
         if (claims.getExpirationTime() == null || !subject.matches()) {
             return rejected(token, "must name a ServiceAccount and have an expiry; use a projected token");
         }
-        Instant notBefore = claims.getNotBeforeTime() == null ? Instant.EPOCH : claims.getNotBeforeTime().toInstant();
+        Instant notBefore = claims.getNotBeforeTime() == null
+                ? Instant.EPOCH
+                : claims.getNotBeforeTime().toInstant();
         if (notBefore.toEpochMilli() > nowMillis + CLOCK_SKEW_MILLIS) {
             return rejected(token, "is not valid before " + notBefore + "; check the clocks");
         }

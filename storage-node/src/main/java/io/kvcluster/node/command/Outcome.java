@@ -39,16 +39,23 @@ public sealed interface Outcome {
             Reason reason,
             boolean retryable,
             String message,
-            long version, @Nullable Leader leader, @Nullable MissingPermission missing) implements Outcome {
-public NotApplied(Reason reason, boolean retryable, String message, long version, @Nullable Leader leader) { this(reason, retryable, message, version, leader, null); }
+            long version,
+            @Nullable Leader leader,
+            @Nullable MissingPermission missing)
+            implements Outcome {
+        public NotApplied(Reason reason, boolean retryable, String message, long version, @Nullable Leader leader) {
+            this(reason, retryable, message, version, leader, null);
+        }
 
         public NotApplied(Reason reason, boolean retryable, String message) {
             this(reason, retryable, message, 0, null);
         }
 
-        public static NotApplied forbidden(String message, MissingPermission missing) { return new NotApplied(Reason.FORBIDDEN, false, message, 0, null, missing); }
+        public static NotApplied forbidden(String message, MissingPermission missing) {
+            return new NotApplied(Reason.FORBIDDEN, false, message, 0, null, missing);
+        }
 
-/** Rejects a write on a follower in single-leader mode. */
+        /** Rejects a write on a follower in single-leader mode. */
         public static NotApplied notLeader(String node, Leader leader) {
             return new NotApplied(
                     Reason.NOT_LEADER,
@@ -79,7 +86,7 @@ public NotApplied(Reason reason, boolean retryable, String message, long version
      */
     record Leader(String name, String address) {}
 
-record MissingPermission(String identity, String permission) {}
+    record MissingPermission(String identity, String permission) {}
 
     /**
      * The write may have been applied, or may still be applied later. Also used for a read if too few replicas respond

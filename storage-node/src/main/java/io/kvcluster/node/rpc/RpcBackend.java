@@ -37,10 +37,24 @@ public record RpcBackend(
     }
 
     /** Returns the backend for one request or stream, which checks the caller's permission for each key. */
-public RpcBackend forCaller(Caller caller) { if (caller.equals(Caller.UNCHECKED)) { return this; } KeyAccess access = new KeyAccess(caller);
-return new RpcBackend(info, access.guard(handler), access.guard(keys), access.guard(finder), access.guard(watcher), cluster, health, metrics, tracing); }
+    public RpcBackend forCaller(Caller caller) {
+        if (caller.equals(Caller.UNCHECKED)) {
+            return this;
+        }
+        KeyAccess access = new KeyAccess(caller);
+        return new RpcBackend(
+                info,
+                access.guard(handler),
+                access.guard(keys),
+                access.guard(finder),
+                access.guard(watcher),
+                cluster,
+                health,
+                metrics,
+                tracing);
+    }
 
-/** Returns the backend for the ports of the leader Service, which forwards writes to the leader. */
+    /** Returns the backend for the ports of the leader Service, which forwards writes to the leader. */
     public RpcBackend forwardingToLeader() {
         return new RpcBackend(
                 info,

@@ -95,7 +95,8 @@ public final class RpcFixture implements AutoCloseable {
                 new FixedRepair(),
                 Optional.of(replication),
                 CLOCK,
-                limits);
+                limits,
+                ClientSecurity.none());
         http = HttpServer.start(
                 ListenAddresses.of(free), backend, CLOCK, limits, new HttpOrigins(Set.of("https://shop.example")));
     }
