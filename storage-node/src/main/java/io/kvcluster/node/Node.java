@@ -27,6 +27,7 @@ import io.kvcluster.node.rpc.http.HttpOrigins;
 import io.kvcluster.node.rpc.http.HttpServer;
 import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.SystemEnvironment;
+import io.kvcluster.node.storage.ClientAuthMarker;
 import io.kvcluster.node.storage.RecoveryProgress;
 import io.kvcluster.node.storage.StoreConfig;
 import io.kvcluster.node.storage.StoreListener;
@@ -100,6 +101,11 @@ final class Node {
         // 1. probes and metrics
         NodeSeams seams = NodeSeams.of(config);
         environment = seams.environment();
+        if (config.securityDir() == null && ClientAuthMarker.isSet(environment.disk())) {
+            throw new IOException(
+                    "the store in " + config.dataDir()
+                            + " is protected by clientAuth Required, but KV_SECURITY_DIR is not set, so the node would serve it to anyone; restore the pod's security volume");
+        }
         long startedMillis = environment.clock().wallMillis();
         int partitions = StoredPartitions.of(environment.disk()).orElse(config.partitions());
         if (partitions != config.partitions()) {
@@ -134,7 +140,7 @@ final class Node {
         LinkSettings link = LinkSettings.forHeap(heap);
         // The change feed and synchronous writes each have the link's budget, which one large record may exceed.
         remoteCluster = new GrpcRemoteCluster(
-                eventLoops, environment.clock(), 2 * link.memoryBytes() + Limits.PEER_MESSAGE_BYTES);
+                eventLoops, environment.clock(), 2 * link.memoryBytes() + Limits.PEER_MESSAGE_BYTES, security.volume());
         core = new NodeCore(
                 new NodeCore.Dependencies(
                         environment,
@@ -171,6 +177,7 @@ final class Node {
                 "event=recovered store={} {}",
                 core.store().identity(),
                 core.store().recovery());
+        ClientAuthMarkerWriter.follow(security.volume(), core.store(), core.ringLoop());
         access.open(core);
         RepairService repairs = new RepairService(info.name(), core.store(), core.repair(), metrics.repair());
         clients = GrpcApiServer.start(

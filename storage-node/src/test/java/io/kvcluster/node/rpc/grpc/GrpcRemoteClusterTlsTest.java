@@ -119,8 +119,7 @@ class GrpcRemoteClusterTlsTest {
                         if (refusal.isEmpty()) {
                             return next.startCall(call, headers);
                         }
-                        var refused = GrpcProblems.toStatusAndTrailers(refusal.get());
-                        call.close(refused.status(), refused.trailers());
+                        GrpcProblems.close(call, refusal.get());
                         return new ServerCall.Listener<>() {};
                     }
                 })
