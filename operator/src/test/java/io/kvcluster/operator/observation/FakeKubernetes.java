@@ -31,6 +31,7 @@ import io.kvcluster.operator.resources.ObjectDiff;
 import io.kvcluster.operator.resources.PodSettings;
 import io.kvcluster.operator.resources.PruneProtection;
 import io.kvcluster.operator.resources.RingConfigMap;
+import io.kvcluster.operator.resources.SecuritySetup;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
@@ -113,12 +114,14 @@ public final class FakeKubernetes implements ResourceReader {
     }
 
     public Observation observe() {
-        return new Observer(nodes, lookup, () -> now).observe(cluster, SpecRules.effectiveSpec(cluster), this);
+        return new Observer(nodes, lookup, () -> now)
+                .observe(cluster, SpecRules.effectiveSpec(cluster), SecuritySetup.NONE, this);
     }
 
     /** Observes the cluster through the given caches. */
     public Observation observe(ResourceReader caches) {
-        return new Observer(nodes, lookup, () -> now).observe(cluster, SpecRules.effectiveSpec(cluster), caches);
+        return new Observer(nodes, lookup, () -> now)
+                .observe(cluster, SpecRules.effectiveSpec(cluster), SecuritySetup.NONE, caches);
     }
 
     @Override
@@ -213,8 +216,8 @@ public final class FakeKubernetes implements ResourceReader {
     public FakeKubernetes objectsAsDesired() {
         objects.clear();
         objects.add(ObjectDiff.withHash(NodeServiceAccount.desired(cluster, Map.of())));
-        objects.add(ObjectDiff.withHash(NodesService.desired(cluster)));
-        objects.add(ObjectDiff.withHash(ClientService.desired(cluster)));
+        objects.add(ObjectDiff.withHash(NodesService.desired(cluster, false)));
+        objects.add(ObjectDiff.withHash(ClientService.desired(cluster, false)));
         objects.add(ObjectDiff.withHash(NodeDisruptionBudget.desired(
                 cluster,
                 cluster.getSpec().replicas(),
@@ -222,7 +225,7 @@ public final class FakeKubernetes implements ResourceReader {
                         cluster.getSpec().replicationFactor(),
                         cluster.getSpec().readQuorum(),
                         cluster.getSpec().writeQuorum()))));
-        objects.add(ObjectDiff.withHash(NodeNetworkPolicy.desired(cluster, "")));
+        objects.add(ObjectDiff.withHash(NodeNetworkPolicy.desired(cluster, "", false)));
         if (ringMap == null) {
             ringMap = RingConfigMap.skeleton(cluster);
         }

@@ -6,6 +6,7 @@ import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.Moves;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
+import io.kvcluster.operator.nodeadmin.SecurityReport;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.RestoreStatus;
 import io.kvcluster.proto.link.LinkStatus;
@@ -80,6 +81,7 @@ public final class ReportBuilder {
                 health,
                 archive,
                 restore,
-                new LinkReport(supportsLinks, link));
+                new LinkReport(supportsLinks, link),
+                SecurityReport.NONE);
     }
 }
