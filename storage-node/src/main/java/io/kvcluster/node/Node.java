@@ -121,12 +121,21 @@ final class Node {
         ClientAccess access = new ClientAccess();
         RpcLimits rpcLimits = RpcLimits.of(heap, EventLoops.directMemoryBytes());
         Tracing tracing = new Tracing(GlobalOpenTelemetry.get(), info.name());
-        SecurityComponents security =
-                SecurityComponents.load(config.securityDir(), environment, metrics.security(), health, () -> () -> {});
+        RpcBackend httpBackend = new RpcBackend(
+                info, access, access, access, access, access, health::forClients, page, tracing.requests());
+        ListenAddresses httpAddresses = listenAddresses(config.httpPort(), config.leaderHttpPort());
+        SecurityComponents security = SecurityComponents.load(
+                config.securityDir(),
+                environment,
+                metrics.security(),
+                health,
+                () -> HttpServer.startProbesOnly(httpAddresses.main(), httpBackend, environment.clock(), rpcLimits)
+                        ::close);
         http = HttpServer.start(
-                listenAddresses(config.httpPort(), config.leaderHttpPort()),
-                new RpcBackend(
-                        info, access, access, access, access, access, health::forClients, page, tracing.requests()),
+                httpAddresses,
+                listenAddresses(config.httpsPort(), config.leaderHttpsPort()),
+                security.clients(),
+                httpBackend,
                 environment.clock(),
                 rpcLimits,
                 new HttpOrigins(config.allowedOrigins()));

@@ -4,13 +4,13 @@ import io.helidon.common.socket.SocketOptions;
 import io.helidon.webserver.WebServer;
 import io.kvcluster.node.access.AccessControl;
 import io.kvcluster.node.rpc.AdmissionControl;
+import io.kvcluster.node.rpc.ClientSecurity;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.ListenAddresses;
 import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.seams.Clock;
-import io.kvcluster.node.security.NodeSecurity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -25,12 +25,6 @@ import java.util.Optional;
  */
 public final class HttpServer {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
-
-    /**
-     * @param https the addresses that are open while clientAuth is PERMISSIVE or REQUIRED
-     * @param access must follow {@code volumes}
-     */
-    public record Security(ListenAddresses https, NodeSecurity volumes, AccessControl access) {}
 
     private final Clock clock;
     private final RpcLimits limits;
@@ -54,35 +48,40 @@ public final class HttpServer {
     public static HttpServer start(
             ListenAddresses addresses, RpcBackend backend, Clock clock, RpcLimits limits, HttpOrigins origins)
             throws IOException {
-        return start(
-                addresses,
-                new Security(addresses, NodeSecurity.none(), AccessControl.NONE),
-                backend,
-                clock,
-                limits,
-                origins);
+        return start(addresses, addresses, ClientSecurity.none(), backend, clock, limits, origins);
     }
 
     /**
      * Starts the server, and returns when it is listening. An HTTPS port that cannot be bound is logged and retried.
      *
+     * @param httpsAddresses open while clientAuth is PERMISSIVE or REQUIRED
      * @throws IOException if a plaintext address cannot be bound
      */
     public static HttpServer start(
             ListenAddresses addresses,
-            Security security,
+            ListenAddresses httpsAddresses,
+            ClientSecurity security,
             RpcBackend backend,
             Clock clock,
             RpcLimits limits,
             HttpOrigins origins)
             throws IOException {
         return start(
-                addresses, security, backend, clock, limits, origins, new TlsAcceptor(), HttpsPorts.RETRY_INTERVAL);
+                addresses,
+                httpsAddresses,
+                security,
+                backend,
+                clock,
+                limits,
+                origins,
+                new TlsAcceptor(),
+                HttpsPorts.RETRY_INTERVAL);
     }
 
     static HttpServer start(
             ListenAddresses addresses,
-            Security security,
+            ListenAddresses httpsAddresses,
+            ClientSecurity security,
             RpcBackend backend,
             Clock clock,
             RpcLimits limits,
@@ -97,13 +96,13 @@ public final class HttpServer {
         if (addresses.leader().isPresent()) {
             server.plaintext.add(server.listen(addresses.leader().get(), leader, Optional.empty()));
         }
-        if (security.volumes().current().isPresent()) {
+        if (security.volume().current().isPresent()) {
             List<HttpsPorts.Port> ports = new ArrayList<>();
-            ports.add(server.httpsPort(security.https().main(), main, tls));
-            security.https().leader().ifPresent(address -> ports.add(server.httpsPort(address, leader, tls)));
+            ports.add(server.httpsPort(httpsAddresses.main(), main, tls));
+            httpsAddresses.leader().ifPresent(address -> ports.add(server.httpsPort(address, leader, tls)));
             HttpsPorts https = new HttpsPorts(ports, tls, retryInterval);
             server.https = Optional.of(https);
-            security.volumes().listen(https::apply);
+            security.volume().listen(https::apply);
         }
         return server;
     }
@@ -194,8 +193,13 @@ public final class HttpServer {
     public boolean stop(Duration grace) throws InterruptedException {
         admission.close();
         boolean drained = admission.awaitIdle(grace);
+        close();
+        return drained;
+    }
+
+    /** Closes the ports without waiting for requests. */
+    public void close() {
         https.ifPresent(HttpsPorts::stop);
         plaintext.forEach(WebServer::stop);
-        return drained;
     }
 }

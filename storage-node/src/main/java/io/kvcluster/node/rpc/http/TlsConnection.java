@@ -7,7 +7,6 @@ import io.helidon.webserver.ServerConnectionException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -77,7 +76,9 @@ final class TlsConnection implements DataWriter {
     /** Returns the chain that the client presented in the handshake, which may be empty. */
     List<X509Certificate> clientCertificates() {
         try {
-            return Stream.of(engine.getSession().getPeerCertificates()).map(X509Certificate.class::cast).toList();
+            return Stream.of(engine.getSession().getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
         } catch (SSLPeerUnverifiedException none) {
             return List.of();
         }
@@ -96,7 +97,9 @@ final class TlsConnection implements DataWriter {
                     default -> {}
                 }
                 if (plaintext.position() > 0) {
-                    return Arrays.copyOf(plaintext.array(), plaintext.position());
+                    byte[] bytes = new byte[plaintext.position()];
+                    plaintext.get(0, bytes);
+                    return bytes;
                 }
             }
         } catch (SSLException failure) {
@@ -107,15 +110,14 @@ final class TlsConnection implements DataWriter {
     private ByteBuffer decryptRecord() throws SSLException {
         while (true) {
             if (received.hasRemaining()) {
-                // A record is always larger than its plaintext.
+                // A record is larger than its plaintext, so an overflow also means that the record is incomplete.
                 ByteBuffer plaintext = ByteBuffer.allocate(received.remaining());
                 switch (engine.unwrap(received, plaintext).getStatus()) {
                     case OK -> {
                         return plaintext;
                     }
-                    case BUFFER_UNDERFLOW -> {}
+                    case BUFFER_UNDERFLOW, BUFFER_OVERFLOW -> {}
                     case CLOSED -> throw new DataReader.InsufficientDataAvailableException();
-                    case BUFFER_OVERFLOW -> throw new SSLException("a record is smaller than its plaintext");
                 }
             }
             receiveMore();
@@ -126,7 +128,10 @@ final class TlsConnection implements DataWriter {
         socketReader.ensureAvailable();
         byte[] more = socketReader.readBytes(socketReader.available());
         received = received.hasRemaining()
-                ? ByteBuffer.allocate(received.remaining() + more.length).put(received).put(more).flip()
+                ? ByteBuffer.allocate(received.remaining() + more.length)
+                        .put(received)
+                        .put(more)
+                        .flip()
                 : ByteBuffer.wrap(more);
     }
 
@@ -186,7 +191,8 @@ final class TlsConnection implements DataWriter {
                 } else if (result.bytesProduced() == 0) {
                     break;
                 }
-            } while (plaintext.hasRemaining() || result.getHandshakeStatus() == SSLEngineResult.HandshakeStatus.NEED_WRAP);
+            } while (plaintext.hasRemaining()
+                    || result.getHandshakeStatus() == SSLEngineResult.HandshakeStatus.NEED_WRAP);
             flush(records);
             if (plaintext.hasRemaining()) {
                 throw new SSLException("the connection is closed");
@@ -205,7 +211,7 @@ final class TlsConnection implements DataWriter {
 
     private void flush(ByteBuffer records) {
         if (records.position() > 0) {
-            socketWriter.writeNow(BufferData.create(records.array(), 0, records.position()));
+            socketWriter.writeNow(BufferData.create(records.array(), records.arrayOffset(), records.position()));
             records.clear();
         }
     }
