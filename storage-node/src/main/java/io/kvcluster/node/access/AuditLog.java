@@ -53,7 +53,7 @@ public final class AuditLog {
 
     public static AuditLog start(Loop loop, Listener listener) {
         AuditLog log = new AuditLog(loop, listener);
-        loop.post(log::endInterval);
+        loop.post(() -> loop.schedule(INTERVAL.toNanos(), log::endInterval));
         return log;
     }
 

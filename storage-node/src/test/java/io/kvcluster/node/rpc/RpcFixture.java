@@ -77,7 +77,9 @@ public final class RpcFixture implements AutoCloseable {
         this(SHORT_TIMEOUT_LIMITS);
     }
 
-    public RpcFixture(RpcLimits limits) throws Exception {
+    public RpcFixture(RpcLimits limits) throws Exception { this(limits, ClientSecurity.none()); }
+
+public RpcFixture(RpcLimits limits, ClientSecurity security) throws Exception {
         RpcBackend backend = new RpcBackend(
                 new NodeInfo("demo", "demo-0", "0.1.0"),
                 store,
@@ -94,9 +96,7 @@ public final class RpcFixture implements AutoCloseable {
                 backend,
                 new FixedRepair(),
                 Optional.of(replication),
-                CLOCK,
-                limits,
-                ClientSecurity.none());
+                CLOCK, limits, security);
         http = HttpServer.start(
                 ListenAddresses.of(free), backend, CLOCK, limits, new HttpOrigins(Set.of("https://shop.example")));
     }

@@ -131,7 +131,9 @@ public final class GrpcApiServer {
         return listeners.getFirst().server().getPort();
     }
 
-    /** Notifies health watchers that the node's health has changed. Thread-safe. */
+    List<ServerServiceDefinition> services() { return listeners.getFirst().server().getServices(); }
+
+/** Notifies health watchers that the node's health has changed. Thread-safe. */
     public void healthChanged() {
         health.refresh();
     }

@@ -209,7 +209,7 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
         }
     }
 
-    private enum SerializedMarshaller implements MethodDescriptor.Marshaller<ByteString> {
+    enum SerializedMarshaller implements MethodDescriptor.Marshaller<ByteString> {
         INSTANCE;
 
         @Override
