@@ -17,7 +17,8 @@ class PemTest {
     @Test
     void readsRsaKeysInBothFormats() throws Exception {
         PrivateKey key = KeyPairGenerator.getInstance("RSA").generateKeyPair().getPrivate();
-        byte[] pkcs1 = PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKey().getOctets();
+        byte[] pkcs1 =
+                PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKey().getOctets();
         assertThat(Pem.privateKey("tls.key", block("RSA PRIVATE KEY", pkcs1))).isEqualTo(key);
         assertThat(Pem.privateKey("tls.key", Pem.write(key))).isEqualTo(key);
     }
@@ -31,9 +32,12 @@ class PemTest {
         byte[] sec1 = new org.bouncycastle.asn1.sec.ECPrivateKey(
                         key.getParams().getOrder().bitLength(),
                         key.getS(),
-                        PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKeyAlgorithm().getParameters())
+                        PrivateKeyInfo.getInstance(key.getEncoded())
+                                .getPrivateKeyAlgorithm()
+                                .getParameters())
                 .getEncoded();
-        ECPrivateKey read = (ECPrivateKey) Pem.privateKey("tls.key", block("EC PARAMETERS", new byte[3]) + block("EC PRIVATE KEY", sec1));
+        ECPrivateKey read = (ECPrivateKey)
+                Pem.privateKey("tls.key", block("EC PARAMETERS", new byte[3]) + block("EC PRIVATE KEY", sec1));
         assertThat(read.getS()).isEqualTo(key.getS());
         assertThat(read.getParams().getCurve()).isEqualTo(key.getParams().getCurve());
     }
@@ -50,6 +54,7 @@ class PemTest {
     }
 
     private static String block(String label, byte[] content) {
-        return "-----BEGIN " + label + "-----\r\n" + Base64.getMimeEncoder().encodeToString(content) + "\r\n-----END " + label + "-----\r\n";
+        return "-----BEGIN " + label + "-----\r\n" + Base64.getMimeEncoder().encodeToString(content) + "\r\n-----END "
+                + label + "-----\r\n";
     }
 }

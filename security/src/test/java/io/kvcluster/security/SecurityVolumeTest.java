@@ -34,7 +34,8 @@ class SecurityVolumeTest {
             List.of(CA.certificate()),
             Optional.of(CA.issue("own", List.of("kv.example.com"), NOW.minus(DAY.multipliedBy(2)), DAY)),
             List.of(CA.certificate()),
-            Optional.of(new Credentials(List.of(CA.certificate()), TlsNames.NODE, Optional.of(TOKEN), Optional.empty())));
+            Optional.of(
+                    new Credentials(List.of(CA.certificate()), TlsNames.NODE, Optional.of(TOKEN), Optional.empty())));
 
     @Test
     void filesRoundTrip() throws Exception {
@@ -61,14 +62,18 @@ class SecurityVolumeTest {
 
     @Test
     void unknownFieldsAreIgnoredButAnUnknownModeIsNot() throws Exception {
-        assertThat(SecurityVolume.parse(edited("\"revision\"", "\"later\": 1, \"revision\""))).isEqualTo(VOLUME);
-        assertThatThrownBy(() -> SecurityVolume.parse(edited("REQUIRED", "LATER"))).hasMessageContaining("that this release supports");
-        assertThatThrownBy(() -> SecurityVolume.parse(edited("STRICT", "LATER"))).hasMessageContaining("that this release supports");
+        assertThat(SecurityVolume.parse(edited("\"revision\"", "\"later\": 1, \"revision\"")))
+                .isEqualTo(VOLUME);
+        assertThatThrownBy(() -> SecurityVolume.parse(edited("REQUIRED", "LATER")))
+                .hasMessageContaining("that this release supports");
+        assertThatThrownBy(() -> SecurityVolume.parse(edited("STRICT", "LATER")))
+                .hasMessageContaining("that this release supports");
     }
 
     @Test
     void requiredNeedsStrictPeerTls() {
-        assertThatThrownBy(() -> SecurityVolume.parse(edited("STRICT", "CONNECT"))).hasMessageContaining("needs STRICT");
+        assertThatThrownBy(() -> SecurityVolume.parse(edited("STRICT", "CONNECT")))
+                .hasMessageContaining("needs STRICT");
     }
 
     @Test
@@ -79,15 +84,19 @@ class SecurityVolumeTest {
 
     @Test
     void aCertificateDoesNotOutliveItsCa() {
-        assertThat(CA.issue("a", List.of(), NOW, DAY.multipliedBy(9)).notAfter()).isEqualTo(CA.root().notAfter());
+        assertThat(CA.issue("a", List.of(), NOW, DAY.multipliedBy(9)).notAfter())
+                .isEqualTo(CA.root().notAfter());
     }
 
     @Test
     void credentialsNameTheFileThatIsWrong() {
         assertThatThrownBy(() -> Credentials.parse(Map.of())).hasMessage("server-name is missing");
-        assertThatThrownBy(() -> Credentials.parse(Map.of("server-name", "https://a"))).hasMessageStartingWith("server-name must");
-        assertThatThrownBy(() -> Credentials.parse(Map.of("server-name", "a", "ca.crt", ""))).hasMessageStartingWith("ca.crt must");
-        assertThatThrownBy(() -> Credentials.parse(Map.of("server-name", "a", "tls.crt", Pem.write(VOLUME.trust())))).hasMessage("tls.key is missing");
+        assertThatThrownBy(() -> Credentials.parse(Map.of("server-name", "https://a")))
+                .hasMessageStartingWith("server-name must");
+        assertThatThrownBy(() -> Credentials.parse(Map.of("server-name", "a", "ca.crt", "")))
+                .hasMessageStartingWith("ca.crt must");
+        assertThatThrownBy(() -> Credentials.parse(Map.of("server-name", "a", "tls.crt", Pem.write(VOLUME.trust()))))
+                .hasMessage("tls.key is missing");
         assertThatThrownBy(() -> Credentials.parse(Map.of("server-name", "a", "token", "token: " + TOKEN.reveal())))
                 .hasMessageStartingWith("token must")
                 .hasMessageNotContaining(TOKEN.reveal());

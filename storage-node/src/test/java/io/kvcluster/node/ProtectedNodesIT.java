@@ -89,9 +89,14 @@ class ProtectedNodesIT {
         TestVolumes.write(TestVolumes.volume(CA, PeerTlsStage.ACCEPT, ClientAuthMode.DISABLED), volume());
         nodes = protectedNodes();
         nodes.startAll();
-        String otherStore = nodes.pushFirstRing("LastWriterWins").members().get(1).getStoreId();
+        String otherStore =
+                nodes.pushFirstRing("LastWriterWins").members().get(1).getStoreId();
         for (String key : List.of("a", "shop", "shop/1", "shop/2", "shop0", "z")) {
-            PutRequest put = PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(key)).setConsistency(Consistency.ALL).build();
+            PutRequest put = PutRequest.newBuilder()
+                    .setKey(bytes(key))
+                    .setValue(bytes(key))
+                    .setConsistency(Consistency.ALL)
+                    .build();
             await().until(() -> nodes.kv(0).put(put).getVersion() != 0);
         }
         mount(TestVolumes.volume(CA, PeerTlsStage.CONNECT, ClientAuthMode.PERMISSIVE, SHOP));
@@ -101,15 +106,23 @@ class ProtectedNodesIT {
 
         for (String after : List.of("", "a", "shop/1", "shop/2", "shop/9", "shop0")) {
             for (int limit = 1; limit <= 3; limit++) {
-                FindKeysRequest request = FindKeysRequest.newBuilder().setPrefix(bytes("shop/")).setAfter(bytes(after)).setLimit(limit).build();
+                FindKeysRequest request = FindKeysRequest.newBuilder()
+                        .setPrefix(bytes("shop/"))
+                        .setAfter(bytes(after))
+                        .setLimit(limit)
+                        .build();
                 await().untilAsserted(() -> {
                     FindKeysResponse page = kv.findKeys(request);
-                    assertThat(Stream.concat(page.getKeysList().stream(), Stream.of(page.getNext())).map(ByteString::toStringUtf8))
+                    assertThat(Stream.concat(page.getKeysList().stream(), Stream.of(page.getNext()))
+                                    .map(ByteString::toStringUtf8))
                             .isSubsetOf("", "shop/1", "shop/2");
                 });
             }
         }
-        Iterator<WatchResponse> watch = kv.watch(WatchRequest.newBuilder().setPrefix(bytes("shop/")).setList(true).build());
+        Iterator<WatchResponse> watch = kv.watch(WatchRequest.newBuilder()
+                .setPrefix(bytes("shop/"))
+                .setList(true)
+                .build());
         assertThat(Stream.generate(watch::next)
                         .flatMap(response -> response.getEventsList().stream())
                         .takeWhile(event -> !event.hasSynced())
@@ -117,11 +130,16 @@ class ProtectedNodesIT {
                         .map(event -> event.getPut().getKey().toStringUtf8()))
                 .containsOnly("shop/1", "shop/2");
 
-        RelayRequest.Builder relay = RelayRequest.newBuilder().setStoreId(otherStore).setMethod("kvcluster.v1.KvService/Get");
+        RelayRequest.Builder relay =
+                RelayRequest.newBuilder().setStoreId(otherStore).setMethod("kvcluster.v1.KvService/Get");
         RelayServiceGrpc.RelayServiceBlockingStub relays = RelayServiceGrpc.newBlockingStub(shop);
-        GetResponse relayed = GetResponse.parseFrom(relays.relay(relay.setRequest(get("shop/1").toByteString()).build()).getResponse());
+        GetResponse relayed = GetResponse.parseFrom(
+                relays.relay(relay.setRequest(get("shop/1").toByteString()).build())
+                        .getResponse());
         assertThat(relayed.getValue()).isEqualTo(bytes("shop/1"));
-        assertThatThrownBy(() -> relays.relay(relay.setRequest(get("shop0").toByteString()).build())).hasMessageContaining("user:shop lacks");
+        assertThatThrownBy(() -> relays.relay(
+                        relay.setRequest(get("shop0").toByteString()).build()))
+                .hasMessageContaining("user:shop lacks");
         assertThatThrownBy(() -> nodes.kv(0).get(get("shop/1"))).hasMessageContaining("accepts only TLS");
         assertThat(fetch(0, "/metrics").body())
                 .contains("kvstore_auth_rejections_total{enforced=\"true\",reason=\"FORBIDDEN\"} 1.0")
@@ -153,7 +171,8 @@ class ProtectedNodesIT {
         SecurityVolume valid = TestVolumes.volume(CA, PeerTlsStage.ACCEPT, ClientAuthMode.DISABLED);
         TestVolumes.write(valid, volume());
         assertThat(started.get(1, TimeUnit.MINUTES)).isTrue();
-        assertThat(nodes.status(0).getSecurity().getRevision()).isEqualTo(valid.settings().getRevision());
+        assertThat(nodes.status(0).getSecurity().getRevision())
+                .isEqualTo(valid.settings().getRevision());
     }
 
     @Test
@@ -164,7 +183,8 @@ class ProtectedNodesIT {
         await().until(() -> ClientAuthMarker.isSet(new FileDisk(directory.resolve("node-0"))));
         nodes.stop(0);
 
-        assertThatThrownBy(() -> new ThreeNodes(directory, SUBNET).start(0)).hasMessageContaining("KV_SECURITY_DIR is not set");
+        assertThatThrownBy(() -> new ThreeNodes(directory, SUBNET).start(0))
+                .hasMessageContaining("KV_SECURITY_DIR is not set");
     }
 
     private ThreeNodes protectedNodes() {
@@ -178,12 +198,16 @@ class ProtectedNodesIT {
     private void mount(SecurityVolume volume) throws IOException {
         TestVolumes.write(volume, volume());
         String line = "kvstore_security_revision " + (double) volume.settings().getRevision() + "\n";
-        IntStream.range(0, 3).forEach(node -> await().until(() -> fetch(node, "/metrics").body().contains(line)));
+        IntStream.range(0, 3)
+                .forEach(node ->
+                        await().until(() -> fetch(node, "/metrics").body().contains(line)));
     }
 
     private Channel withToken() throws IOException {
         tls = NettyChannelBuilder.forAddress(nodes.address(0), 50051)
-                .sslContext(GrpcSslContexts.forClient().trustManager(CA.certificate()).build())
+                .sslContext(GrpcSslContexts.forClient()
+                        .trustManager(CA.certificate())
+                        .build())
                 .overrideAuthority(TlsNames.NODE)
                 .build();
         Metadata headers = new Metadata();
@@ -192,7 +216,10 @@ class ProtectedNodesIT {
     }
 
     private HttpResponse<String> fetch(int node, String path) throws IOException, InterruptedException {
-        return http.send(HttpRequest.newBuilder(URI.create("http://" + nodes.address(node) + ":8080" + path)).build(), HttpResponse.BodyHandlers.ofString());
+        return http.send(
+                HttpRequest.newBuilder(URI.create("http://" + nodes.address(node) + ":8080" + path))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 
     private static ConditionFactory await() {

@@ -49,12 +49,17 @@ class AccessControlTest {
     private static final Instant NOW = Instant.ofEpochMilli(SimClock.START_MILLIS);
     private static final Duration HOUR = Duration.ofHours(1);
     private static final TestIssuer ISSUER = new TestIssuer();
-    private static final CertificateAuthority CLUSTER_CA = CertificateAuthority.create("cluster", NOW, Duration.ofDays(9));
-    private static final CertificateAuthority CLIENT_CA = CertificateAuthority.create("clients", NOW, Duration.ofDays(9));
+    private static final CertificateAuthority CLUSTER_CA =
+            CertificateAuthority.create("cluster", NOW, Duration.ofDays(9));
+    private static final CertificateAuthority CLIENT_CA =
+            CertificateAuthority.create("clients", NOW, Duration.ofDays(9));
     private static final Token TOKEN = Token.generate();
-    private static final AccessRule USER = reads("shop/").setUser("shop").addTokenSha256(TOKEN.sha256()).build();
-    private static final AccessRule ACCOUNT = reads("shop/").setServiceAccount("shop/api").build();
-    private static final AccessRule CERTIFICATE = reads("shop/").setCertificate("edge").build();
+    private static final AccessRule USER =
+            reads("shop/").setUser("shop").addTokenSha256(TOKEN.sha256()).build();
+    private static final AccessRule ACCOUNT =
+            reads("shop/").setServiceAccount("shop/api").build();
+    private static final AccessRule CERTIFICATE =
+            reads("shop/").setCertificate("edge").build();
 
     private final SimWorld world = new SimWorld(1);
     private final SimEnvironment environment = new SimEnvironment(world, new SimClock(world), null, "node", "", bug -> {
@@ -64,8 +69,12 @@ class AccessControlTest {
     private final List<String> counted = new ArrayList<>();
     private final NodeSecurity security = NodeSecurity.of(volume(ClientAuthMode.REQUIRED, USER, ACCOUNT, CERTIFICATE));
     private final AccessControl access = AccessControl.start(
-            security, environment, loop, AuditLog.start(loop, (reason, enforced) -> counted.add(reason + " " + enforced)));
-    private final ch.qos.logback.classic.Logger logger = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("audit");
+            security,
+            environment,
+            loop,
+            AuditLog.start(loop, (reason, enforced) -> counted.add(reason + " " + enforced)));
+    private final ch.qos.logback.classic.Logger logger =
+            (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("audit");
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     AccessControlTest() {
@@ -92,7 +101,14 @@ class AccessControlTest {
     @Test
     void rejectsOtherHeadersWithoutQuotingThem() {
         String secret = TOKEN.reveal();
-        for (String header : List.of(secret, "Digest " + secret, "Basic " + secret, "Bearer " + secret + " x", "Bearer " + TOKEN.sha256(), "Bearer", "")) {
+        for (String header : List.of(
+                secret,
+                "Digest " + secret,
+                "Basic " + secret,
+                "Bearer " + secret + " x",
+                "Bearer " + TOKEN.sha256(),
+                "Bearer",
+                "")) {
             Outcome.NotApplied denial = read(header(header), "shop/1");
             assertThat(denial.reason()).as(header).isEqualTo(Reason.UNAUTHENTICATED);
             assertThat(denial.message()).doesNotContain(secret);
@@ -111,18 +127,25 @@ class AccessControlTest {
         Caller caller = bearer(TOKEN.reveal());
         assertThat(read(caller, "shop/")).isNull();
         for (String key : List.of("", "shop", "shop0", "Shop/1", "/shop/1", "x/shop/1")) {
-            assertThat(read(caller, key).missing()).as(key).isEqualTo(new Outcome.MissingPermission("user:shop", "Read"));
+            assertThat(read(caller, key).missing())
+                    .as(key)
+                    .isEqualTo(new Outcome.MissingPermission("user:shop", "Read"));
         }
     }
 
     @Test
     void anIdentityHasTheRulesOfItsNameAndNamespace() {
-        adopt(ClientAuthMode.REQUIRED, ACCOUNT, reads("a/").setServiceAccount("shop/api").build(), reads("b/").setServiceAccount("shop/*").build());
+        adopt(
+                ClientAuthMode.REQUIRED,
+                ACCOUNT,
+                reads("a/").setServiceAccount("shop/api").build(),
+                reads("b/").setServiceAccount("shop/*").build());
         Caller api = account("shop/api");
         assertThat(Stream.of("shop/1", "a/1", "b/1").map(key -> read(api, key))).containsOnlyNulls();
         assertThat(read(account("shop/other"), "b/1")).isNull();
         assertThat(read(account("shop/other"), "a/1").reason()).isEqualTo(Reason.FORBIDDEN);
-        assertThat(account("shops/api").check(Requirement.IDENTITY, "ring").message()).contains("serviceaccount:shops/api has no access rule");
+        assertThat(account("shops/api").check(Requirement.IDENTITY, "ring").message())
+                .contains("serviceaccount:shops/api has no access rule");
     }
 
     @Test
@@ -133,13 +156,16 @@ class AccessControlTest {
 
     @Test
     void acceptsRs256AndEs256() {
-        assertThat(read(bearer(ISSUER.sign(claims(), JWSAlgorithm.RS256)), "shop/1")).isNull();
-        assertThat(read(bearer(ISSUER.sign(claims(), JWSAlgorithm.ES256)), "shop/1")).isNull();
+        assertThat(read(bearer(ISSUER.sign(claims(), JWSAlgorithm.RS256)), "shop/1"))
+                .isNull();
+        assertThat(read(bearer(ISSUER.sign(claims(), JWSAlgorithm.ES256)), "shop/1"))
+                .isNull();
     }
 
     @Test
     void checksEveryPropertyOfAServiceAccountToken() throws Exception {
-        SignedJWT withPublicKeyAsSecret = new SignedJWT(new JWSHeader.Builder(JWSAlgorithm.HS256).keyID("rsa").build(), claims().build());
+        SignedJWT withPublicKeyAsSecret = new SignedJWT(
+                new JWSHeader.Builder(JWSAlgorithm.HS256).keyID("rsa").build(), claims().build());
         withPublicKeyAsSecret.sign(new MACSigner(ISSUER.rsa.toPublicKey().getEncoded()));
         String[] valid = ISSUER.sign(claims()).split("\\.", -1);
         String[] other = ISSUER.sign(TestIssuer.claims("x/y", NOW.plus(HOUR))).split("\\.", -1);
@@ -150,12 +176,14 @@ class AccessControlTest {
         assertUnauthenticated(ISSUER.sign(claims(), JWSAlgorithm.RS512), "RS256 or ES256");
         assertUnauthenticated(new PlainJWT(claims().build()).serialize(), "not a signed");
         assertUnauthenticated(ISSUER.sign(claims().issuer("https://other")), "issuer " + TestIssuer.ISSUER);
-        assertUnauthenticated(ISSUER.sign(claims().audience("kvcluster.io/data/other")), "audience " + TestIssuer.AUDIENCE);
+        assertUnauthenticated(
+                ISSUER.sign(claims().audience("kvcluster.io/data/other")), "audience " + TestIssuer.AUDIENCE);
         assertUnauthenticated(ISSUER.sign(claims().audience(List.of())), "audience");
         assertUnauthenticated(ISSUER.sign(claims().expirationTime(null)), "expiry");
         assertUnauthenticated(ISSUER.sign(claims().expirationTime(Date.from(NOW))), "expired at " + NOW);
         assertUnauthenticated(ISSUER.sign(claims().notBeforeTime(Date.from(NOW.plusSeconds(120)))), "not valid before");
-        assertUnauthenticated(ISSUER.sign(claims().subject("system:serviceaccount:shop:*")), "must name a ServiceAccount");
+        assertUnauthenticated(
+                ISSUER.sign(claims().subject("system:serviceaccount:shop:*")), "must name a ServiceAccount");
         assertUnauthenticated(ISSUER.sign(claims().subject("shop/api")), "must name a ServiceAccount");
     }
 
@@ -181,7 +209,9 @@ class AccessControlTest {
         for (String token : List.of(ISSUER.sign(claims()), cached, TOKEN.reveal())) {
             access.authenticate(evidence("Bearer " + token), callers::add);
         }
-        assertThat(callers.stream().map(caller -> read(caller, "shop/1")).map(denial -> denial == null ? null : denial.reason()))
+        assertThat(callers.stream()
+                        .map(caller -> read(caller, "shop/1"))
+                        .map(denial -> denial == null ? null : denial.reason()))
                 .containsExactly(Reason.OVERLOADED, null, null);
     }
 
@@ -190,7 +220,9 @@ class AccessControlTest {
         String token = ISSUER.sign(claims());
         Caller open = bearer(token);
         SecurityVolume volume = volume(ClientAuthMode.REQUIRED, ACCOUNT);
-        security.adopt(volume.withSettings(volume.settings().toBuilder().setServiceAccounts(new TestIssuer().settings()).build()));
+        security.adopt(volume.withSettings(volume.settings().toBuilder()
+                .setServiceAccounts(new TestIssuer().settings())
+                .build()));
         assertThat(read(open, "shop/1").reason()).isEqualTo(Reason.UNAUTHENTICATED);
         assertUnauthenticated(token, "not signed");
 
@@ -206,7 +238,9 @@ class AccessControlTest {
         Caller edge = certificate(CLIENT_CA, "edge");
         assertThat(read(edge, "shop/1")).isNull();
         assertThat(read(certificate(CLUSTER_CA, "edge"), "shop/1").message()).contains("spec.security.clientCa");
-        assertThat(read(presenting(CLIENT_CA.issue("edge", List.of(), NOW.plus(Duration.ofDays(1)), HOUR)), "shop/1").message()).contains("valid only from");
+        assertThat(read(presenting(CLIENT_CA.issue("edge", List.of(), NOW.plus(Duration.ofDays(1)), HOUR)), "shop/1")
+                        .message())
+                .contains("valid only from");
         world.skip(HOUR.plusSeconds(1));
         assertThat(read(edge, "shop/1").message()).contains("client certificate of certificate:edge expired");
     }
@@ -216,8 +250,11 @@ class AccessControlTest {
         Caller node = certificate(CLUSTER_CA, "any", TlsNames.NODE);
         assertThat(read(node, "other")).isNull();
         assertThat(node.check(Requirement.REPLICATE, "import").reason()).isEqualTo(Reason.FORBIDDEN);
-        assertThat(read(certificate(CLIENT_CA, "node", TlsNames.NODE), "other").reason()).isEqualTo(Reason.FORBIDDEN);
-        assertThat(read(certificate(CLUSTER_CA, "any", TlsNames.OPERATOR), "other").reason()).isEqualTo(Reason.UNAUTHENTICATED);
+        assertThat(read(certificate(CLIENT_CA, "node", TlsNames.NODE), "other").reason())
+                .isEqualTo(Reason.FORBIDDEN);
+        assertThat(read(certificate(CLUSTER_CA, "any", TlsNames.OPERATOR), "other")
+                        .reason())
+                .isEqualTo(Reason.UNAUTHENTICATED);
     }
 
     @Test
@@ -282,17 +319,24 @@ class AccessControlTest {
         Caller caller = bearer(TOKEN.reveal());
         IntStream.range(0, 5).forEach(i -> read(caller, "private/" + i));
         world.runFor(AuditLog.INTERVAL.toNanos() * 3);
-        String line = "event=rejected reason=FORBIDDEN enforced=true identity=\"user:shop\" address=10.0.0.1 permission=Read operation=\"get\" count=";
+        String line =
+                "event=rejected reason=FORBIDDEN enforced=true identity=\"user:shop\" address=10.0.0.1 permission=Read operation=\"get\" count=";
         assertThat(lines()).containsExactly(line + 1, line + 4);
     }
 
     @Test
     void aFloodOfRejectionsIsBoundedAndDoesNotHideAdminCalls() {
-        adopt(ClientAuthMode.REQUIRED, AccessRule.newBuilder().setCertificate("a\" forged=\"b").addAllow(Permission.ADMIN).build());
+        adopt(
+                ClientAuthMode.REQUIRED,
+                AccessRule.newBuilder()
+                        .setCertificate("a\" forged=\"b")
+                        .addAllow(Permission.ADMIN)
+                        .build());
         for (int i = 0; i < AuditLog.MAX_DISTINCT_REJECTIONS + 7; i++) {
             access.authenticate(new Evidence(false, List.of(), null, "10.1.0." + i), caller -> read(caller, "key"));
         }
-        assertThat(certificate(CLIENT_CA, "a\" forged=\"b").check(Requirement.ADMIN, "StartRepair")).isNull();
+        assertThat(certificate(CLIENT_CA, "a\" forged=\"b").check(Requirement.ADMIN, "StartRepair"))
+                .isNull();
         world.runFor(AuditLog.INTERVAL.toNanos() * 2);
         assertThat(lines())
                 .hasSize(AuditLog.MAX_DISTINCT_REJECTIONS + 2)
@@ -308,7 +352,9 @@ class AccessControlTest {
         Watch(Caller caller) throws InterruptedException {
             ScriptedWatcher watcher = new ScriptedWatcher();
             watcher.onOpen(_ -> {});
-            new KeyAccess(caller).guard(watcher).watch(new KeyWatcher.Query(KeyRange.withPrefix("shop/".getBytes(UTF_8)), false, ""), this);
+            new KeyAccess(caller)
+                    .guard(watcher)
+                    .watch(new KeyWatcher.Query(KeyRange.withPrefix("shop/".getBytes(UTF_8)), false, ""), this);
             feed = watcher.next();
         }
 
@@ -389,7 +435,13 @@ class AccessControlTest {
     private static SecurityVolume volume(ClientAuthMode mode, AccessRule... rules) {
         SecurityVolume plain = TestVolumes.volume(CLUSTER_CA, PeerTlsStage.STRICT, mode, rules);
         return new SecurityVolume(
-                plain.settings().toBuilder().setServiceAccounts(ISSUER.settings()).build(),
-                plain.node(), plain.trust(), Optional.empty(), List.of(CLIENT_CA.certificate()), Optional.empty());
+                plain.settings().toBuilder()
+                        .setServiceAccounts(ISSUER.settings())
+                        .build(),
+                plain.node(),
+                plain.trust(),
+                Optional.empty(),
+                List.of(CLIENT_CA.certificate()),
+                Optional.empty());
     }
 }

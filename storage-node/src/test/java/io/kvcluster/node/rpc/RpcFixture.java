@@ -77,9 +77,11 @@ public final class RpcFixture implements AutoCloseable {
         this(SHORT_TIMEOUT_LIMITS);
     }
 
-    public RpcFixture(RpcLimits limits) throws Exception { this(limits, ClientSecurity.none()); }
+    public RpcFixture(RpcLimits limits) throws Exception {
+        this(limits, ClientSecurity.none());
+    }
 
-public RpcFixture(RpcLimits limits, ClientSecurity security) throws Exception {
+    public RpcFixture(RpcLimits limits, ClientSecurity security) throws Exception {
         RpcBackend backend = new RpcBackend(
                 new NodeInfo("demo", "demo-0", "0.1.0"),
                 store,
@@ -96,9 +98,17 @@ public RpcFixture(RpcLimits limits, ClientSecurity security) throws Exception {
                 backend,
                 new FixedRepair(),
                 Optional.of(replication),
-                CLOCK, limits, security);
+                CLOCK,
+                limits,
+                security);
         http = HttpServer.start(
-                ListenAddresses.of(free), backend, CLOCK, limits, new HttpOrigins(Set.of("https://shop.example")));
+                ListenAddresses.of(free),
+                ListenAddresses.of(free),
+                ClientSecurity.none(),
+                backend,
+                CLOCK,
+                limits,
+                new HttpOrigins(Set.of("https://shop.example")));
     }
 
     /** Returns limits that allow the same amount of memory for responses as for requests. */

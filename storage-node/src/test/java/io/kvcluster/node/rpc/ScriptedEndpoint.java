@@ -17,7 +17,8 @@ public final class ScriptedEndpoint implements ReplicationEndpoint {
 
     public record Import(ImportRequest request, Consumer<ImportResponse> done) {}
 
-    private final BlockingQueue<Import> imports = new LinkedBlockingQueue<>(); private volatile boolean completing;
+    private final BlockingQueue<Import> imports = new LinkedBlockingQueue<>();
+    private volatile boolean completing;
 
     @Override
     public ClusterDescription describe() {
@@ -26,10 +27,17 @@ public final class ScriptedEndpoint implements ReplicationEndpoint {
 
     @Override
     public void importRecords(ImportRequest request, Consumer<ImportResponse> done) {
-        if (completing) { done.accept(ImportResponse.getDefaultInstance()); } else { imports.add(new Import(request, done)); } }
+        if (completing) {
+            done.accept(ImportResponse.getDefaultInstance());
+        } else {
+            imports.add(new Import(request, done));
+        }
+    }
 
-/** Makes further imports complete immediately. */
-public void completeImports() { completing = true; }
+    /** Makes further imports complete immediately. */
+    public void completeImports() {
+        completing = true;
+    }
 
     /** Waits for the next import. */
     public Import next() throws InterruptedException {

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 class MountedSecurityTest {
     private static final Instant NOW = Instant.ofEpochMilli(SimClock.START_MILLIS);
     private static final Duration DAY = Duration.ofDays(1);
-    private static final CertificateAuthority CA = CertificateAuthority.create("test", NOW.minus(DAY.multipliedBy(9)), DAY.multipliedBy(99));
+    private static final CertificateAuthority CA =
+            CertificateAuthority.create("test", NOW.minus(DAY.multipliedBy(9)), DAY.multipliedBy(99));
 
     private final SimWorld world = new SimWorld(1);
     private final SimClock clock = new SimClock(world);
@@ -38,9 +39,12 @@ class MountedSecurityTest {
     @BeforeEach
     void start() {
         security = NodeSecurity.of(mounted.load().orElseThrow());
-        mounted.follow(security, new SimEnvironment(world, clock, null, "node", "", bug -> {
-            throw new AssertionError(bug);
-        }).newLoop("security", 16));
+        mounted.follow(
+                security,
+                new SimEnvironment(world, clock, null, "node", "", bug -> {
+                            throw new AssertionError(bug);
+                        })
+                        .newLoop("security", 16));
     }
 
     @Test
@@ -73,11 +77,21 @@ class MountedSecurityTest {
     @Test
     void aCompleteSetWithAnUnusableCertificateIsRejected() {
         List<String> names = List.of(TlsNames.NODE);
-        assertRejected(volume(new KeyedCertificate(second.node().chain(), first.node().key())).files(), "tls.key is not the key");
-        assertRejected(volume(CA.issue("node", names, NOW.minus(DAY.multipliedBy(2)), DAY)).files(), "excludes the current time");
+        assertRejected(
+                volume(new KeyedCertificate(second.node().chain(), first.node().key()))
+                        .files(),
+                "tls.key is not the key");
+        assertRejected(
+                volume(CA.issue("node", names, NOW.minus(DAY.multipliedBy(2)), DAY))
+                        .files(),
+                "excludes the current time");
         assertRejected(volume(CA.issue("node", names, NOW.plus(DAY), DAY)).files(), "excludes the current time");
-        assertRejected(volume(CertificateAuthority.create("test", NOW, DAY).issue("node", names, NOW, DAY)).files(), "not issued by a CA in ca.crt");
-        assertRejected(volume(CA.issue("node", List.of(TlsNames.OPERATOR), NOW, DAY)).files(), "must have the name");
+        assertRejected(
+                volume(CertificateAuthority.create("test", NOW, DAY).issue("node", names, NOW, DAY))
+                        .files(),
+                "not issued by a CA in ca.crt");
+        assertRejected(
+                volume(CA.issue("node", List.of(TlsNames.OPERATOR), NOW, DAY)).files(), "must have the name");
     }
 
     @Test

@@ -131,9 +131,11 @@ public final class GrpcApiServer {
         return listeners.getFirst().server().getPort();
     }
 
-    List<ServerServiceDefinition> services() { return listeners.getFirst().server().getServices(); }
+    List<ServerServiceDefinition> services() {
+        return listeners.getFirst().server().getServices();
+    }
 
-/** Notifies health watchers that the node's health has changed. Thread-safe. */
+    /** Notifies health watchers that the node's health has changed. Thread-safe. */
     public void healthChanged() {
         health.refresh();
     }

@@ -44,13 +44,6 @@ public final class HttpServer {
         operations = new HttpOperations(backend.handler(), new Deadlines(clock), limits.httpResponseBytes());
     }
 
-    /** Starts the server of a node without a security volume. */
-    public static HttpServer start(
-            ListenAddresses addresses, RpcBackend backend, Clock clock, RpcLimits limits, HttpOrigins origins)
-            throws IOException {
-        return start(addresses, addresses, ClientSecurity.none(), backend, clock, limits, origins);
-    }
-
     /**
      * Starts the server, and returns when it is listening. An HTTPS port that cannot be bound is logged and retried.
      *

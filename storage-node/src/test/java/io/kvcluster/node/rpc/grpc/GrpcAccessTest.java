@@ -55,12 +55,18 @@ import org.junit.jupiter.api.Test;
 
 class GrpcAccessTest {
     private static final Token TOKEN = Token.generate();
-    private static final AccessRule.Builder SHOP = AccessRule.newBuilder().addAllow(Permission.READ).addAllow(Permission.WRITE).addPrefixes("shop/");
-    private static final AccessRule USER = SHOP.clone().setUser("shop").addTokenSha256(TOKEN.sha256()).build();
-    private static final AccessRule ACCOUNT = SHOP.clone().setServiceAccount("shop/api").build();
+    private static final AccessRule.Builder SHOP = AccessRule.newBuilder()
+            .addAllow(Permission.READ)
+            .addAllow(Permission.WRITE)
+            .addPrefixes("shop/");
+    private static final AccessRule USER =
+            SHOP.clone().setUser("shop").addTokenSha256(TOKEN.sha256()).build();
+    private static final AccessRule ACCOUNT =
+            SHOP.clone().setServiceAccount("shop/api").build();
     private static final ByteString OWN = bytes("shop/1");
     private static final ByteString FOREIGN = bytes("shop0");
-    private static final SessionAnswers CLOSING = SessionAnswers.newBuilder().setClosing(true).build();
+    private static final SessionAnswers CLOSING =
+            SessionAnswers.newBuilder().setClosing(true).build();
 
     private ProtectedServer server;
     private Channel shop;
@@ -84,32 +90,74 @@ class GrpcAccessTest {
     void noRequestReachesAKeyOutsideThePrefix() throws Exception {
         GetRequest get = GetRequest.newBuilder().setKey(FOREIGN).build();
         assertForbidden(KvServiceGrpc.getGetMethod(), get, "Read");
-        assertForbidden(KvServiceGrpc.getPutMethod(), PutRequest.newBuilder().setKey(FOREIGN).setIfVersion(1).build(), "Write");
-        assertForbidden(KvServiceGrpc.getDeleteMethod(), DeleteRequest.newBuilder().setKey(FOREIGN).build(), "Write");
-        assertForbidden(KvServiceGrpc.getListKeysMethod(), ListKeysRequest.newBuilder().setAfter(OWN).setStoredRecords(true).build(), "Read");
-        assertForbidden(KvServiceGrpc.getWatchMethod(), WatchRequest.newBuilder().setKey(FOREIGN).build(), "Read");
+        assertForbidden(
+                KvServiceGrpc.getPutMethod(),
+                PutRequest.newBuilder().setKey(FOREIGN).setIfVersion(1).build(),
+                "Write");
+        assertForbidden(
+                KvServiceGrpc.getDeleteMethod(),
+                DeleteRequest.newBuilder().setKey(FOREIGN).build(),
+                "Write");
+        assertForbidden(
+                KvServiceGrpc.getListKeysMethod(),
+                ListKeysRequest.newBuilder()
+                        .setAfter(OWN)
+                        .setStoredRecords(true)
+                        .build(),
+                "Read");
+        assertForbidden(
+                KvServiceGrpc.getWatchMethod(),
+                WatchRequest.newBuilder().setKey(FOREIGN).build(),
+                "Read");
         for (ByteString prefix : List.of(ByteString.EMPTY, bytes("shop"), FOREIGN)) {
-            assertForbidden(KvServiceGrpc.getFindKeysMethod(), FindKeysRequest.newBuilder().setPrefix(prefix).setAfter(OWN).build(), "Read");
-            assertForbidden(KvServiceGrpc.getFindKeysMethod(), FindKeysRequest.newBuilder().setPrefix(prefix).setValues(true).build(), "Read");
-            assertForbidden(KvServiceGrpc.getWatchMethod(), WatchRequest.newBuilder().setPrefix(prefix).setOmitValues(true).build(), "Read");
+            assertForbidden(
+                    KvServiceGrpc.getFindKeysMethod(),
+                    FindKeysRequest.newBuilder().setPrefix(prefix).setAfter(OWN).build(),
+                    "Read");
+            assertForbidden(
+                    KvServiceGrpc.getFindKeysMethod(),
+                    FindKeysRequest.newBuilder()
+                            .setPrefix(prefix)
+                            .setValues(true)
+                            .build(),
+                    "Read");
+            assertForbidden(
+                    KvServiceGrpc.getWatchMethod(),
+                    WatchRequest.newBuilder()
+                            .setPrefix(prefix)
+                            .setOmitValues(true)
+                            .build(),
+                    "Read");
         }
         // If a field is repeated, protobuf keeps the last value.
-        ByteString twoKeys = GetRequest.newBuilder().setKey(OWN).build().toByteString().concat(get.toByteString());
+        ByteString twoKeys =
+                GetRequest.newBuilder().setKey(OWN).build().toByteString().concat(get.toByteString());
         assertForbidden(
                 RelayServiceGrpc.getRelayMethod(),
-                RelayRequest.newBuilder().setStoreId(RpcFixture.NODE.getStoreId()).setMethod("kvcluster.v1.KvService/Get").setRequest(twoKeys).build(),
+                RelayRequest.newBuilder()
+                        .setStoreId(RpcFixture.NODE.getStoreId())
+                        .setMethod("kvcluster.v1.KvService/Get")
+                        .setRequest(twoKeys)
+                        .build(),
                 "Read");
         assertThat(server.node.store.receivedCommands).isEmpty();
     }
 
     @Test
     void eachOperationOfABatchIsChecked() throws Exception {
-        BatchResponse response = (BatchResponse) call(shop, KvServiceGrpc.getBatchMethod(), BatchRequest.newBuilder()
-                .addOperations(BatchOperation.newBuilder().setGet(BatchGet.newBuilder().setKey(OWN)))
-                .addOperations(BatchOperation.newBuilder().setGet(BatchGet.newBuilder().setKey(FOREIGN)))
-                .addOperations(BatchOperation.newBuilder().setPut(BatchPut.newBuilder().setKey(FOREIGN).setIfVersion(1)))
-                .addOperations(BatchOperation.newBuilder().setDelete(BatchDelete.newBuilder().setKey(FOREIGN)))
-                .build());
+        BatchResponse response = (BatchResponse) call(
+                shop,
+                KvServiceGrpc.getBatchMethod(),
+                BatchRequest.newBuilder()
+                        .addOperations(BatchOperation.newBuilder()
+                                .setGet(BatchGet.newBuilder().setKey(OWN)))
+                        .addOperations(BatchOperation.newBuilder()
+                                .setGet(BatchGet.newBuilder().setKey(FOREIGN)))
+                        .addOperations(BatchOperation.newBuilder()
+                                .setPut(BatchPut.newBuilder().setKey(FOREIGN).setIfVersion(1)))
+                        .addOperations(BatchOperation.newBuilder()
+                                .setDelete(BatchDelete.newBuilder().setKey(FOREIGN)))
+                        .build());
         assertThat(response.getResults(0).hasGot()).isTrue();
         assertThat(response.getResultsList().subList(1, 4)).allSatisfy(result -> {
             assertThat(result.getFailure().getReason()).isEqualTo(Reason.FORBIDDEN);
@@ -123,29 +171,54 @@ class GrpcAccessTest {
         adopt(USER.toBuilder().clearAllow().addAllow(Permission.WRITE).build());
         PutRequest put = PutRequest.newBuilder().setKey(OWN).build();
         assertThat(call(shop, KvServiceGrpc.getPutMethod(), put)).isInstanceOf(WriteResponse.class);
-        assertForbidden(KvServiceGrpc.getPutMethod(), put.toBuilder().setIfVersion(0).build(), "Read");
-        assertForbidden(KvServiceGrpc.getPutMethod(), put.toBuilder().setIfExists(true).build(), "Read");
-        assertForbidden(KvServiceGrpc.getDeleteMethod(), DeleteRequest.newBuilder().setKey(OWN).setIfVersion(1).build(), "Read");
+        assertForbidden(
+                KvServiceGrpc.getPutMethod(), put.toBuilder().setIfVersion(0).build(), "Read");
+        assertForbidden(
+                KvServiceGrpc.getPutMethod(), put.toBuilder().setIfExists(true).build(), "Read");
+        assertForbidden(
+                KvServiceGrpc.getDeleteMethod(),
+                DeleteRequest.newBuilder().setKey(OWN).setIfVersion(1).build(),
+                "Read");
     }
 
     @Test
     void aProbeIsPerformedButRevealsNothing() throws Exception {
         server.node.store.values.put(Key.of("kvcluster.probe.1"), new byte[] {1});
-        GetRequest probe = GetRequest.newBuilder().setKey(bytes("kvcluster.probe.1")).setConsistency(Consistency.QUORUM).build();
+        GetRequest probe = GetRequest.newBuilder()
+                .setKey(bytes("kvcluster.probe.1"))
+                .setConsistency(Consistency.QUORUM)
+                .build();
         RecordedCall.End existing = (RecordedCall.End) call(shop, KvServiceGrpc.getGetMethod(), probe);
         assertThat(existing.reason()).isEqualTo("NOT_FOUND");
         assertThat(existing.details()).doesNotContainKey("context");
-        assertThat(call(shop, KvServiceGrpc.getGetMethod(), probe.toBuilder().setKey(bytes("kvcluster.probe.2")).build())).isEqualTo(existing);
+        assertThat(call(
+                        shop,
+                        KvServiceGrpc.getGetMethod(),
+                        probe.toBuilder().setKey(bytes("kvcluster.probe.2")).build()))
+                .isEqualTo(existing);
         assertThat(server.node.store.receivedCommands).hasSize(2);
-        assertForbidden(KvServiceGrpc.getGetMethod(), probe.toBuilder().setConsistency(Consistency.STRONG).build(), "Read");
-        assertForbidden(KvServiceGrpc.getPutMethod(), PutRequest.newBuilder().setKey(probe.getKey()).setConsistency(Consistency.QUORUM).build(), "Write");
+        assertForbidden(
+                KvServiceGrpc.getGetMethod(),
+                probe.toBuilder().setConsistency(Consistency.STRONG).build(),
+                "Read");
+        assertForbidden(
+                KvServiceGrpc.getPutMethod(),
+                PutRequest.newBuilder()
+                        .setKey(probe.getKey())
+                        .setConsistency(Consistency.QUORUM)
+                        .build(),
+                "Write");
     }
 
     @Test
     void revokingATokenEndsItsStreams() throws Exception {
         RecordedCall<SessionRequests, SessionAnswers> session = session(shop);
-        RecordedCall<WatchRequest, WatchResponse> watch = RecordedCall.of(shop, KvServiceGrpc.getWatchMethod(), WatchRequest.newBuilder().setKey(OWN).build());
-        RecordedCall<ServerReflectionRequest, ServerReflectionResponse> reflection = new RecordedCall<>(shop, ServerReflectionGrpc.getServerReflectionInfoMethod());
+        RecordedCall<WatchRequest, WatchResponse> watch = RecordedCall.of(
+                shop,
+                KvServiceGrpc.getWatchMethod(),
+                WatchRequest.newBuilder().setKey(OWN).build());
+        RecordedCall<ServerReflectionRequest, ServerReflectionResponse> reflection =
+                new RecordedCall<>(shop, ServerReflectionGrpc.getServerReflectionInfoMethod());
         reflection.send(ServerReflectionRequest.newBuilder().setListServices("").build());
         assertThat(watch.next()).isInstanceOf(WatchResponse.class);
         assertThat(reflection.next()).isInstanceOf(ServerReflectionResponse.class);
@@ -170,7 +243,8 @@ class GrpcAccessTest {
     @Test
     void aSessionGetsNoticeBeforeItsTokenExpiresAndEndsAfterwards() throws Exception {
         Duration lifetime = Duration.ofHours(1);
-        String token = ProtectedServer.ISSUER.sign(TestIssuer.claims("shop/api", Instant.now().plus(lifetime)));
+        String token = ProtectedServer.ISSUER.sign(
+                TestIssuer.claims("shop/api", Instant.now().plus(lifetime)));
         RecordedCall<SessionRequests, SessionAnswers> session = session(ProtectedServer.withToken(server.tls(), token));
 
         server.skip(lifetime.minus(SessionAccess.NOTICE));
@@ -186,14 +260,20 @@ class GrpcAccessTest {
         Channel tls = server.tls();
         List<RecordedCall<GetRequest, GetResponse>> calls = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
-            String token = ProtectedServer.ISSUER.sign(TestIssuer.claims("shop/api", Instant.now().plusSeconds(3_600)));
-            calls.add(RecordedCall.of(ProtectedServer.withToken(tls, token), KvServiceGrpc.getGetMethod(), GetRequest.newBuilder().setKey(OWN).build()));
+            String token = ProtectedServer.ISSUER.sign(
+                    TestIssuer.claims("shop/api", Instant.now().plusSeconds(3_600)));
+            calls.add(RecordedCall.of(
+                    ProtectedServer.withToken(tls, token),
+                    KvServiceGrpc.getGetMethod(),
+                    GetRequest.newBuilder().setKey(OWN).build()));
             new RecordedCall<>(ProtectedServer.withToken(tls, token), KvServiceGrpc.getSessionMethod()).cancel();
         }
         for (RecordedCall<GetRequest, GetResponse> call : calls) {
             assertThat(call.next()).isInstanceOf(GetResponse.class);
         }
-        org.awaitility.Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> server.node.grpc.inFlightRequests() == 0);
+        org.awaitility.Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> server.node.grpc.inFlightRequests() == 0);
     }
 
     @Test
@@ -201,32 +281,54 @@ class GrpcAccessTest {
         CertificateAuthority publicCa = TestVolumes.newCa();
         SecurityVolume base = ProtectedServer.volume(ClientAuthMode.DISABLED);
         server.security.adopt(new SecurityVolume(
-                base.settings(), base.node(), base.trust(), Optional.of(TestVolumes.issue(publicCa, "own", "kv.example.com")), List.of(), Optional.empty()));
+                base.settings(),
+                base.node(),
+                base.trust(),
+                Optional.of(TestVolumes.issue(publicCa, "own", "kv.example.com")),
+                List.of(),
+                Optional.empty()));
         GetRequest get = GetRequest.newBuilder().setKey(OWN).build();
-        assertThat(call(server.tls(publicCa, "kv.example.com", Optional.empty()), KvServiceGrpc.getGetMethod(), get)).isInstanceOf(GetResponse.class);
+        assertThat(call(server.tls(publicCa, "kv.example.com", Optional.empty()), KvServiceGrpc.getGetMethod(), get))
+                .isInstanceOf(GetResponse.class);
         assertThat(call(server.tls(), KvServiceGrpc.getGetMethod(), get)).isInstanceOf(GetResponse.class);
         assertThat(call(server.tls(publicCa, TlsNames.NODE, Optional.empty()), KvServiceGrpc.getGetMethod(), get))
                 .isEqualTo(new RecordedCall.End("UNAVAILABLE", Map.of()));
     }
 
     private <Q> void assertForbidden(MethodDescriptor<Q, ?> method, Q request, String permission) throws Exception {
-        assertThat(call(shop, method, request)).as("%s", request).isEqualTo(new RecordedCall.End(
-                "FORBIDDEN", Map.of("identity", "user:shop", "permission", permission, "mayHaveBeenApplied", "false", "retryable", "false")));
+        assertThat(call(shop, method, request))
+                .as("%s", request)
+                .isEqualTo(new RecordedCall.End(
+                        "FORBIDDEN",
+                        Map.of(
+                                "identity",
+                                "user:shop",
+                                "permission",
+                                permission,
+                                "mayHaveBeenApplied",
+                                "false",
+                                "retryable",
+                                "false")));
     }
 
-    private static <Q> Object call(Channel channel, MethodDescriptor<Q, ?> method, Q request) throws InterruptedException {
+    private static <Q> Object call(Channel channel, MethodDescriptor<Q, ?> method, Q request)
+            throws InterruptedException {
         return RecordedCall.of(channel, method, request).next();
     }
 
     private static RecordedCall<SessionRequests, SessionAnswers> session(Channel channel) throws InterruptedException {
-        RecordedCall<SessionRequests, SessionAnswers> session = new RecordedCall<>(channel, KvServiceGrpc.getSessionMethod());
+        RecordedCall<SessionRequests, SessionAnswers> session =
+                new RecordedCall<>(channel, KvServiceGrpc.getSessionMethod());
         assertThat(get(session, OWN).hasGot()).isTrue();
         return session;
     }
 
-    private static SessionAnswer get(RecordedCall<SessionRequests, SessionAnswers> session, ByteString key) throws InterruptedException {
+    private static SessionAnswer get(RecordedCall<SessionRequests, SessionAnswers> session, ByteString key)
+            throws InterruptedException {
         session.send(SessionRequests.newBuilder()
-                .addRequests(SessionRequest.newBuilder().setId(1).setGet(GetRequest.newBuilder().setKey(key)))
+                .addRequests(SessionRequest.newBuilder()
+                        .setId(1)
+                        .setGet(GetRequest.newBuilder().setKey(key)))
                 .build());
         return ((SessionAnswers) session.next()).getAnswers(0);
     }

@@ -60,14 +60,22 @@ final class ProtectedServer implements AutoCloseable {
         });
         Loop loop = environment.newLoop("security", 16);
         AuditLog audit = AuditLog.start(loop, (reason, enforced) -> counted.add(reason + " " + enforced));
-        node = new RpcFixture(RpcFixture.LONG_TIMEOUT_LIMITS, new ClientSecurity(security, AccessControl.start(security, environment, loop, audit)));
+        node = new RpcFixture(
+                RpcFixture.LONG_TIMEOUT_LIMITS,
+                new ClientSecurity(security, AccessControl.start(security, environment, loop, audit)));
     }
 
     static SecurityVolume volume(ClientAuthMode mode, AccessRule... rules) {
         SecurityVolume base = TestVolumes.volume(CA, PeerTlsStage.STRICT, mode, rules);
         return new SecurityVolume(
-                base.settings().toBuilder().setServiceAccounts(ISSUER.settings()).build(),
-                base.node(), base.trust(), Optional.empty(), List.of(CLIENT_CA.certificate()), Optional.empty());
+                base.settings().toBuilder()
+                        .setServiceAccounts(ISSUER.settings())
+                        .build(),
+                base.node(),
+                base.trust(),
+                Optional.empty(),
+                List.of(CLIENT_CA.certificate()),
+                Optional.empty());
     }
 
     /** Advances the clock that decides whether a credential has expired. */
@@ -87,7 +95,8 @@ final class ProtectedServer implements AutoCloseable {
         return tls(CA, TlsNames.NODE, Optional.of(certificate));
     }
 
-    Channel tls(CertificateAuthority trusted, String serverName, Optional<KeyedCertificate> certificate) throws SSLException {
+    Channel tls(CertificateAuthority trusted, String serverName, Optional<KeyedCertificate> certificate)
+            throws SSLException {
         SslContextBuilder context = GrpcSslContexts.forClient().trustManager(trusted.certificate());
         certificate.ifPresent(present -> context.keyManager(TlsManagers.keyManager(present)));
         return open(address().sslContext(context.build()).overrideAuthority(serverName));
