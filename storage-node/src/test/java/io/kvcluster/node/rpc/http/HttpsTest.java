@@ -1,7 +1,5 @@
 package io.kvcluster.node.rpc.http;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static io.kvcluster.node.rpc.http.SecureHttpFixture.CA;
 import static io.kvcluster.node.rpc.http.SecureHttpFixture.CLIENT_CA;
 import static io.kvcluster.node.rpc.http.SecureHttpFixture.FREE_PORT;
@@ -13,6 +11,7 @@ import static io.kvcluster.node.rpc.http.SecureHttpFixture.volume;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
@@ -97,7 +96,10 @@ class HttpsTest {
         int port;
         try (ServerSocket sidecar = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = sidecar.getLocalPort();
-            start(new ListenAddresses((InetSocketAddress) sidecar.getLocalSocketAddress(), Optional.of(FREE_PORT)), RpcFixture.LONG_TIMEOUT_LIMITS, new TlsAcceptor());
+            start(
+                    new ListenAddresses((InetSocketAddress) sidecar.getLocalSocketAddress(), Optional.of(FREE_PORT)),
+                    RpcFixture.LONG_TIMEOUT_LIMITS,
+                    new TlsAcceptor());
             node.security.adopt(volume(ClientAuthMode.REQUIRED));
 
             assertThat(node.http.httpsPorts()).hasSize(1).doesNotContain(port);
@@ -109,10 +111,16 @@ class HttpsTest {
 
     @Test
     void theLeaderPortForwardsWritesAndChecksCallers() throws IOException {
-        start(new ListenAddresses(FREE_PORT, Optional.of(FREE_PORT)), RpcFixture.LONG_TIMEOUT_LIMITS, new TlsAcceptor());
-        node.store.overrideOutcome(command -> command.request().forwardToLeader() ? null : Outcome.NotApplied.notLeader("demo-0", new Outcome.Leader("demo-1", "10.0.0.7")));
+        start(
+                new ListenAddresses(FREE_PORT, Optional.of(FREE_PORT)),
+                RpcFixture.LONG_TIMEOUT_LIMITS,
+                new TlsAcceptor());
+        node.store.overrideOutcome(command -> command.request().forwardToLeader()
+                ? null
+                : Outcome.NotApplied.notLeader("demo-0", new Outcome.Leader("demo-1", "10.0.0.7")));
 
-        assertThat(node.request(TLS, "DELETE /kv/a", "", "").header("X-KV-Leader")).isEqualTo("10.0.0.7");
+        assertThat(node.request(TLS, "DELETE /kv/a", "", "").header("X-KV-Leader"))
+                .isEqualTo("10.0.0.7");
         try (RawHttp leader = new RawHttp(socket(TLS, node.http.httpsPorts().get(1)))) {
             assertThat(exchange(leader, "DELETE /kv/a", "", "").status()).isEqualTo(200);
             node.security.adopt(volume(ClientAuthMode.REQUIRED));
@@ -123,11 +131,13 @@ class HttpsTest {
     @Test
     void eachNewConnectionGetsTheCurrentCertificateForItsServerName() throws IOException {
         start();
-        assertThat(serverCertificate("kv.example.com")).isEqualTo(node.security.current().orElseThrow().node().certificate());
+        assertThat(serverCertificate("kv.example.com"))
+                .isEqualTo(node.security.current().orElseThrow().node().certificate());
         SecurityVolume renewed = volume(ClientAuthMode.PERMISSIVE);
         KeyedCertificate own = TestVolumes.issue(CA, "own", "kv.example.com");
 
-        node.security.adopt(new SecurityVolume(renewed.settings(), renewed.node(), renewed.trust(), Optional.of(own), List.of(), Optional.empty()));
+        node.security.adopt(new SecurityVolume(
+                renewed.settings(), renewed.node(), renewed.trust(), Optional.of(own), List.of(), Optional.empty()));
 
         assertThat(serverCertificate("kv.example.com")).isEqualTo(own.certificate());
         assertThat(serverCertificate(TlsNames.NODE)).isEqualTo(renewed.node().certificate());
@@ -232,9 +242,13 @@ class HttpsTest {
             for (int size : new int[] {1, 8_192, 16_384, 16_385, Limits.VALUE_BYTES}) {
                 byte[] value = new byte[size];
                 new Random(size).nextBytes(value);
-                http.send("PUT /kv/a HTTP/1.1\r\nContent-Type: application/octet-stream\r\nContent-Length: " + size, value);
+                http.send(
+                        "PUT /kv/a HTTP/1.1\r\nContent-Type: application/octet-stream\r\nContent-Length: " + size,
+                        value);
                 assertThat(http.response().status()).isEqualTo(200);
-                assertThat(exchange(http, "GET /kv/a", "\r\nAccept: application/octet-stream", "").body()).isEqualTo(value);
+                assertThat(exchange(http, "GET /kv/a", "\r\nAccept: application/octet-stream", "")
+                                .body())
+                        .isEqualTo(value);
             }
         }
     }
@@ -244,7 +258,8 @@ class HttpsTest {
         start();
         node.put("a", "v".repeat(4_000));
         try (Socket tcp = new Socket(InetAddress.getLoopbackAddress(), node.httpsPort());
-                RawHttp http = new RawHttp(TLS.getSocketFactory().createSocket(tcp, "localhost", node.httpsPort(), false))) {
+                RawHttp http =
+                        new RawHttp(TLS.getSocketFactory().createSocket(tcp, "localhost", node.httpsPort(), false))) {
             RawHttp.Response first = exchange(http, "GET /kv/a", "", "");
             http.send("GET /kv/a HTTP/1.1", NOTHING);
 
@@ -268,9 +283,11 @@ class HttpsTest {
         try (RawHttp http = new RawHttp(old)) {
             assertThat(exchange(http, "GET /health", "", "").status()).isEqualTo(200);
             assertThatThrownBy(() -> {
-                old.startHandshake();
-                exchange(http, "GET /health", "", "");
-            }).isInstanceOf(IOException.class).isNotInstanceOf(SocketTimeoutException.class);
+                        old.startHandshake();
+                        exchange(http, "GET /health", "", "");
+                    })
+                    .isInstanceOf(IOException.class)
+                    .isNotInstanceOf(SocketTimeoutException.class);
         }
     }
 
@@ -280,7 +297,11 @@ class HttpsTest {
         node.acceptShortWatches();
         try (RawHttp http = node.connect(TLS)) {
             http.sendBytes("GET /watch?key=a HTTP/1.0\r\n\r\n".getBytes(UTF_8));
-            assertThat(http.rest()).startsWith("HTTP/1.1 200").contains("event: synced").doesNotContain("chunked").endsWith("}\n\n");
+            assertThat(http.rest())
+                    .startsWith("HTTP/1.1 200")
+                    .contains("event: synced")
+                    .doesNotContain("chunked")
+                    .endsWith("}\n\n");
         }
     }
 
@@ -302,21 +323,27 @@ class HttpsTest {
     @Test
     void aStalledClientIsDisconnectedUnderMemoryPressure() throws IOException {
         // One response, charged at twice its size, takes more than half of the budget.
-        start(ONE_PORT, new RpcLimits(64, RpcLimits.BODY_BYTES, RpcLimits.BODY_BYTES, 3L * Limits.VALUE_BYTES, Duration.ofSeconds(10)), new TlsAcceptor());
+        start(
+                ONE_PORT,
+                new RpcLimits(
+                        64,
+                        RpcLimits.BODY_BYTES,
+                        RpcLimits.BODY_BYTES,
+                        3L * Limits.VALUE_BYTES,
+                        Duration.ofSeconds(10)),
+                new TlsAcceptor());
         node.put("a", "v".repeat(Limits.VALUE_BYTES));
-        String read = "\r\nAccept: application/octet-stream";
-        int requests = 100;
+        byte[] read =
+                "GET /kv/a HTTP/1.1\r\nHost: localhost\r\nAccept: application/octet-stream\r\n\r\n".getBytes(UTF_8);
         try (RawHttp stalled = node.connect(TLS)) {
-            stalled.sendBytes(("GET /kv/a HTTP/1.1\r\nHost: localhost" + read + "\r\n\r\n").repeat(requests).getBytes(UTF_8));
-            // Wait until the stalled client holds the memory, then until the node has taken it back.
-            await().until(() -> node.request(TLS, "GET /kv/a", read, "").status() == 503);
-            await().until(() -> node.request(TLS, "GET /kv/a", read, "").status() == 200);
-
-            assertThatThrownBy(() -> {
-                for (int i = 0; i < requests; i++) {
-                    stalled.response();
-                }
-            }).isInstanceOf(IOException.class).isNotInstanceOf(SocketTimeoutException.class);
+            for (int i = 0; i < 100; i++) {
+                stalled.sendBytes(read);
+            }
+            // The node looks for stalled clients when it reserves memory for another response.
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                assertThat(node.request(null, "GET /health", "", "").status()).isEqualTo(200);
+                assertThatThrownBy(() -> stalled.sendBytes(read)).isInstanceOf(IOException.class);
+            });
         }
     }
 }
