@@ -40,11 +40,6 @@ public final class GrpcRemoteCluster implements RemoteCluster {
 
     private boolean closed;
 
-    /** For a node without a security volume. */
-    public GrpcRemoteCluster(EventLoops eventLoops, Clock clock, long maxImportBytes) {
-        this(eventLoops, clock, maxImportBytes, NodeSecurity.none());
-    }
-
     /**
      * @param eventLoops the caller closes them, after {@link #close}
      * @param maxImportBytes an import fails at once while those in flight have reached this size

@@ -15,6 +15,7 @@ import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.rpc.ScriptedEndpoint;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
+import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.proto.link.ClusterDescription;
 import io.kvcluster.proto.link.ImportRequest;
 import io.kvcluster.proto.link.ImportResponse;
@@ -55,7 +56,8 @@ class GrpcRemoteClusterTest {
                     return 0;
                 }
             },
-            IMPORT_BYTES);
+            IMPORT_BYTES,
+            NodeSecurity.none());
     private final RpcFixture west = new RpcFixture(RpcFixture.limits(1, RpcLimits.BODY_BYTES, Duration.ofSeconds(5)));
     private final LoopbackProxy proxy = new LoopbackProxy(west.grpc.port());
     private final String direct = "localhost:" + west.grpc.port();
