@@ -1,5 +1,6 @@
 package io.kvcluster.operator.observation;
 
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.crd.Access;
 import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.Security;
@@ -19,6 +20,9 @@ final class SecuritySpecRules {
     private static final Pattern USER = Pattern.compile(Access.USER);
     private static final Pattern COMMON_NAME = Pattern.compile(".+", Pattern.DOTALL);
     private static final Pattern SHA_256 = Pattern.compile(Access.SHA_256);
+
+    /** The spec is also stored in two annotations, which share 256 KiB, and the rules must fit in a Secret. */
+    private static final int MAX_ACCESS_BYTES = 100 * 1024;
 
     private final SpecRules rules;
 
@@ -54,6 +58,11 @@ final class SecuritySpecRules {
         rules.require(
                 access.size() <= Security.MAX_RULES,
                 "spec.security.access has " + access.size() + " rules but may have at most " + Security.MAX_RULES);
+        int bytes = Serialization.asJson(access).getBytes(StandardCharsets.UTF_8).length;
+        rules.require(
+                bytes <= MAX_ACCESS_BYTES,
+                "spec.security.access has " + bytes + " bytes as JSON but may have at most " + MAX_ACCESS_BYTES
+                        + "; use fewer or shorter prefixes");
         for (int i = 0; i < access.size(); i++) {
             String rule = "rule " + (i + 1) + ": ";
             identity(rule, access.get(i));

@@ -5,6 +5,7 @@ import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.Security;
 import io.kvcluster.proto.security.AccessRule;
 import io.kvcluster.proto.security.ClientAuthMode;
+import io.kvcluster.proto.security.Permission;
 import io.kvcluster.proto.security.SecuritySettings;
 import io.kvcluster.security.Credentials;
 import io.kvcluster.security.Token;
@@ -66,7 +67,7 @@ final class AccessRules {
         return AccessRule.newBuilder()
                 .setUser(Access.ADMIN_USER)
                 .addTokenSha256(token.sha256())
-                .addAllow(io.kvcluster.proto.security.Permission.ADMIN)
+                .addAllow(Permission.ADMIN)
                 .build();
     }
 
@@ -76,9 +77,7 @@ final class AccessRules {
         Optional.ofNullable(access.serviceAccount()).ifPresent(rule::setServiceAccount);
         Optional.ofNullable(access.user()).ifPresent(rule::setUser);
         Optional.ofNullable(access.certificate()).ifPresent(rule::setCertificate);
-        access.allow()
-                .forEach(
-                        permission -> rule.addAllow(io.kvcluster.proto.security.Permission.valueOf(permission.name())));
+        access.allow().forEach(permission -> rule.addAllow(Permission.valueOf(permission.name())));
         return rule.build();
     }
 }

@@ -58,9 +58,8 @@ final class ClusterSecurity {
         identity = Routes.identity(situation, identity);
         Map<String, Route> routes = Routes.of(situation, identity);
         with.nodes().route(key, routes);
-        boolean canConnect = routes.values().stream()
-                        .allMatch(route -> route.tls().isPresent() || route.plaintext() == Route.Plaintext.ALWAYS)
-                || identity.isPresent();
+        boolean canConnect = identity.isPresent()
+                || routes.values().stream().allMatch(route -> route.plaintext() == Route.Plaintext.ALWAYS);
         SecurityResult result =
                 SecurityResult.of(situation, inUse ? objects.obstacles() : List.of(), canConnect, events);
         blocked = !result.waits().isEmpty();

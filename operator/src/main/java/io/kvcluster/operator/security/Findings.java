@@ -10,6 +10,7 @@ import io.kvcluster.proto.security.SecurityStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Predicate;
@@ -40,7 +41,7 @@ final class Findings {
         return findings.found;
     }
 
-    static String names(Collection<String> pods) {
+    private static String names(Collection<String> pods) {
         return pods.stream().limit(MAX_NAMES).collect(Collectors.joining(", "))
                 + (pods.size() > MAX_NAMES ? " and " + (pods.size() - MAX_NAMES) + " more" : "");
     }
@@ -125,10 +126,7 @@ final class Findings {
         if (!lacking.isEmpty()) {
             return;
         }
-        PeerTlsStage stage = situation
-                .lastNode()
-                .map(secret -> secret.settings().getPeerTls())
-                .orElseGet(() -> Stages.of(situation).toPublish());
+        PeerTlsStage stage = situation.stage();
         if (stage != PeerTlsStage.STRICT) {
             SortedSet<String> awaited = Stages.awaited(situation);
             add(
@@ -137,13 +135,13 @@ final class Findings {
                             + (awaited.isEmpty() ? "" : "; waiting for " + names(awaited)));
             return;
         }
-        SortedSet<String> unconfirmed = unconfirmed(
+        Optional<String> unconfirmed = unconfirmed(
                 status -> status.getPeerTls() == PeerTlsStage.STRICT,
                 Set.of("Secured", "ClientAuthDisabled", "ClientAuthPermissive", "ClientAuthPending"));
-        if (!unconfirmed.isEmpty()) {
+        if (unconfirmed.isPresent()) {
             add(
                     "PeerTlsPending",
-                    "waiting for " + names(unconfirmed)
+                    "waiting for " + unconfirmed.get()
                             + " to report the stage Strict over TLS; a pod that runs but never does may have an image without TLS support");
         }
     }
@@ -163,27 +161,26 @@ final class Findings {
                         "ClientAuthPermissive",
                         "clients without credentials or permission are counted but still served; set spec.security.clientAuth to Required once kvstore_auth_rejections_total stops increasing");
             case REQUIRED -> {
-                SortedSet<String> unconfirmed =
+                Optional<String> unconfirmed =
                         unconfirmed(status -> status.getClientAuth() == ClientAuthMode.REQUIRED, Set.of("Secured"));
                 if (situation
                         .lastNode()
                         .filter(secret -> secret.settings().getClientAuth() == ClientAuthMode.REQUIRED)
                         .isEmpty()) {
                     add("ClientAuthPending", "clientAuth Required takes effect once peer TLS is at the stage Strict");
-                } else if (!unconfirmed.isEmpty()) {
-                    add("ClientAuthPending", "waiting for " + names(unconfirmed) + " to enforce clientAuth Required");
+                } else if (unconfirmed.isPresent()) {
+                    add("ClientAuthPending", "waiting for " + unconfirmed.get() + " to enforce clientAuth Required");
                 }
             }
         }
     }
 
-    /**
-     * Returns the pods that have not confirmed a setting. Once all have, a pod that restarts or is added does not count,
-     * because it starts with the published volume.
+    /** Names the pods that have not confirmed a setting. Once all have, a pod that restarts or is added does not count,
+     * because it starts with the published volume, unless it appears to run an image without TLS.
      *
      * @param confirmedReasons the reasons of the condition which imply that all pods have confirmed the setting
      */
-    private SortedSet<String> unconfirmed(Predicate<SecurityStatus> setting, Set<String> confirmedReasons) {
+    private Optional<String> unconfirmed(Predicate<SecurityStatus> setting, Set<String> confirmedReasons) {
         boolean confirmed = Stream.ofNullable(situation.cluster().getStatus())
                 .flatMap(status -> status.conditions().stream())
                 .anyMatch(condition -> SecurityState.CONDITION.equals(condition.getType())
@@ -195,11 +192,17 @@ final class Findings {
                         .isPresent());
         if (confirmed) {
             pods.retainAll(situation.pods().views().stream()
-                    .filter(pod -> Pods.lastReport(pod).isPresent())
+                    .filter(pod -> Pods.lastReport(pod).isPresent() || mayLackTls(pod))
                     .map(PodView::name)
                     .toList());
+        } else if (situation.pods().expected().isEmpty()) {
+            return Optional.of("the pods");
         }
-        return pods;
+        return pods.isEmpty() ? Optional.empty() : Optional.of(names(pods));
+    }
+
+    private boolean mayLackTls(PodView pod) {
+        return pod.isReady() && !pod.isTerminating() && !pod.isLivenessUnknown() && !situation.hasTlsImage(pod);
     }
 
     private void add(String reason, String message) {

@@ -32,10 +32,6 @@ interface ObjectStore {
             this.code = code;
         }
 
-        boolean isConflict() {
-            return code == 409 || code == 404;
-        }
-
         /** Returns whether RBAC, a quota or admission control refused the call, so that a retry would not help. */
         boolean isRefusal() {
             return code == 400 || code == 403 || code == 422;

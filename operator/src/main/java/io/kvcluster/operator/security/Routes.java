@@ -40,20 +40,13 @@ final class Routes {
 
     /** Returns the routes by pod UID. */
     static Map<String, Route> of(Situation situation, Optional<OperatorTls> tls) {
-        boolean accept = !situation.hasVolume() || stage(situation) == PeerTlsStage.ACCEPT;
+        boolean accept = !situation.hasVolume() || situation.stage() == PeerTlsStage.ACCEPT;
         return situation.pods().views().stream()
                 .collect(Collectors.toMap(
                         PodView::uid,
                         pod -> new Route(
                                 tls.filter(_ -> Pods.mounts(pod)),
                                 plaintext(situation, pod, accept, tls.isPresent()))));
-    }
-
-    private static PeerTlsStage stage(Situation situation) {
-        return situation
-                .lastNode()
-                .map(secret -> secret.settings().getPeerTls())
-                .orElseGet(() -> Stages.of(situation).toPublish());
     }
 
     /**

@@ -38,8 +38,6 @@ public record SecurityResult(
         List<SecurityEvent> events,
         Map<String, Instant> expiries,
         boolean overdue) {
-    /** Longer than the wait for clients, during which a lost CA cannot renew the node certificate. */
-    private static final Duration LOST_CA_GRACE = Lifetimes.CLIENT_WAIT.plusDays(7);
 
     private static final Duration RENEWAL_GRACE = Duration.ofDays(7);
     private static final Duration ROTATION_GRACE = Duration.ofDays(365);
@@ -153,9 +151,7 @@ public record SecurityResult(
 
     private static boolean isOverdue(Situation situation, Map<String, Instant> expiries) {
         Instant now = situation.now();
-        boolean lostCa =
-                situation.ca().content().filter(ca -> ca.issuer(now).isEmpty()).isPresent();
-        Duration age = Lifetimes.RENEW_AFTER.plus(lostCa ? LOST_CA_GRACE : RENEWAL_GRACE);
+        Duration age = Lifetimes.RENEW_AFTER.plus(RENEWAL_GRACE);
         return situation
                         .lastNode()
                         .map(secret -> Lifetimes.isOlderThan(secret.volume().node(), age, now))

@@ -9,6 +9,7 @@ import io.kvcluster.crd.SecurityState;
 import io.kvcluster.operator.nodeadmin.SecurityReport;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.resources.ClusterKey;
+import io.kvcluster.proto.security.PeerTlsStage;
 import io.kvcluster.security.Credentials;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -69,6 +70,12 @@ record Situation(
     /** Once a cluster has the volume, it keeps it. */
     boolean hasVolume() {
         return lastNode.isPresent() || pods.anyMounts();
+    }
+
+    /** Returns the stage that the pods use or are about to load. */
+    PeerTlsStage stage() {
+        return lastNode.map(secret -> secret.settings().getPeerTls())
+                .orElseGet(() -> Stages.of(this).toPublish());
     }
 
     Optional<SecurityState> previousStatus() {

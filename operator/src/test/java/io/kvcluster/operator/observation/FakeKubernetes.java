@@ -70,6 +70,7 @@ public final class FakeKubernetes implements ResourceReader {
     private final List<HasMetadata> objects = new ArrayList<>();
     private @Nullable ConfigMap ringMap;
     private Instant now = NOW;
+    private SecuritySetup security = SecuritySetup.NONE;
 
     private FakeKubernetes(String spec) {
         cluster.getMetadata().setName("demo");
@@ -115,13 +116,13 @@ public final class FakeKubernetes implements ResourceReader {
 
     public Observation observe() {
         return new Observer(nodes, lookup, () -> now)
-                .observe(cluster, SpecRules.effectiveSpec(cluster), SecuritySetup.NONE, this);
+                .observe(cluster, SpecRules.effectiveSpec(cluster), security, this);
     }
 
     /** Observes the cluster through the given caches. */
     public Observation observe(ResourceReader caches) {
         return new Observer(nodes, lookup, () -> now)
-                .observe(cluster, SpecRules.effectiveSpec(cluster), SecuritySetup.NONE, caches);
+                .observe(cluster, SpecRules.effectiveSpec(cluster), security, caches);
     }
 
     @Override
@@ -204,6 +205,11 @@ public final class FakeKubernetes implements ResourceReader {
 
     public FakeKubernetes withStatus(KvClusterStatus status) {
         cluster.setStatus(status);
+        return this;
+    }
+
+    public FakeKubernetes security(SecuritySetup setup) {
+        security = setup;
         return this;
     }
 

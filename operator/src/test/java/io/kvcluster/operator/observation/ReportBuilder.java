@@ -49,7 +49,9 @@ public final class ReportBuilder {
     public boolean supportsLinks = true;
     public Optional<LinkStatus> link = Optional.empty();
 
-    ReportBuilder(String name, String storeId) {
+    public SecurityReport security = SecurityReport.NONE;
+
+    public ReportBuilder(String name, String storeId) {
         this.name = name;
         this.storeId = storeId;
     }
@@ -59,7 +61,7 @@ public final class ReportBuilder {
         drain = Optional.of(new DrainProof(storeId, incarnation, epoch, partitions, records, 0));
     }
 
-    NodeReport report() {
+    public NodeReport report() {
         return new NodeReport(
                 name,
                 storeId,
@@ -82,6 +84,6 @@ public final class ReportBuilder {
                 archive,
                 restore,
                 new LinkReport(supportsLinks, link),
-                SecurityReport.NONE);
+                security);
     }
 }
