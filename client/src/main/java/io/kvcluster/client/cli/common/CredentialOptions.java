@@ -8,17 +8,15 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that select TLS and an identity. They name files, because other users can read arguments. */
-@SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class CredentialOptions {
     private static final int MAX_SECRET_BYTES = 4 << 20;
 
     @Option(
             names = "--credentials",
             paramLabel = "DIR",
-            defaultValue = "${env:KV_CREDENTIALS:-}",
             description =
                     "Connect with TLS and the credentials in DIR; see kv login. Default: $KV_CREDENTIALS. If it is empty, the connection is plaintext and anonymous.")
-    private String directory = "";
+    private String directory = System.getenv().getOrDefault("KV_CREDENTIALS", "");
 
     /** Lets kubectl kv pass a Secret without writing it to disk. */
     @Option(names = "--credentials-from-stdin", hidden = true)
