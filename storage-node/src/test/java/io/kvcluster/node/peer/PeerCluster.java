@@ -432,6 +432,11 @@ public final class PeerCluster {
             }
 
             @Override
+            public boolean isOutdated() {
+                return link.isOutdated();
+            }
+
+            @Override
             public String remoteAddress() {
                 return link.remoteAddress();
             }
