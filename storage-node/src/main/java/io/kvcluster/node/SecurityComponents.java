@@ -2,7 +2,9 @@ package io.kvcluster.node;
 
 import io.kvcluster.node.access.AccessControl;
 import io.kvcluster.node.access.AuditLog;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.peer.GrpcTransport;
+import io.kvcluster.node.peer.PeerPortListener;
 import io.kvcluster.node.rpc.ClientSecurity;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
@@ -97,8 +99,20 @@ final class SecurityComponents {
         return new ClientSecurity(volume, access);
     }
 
-    AuditLog audit() {
-        return audit;
+    
+
+    PeerPortListener peerPortAudit() {
+        return new PeerPortListener() {
+            @Override
+            public void refused(String address, String identity, String method, Reason reason) {
+                audit.rejected(reason, true, identity, address, "PeerPort", method);
+            }
+
+            @Override
+            public void adminCall(String address, String identity, String method) {
+                audit.adminCall(identity, address, method);
+            }
+        };
     }
 
     /** The thread that adopts volumes. It may block. */
@@ -120,6 +134,9 @@ final class SecurityComponents {
                         .setPeerTls(settings.getPeerTls())
                         .setClientAuth(settings.getClientAuth()));
         mounted.ifPresent(present -> status.setReloadError(present.problem()));
-        return status.build();
+        // The counts are read after the revision, so they are at least as new.
+        return status.setPlaintextConnections(transport.plaintextConnections())
+                .setOutdatedConnections(transport.outdatedConnections())
+                .build();
     }
 }

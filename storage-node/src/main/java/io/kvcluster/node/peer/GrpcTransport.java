@@ -20,7 +20,6 @@ import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.StreamMarshaller;
-import io.kvcluster.node.seams.SystemClock;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.node.security.TlsDetection;
@@ -86,10 +85,7 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
         security.listen(streams::adopt);
     }
 
-    /** Creates a transport without a security volume. */
-    public GrpcTransport(Config config, EventLoops eventLoops) {
-        this(config, eventLoops, NodeSecurity.none(), new SystemClock());
-    }
+    
 
     /**
      * Returns the number of plaintext connections to and from other nodes. Thread-safe, and up to date with the volume
@@ -142,10 +138,7 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
         server = builder.build().start();
     }
 
-    /** Starts the server without a listener. */
-    public void start(List<BindableService> otherServices) throws IOException {
-        start(otherServices, PeerPortListener.NONE);
-    }
+    
 
     /** Returns the bound port. */
     public int port() {
