@@ -16,7 +16,5 @@ public enum ClientReason {
     /** The calling thread was interrupted. */
     INTERRUPTED,
     /** The client was closed before the operation completed. */
-    CLIENT_CLOSED,
-    /** The request was not sent because the TLS handshake failed. The message names the setting to correct. */
-    TLS_FAILED
+    CLIENT_CLOSED
 }

@@ -38,8 +38,7 @@ final class LockRelease {
                         return;
                     }
                     case LockStore.Owner.Unknown unknown -> {
-                        if (unknown.reason().equals(ClientReason.CLIENT_CLOSED.name())
-                                || AccessErrors.includes(unknown.reason())) {
+                        if (unknown.reason().equals(ClientReason.CLIENT_CLOSED.name())) {
                             return;
                         }
                         store.sleep(LeaseTimes.backoffNanos(++failures));

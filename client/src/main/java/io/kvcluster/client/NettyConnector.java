@@ -18,7 +18,6 @@ import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Creates TCP channels that share a few event loops and have gRPC's own retries disabled. */
 final class NettyConnector implements Function<Address, Connection>, AutoCloseable {
@@ -37,13 +36,10 @@ final class NettyConnector implements Function<Address, Connection>, AutoCloseab
     private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(5);
 
     private final boolean sessions;
-    private final @Nullable ChannelSecurity security;
     private final EventLoopGroup threads;
     private final Class<? extends Channel> channelType;
 
-    /** @param security null for plaintext */
-    NettyConnector(int networkThreads, boolean sessions, @Nullable ChannelSecurity security) {
-        this.security = security;
+    NettyConnector(int networkThreads, boolean sessions) {
         this.sessions = sessions;
         boolean epoll = Epoll.isAvailable();
         this.channelType = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
@@ -56,11 +52,11 @@ final class NettyConnector implements Function<Address, Connection>, AutoCloseab
     @Override
     public Connection apply(Address address) {
         EventLoop eventLoop = threads.next();
-        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target(address));
-        ManagedChannel channel = (security == null ? builder.usePlaintext() : security.secure(builder))
+        ManagedChannel channel = NettyChannelBuilder.forTarget(target(address))
                 .eventLoopGroup(eventLoop)
                 .channelType(channelType, InetSocketAddress.class)
                 .directExecutor()
+                .usePlaintext()
                 .disableRetry()
                 .keepAliveTime(KEEPALIVE_TIME.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)

@@ -55,7 +55,6 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     private final PendingRequests pending = new PendingRequests();
     private final ClientCall<SessionRequests, SessionAnswers> call;
     private boolean expiryScheduled;
-    private boolean accessEnded;
 
     Session(NodeChannel channel, Node node, EventLoop eventLoop, LongSupplier nanoTime) {
         this.channel = channel;
@@ -67,10 +66,8 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     void start() {
         onNetworkThread(() -> {
-            if (state == State.OPENING) {
-                call.start(this, new Metadata());
-                call.request(1);
-            }
+            call.start(this, new Metadata());
+            call.request(1);
         });
     }
 
@@ -82,10 +79,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     void closeGracefully() {
         boolean _ = onNetworkThread(() -> {
             switch (state) {
-                case OPENING -> {
-                    state = State.ENDING;
-                    call.cancel("the session is no longer needed", null);
-                }
+                case OPENING -> call.cancel("the session is no longer needed", null);
                 case OPEN -> halfClose();
                 case ENDING, ENDED -> {}
             }
@@ -193,7 +187,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     private void failQueued() {
         for (PendingRequest next = queue.poll(); next != null; next = queue.poll()) {
-            boolean broken = state == State.ENDED && !accessEnded;
+            boolean broken = state == State.ENDED;
             next.fail(
                     new CallFailure(
                             ClientReason.NODE_UNREACHABLE.name(),
@@ -245,9 +239,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     @Override
     public void onHeaders(Metadata headers) {
-        if (state == State.OPENING) {
-            state = State.OPEN;
-        }
+        state = State.OPEN;
     }
 
     @Override
@@ -264,7 +256,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
             }
         }
         if (message.getClosing() && state == State.OPEN) {
-            node.markSuspect(); // The node is shutting down, or the credential expires and was not renewed.
+            node.markSuspect(); // The node is shutting down.
             halfClose();
         }
         call.request(1);
@@ -305,19 +297,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         state = State.ENDED;
         channel.onSessionClosed(this, status.getCode() == Status.Code.UNIMPLEMENTED);
         Status cause = status.isOk() ? Status.UNAVAILABLE.withDescription("the session ended") : status;
-        accessEnded = switch (status.getCode()) {
-            case UNAUTHENTICATED, PERMISSION_DENIED, FAILED_PRECONDITION -> true;
-            default -> false;
-        };
-        // The status describes the stream. A request that was sent before it may have been applied.
-        CallFailure failure = accessEnded
-                ? new CallFailure(
-                        ClientReason.NO_ANSWER.name(),
-                        node + " ended the session: " + status.getDescription(),
-                        false,
-                        true,
-                        false)
-                : CallFailure.of(cause, new Metadata(), true, node.toString());
+        CallFailure failure = CallFailure.of(cause, new Metadata(), true, node.toString());
         pending.removeAll(lost -> lost.fail(failure, node));
         flush();
     }

@@ -41,8 +41,6 @@ class ArchitectureTest {
                 .definedBy(ROOT + ".restore")
                 .layer("link")
                 .definedBy(ROOT + ".link")
-                .layer("security")
-                .definedBy(ROOT + ".security")
                 .layer("volumes")
                 .definedBy(ROOT + ".volumes")
                 .layer("observation")
@@ -71,24 +69,13 @@ class ArchitectureTest {
                 .mayOnlyBeAccessedByLayers("cluster", "status")
                 .whereLayer("link")
                 .mayOnlyBeAccessedByLayers("cluster", "moves")
-                .whereLayer("security")
-                .mayOnlyBeAccessedByLayers("cluster", "status", "root")
                 .whereLayer("volumes")
                 .mayOnlyBeAccessedByLayers("cluster", "moves")
                 .whereLayer("definition")
                 .mayOnlyBeAccessedByLayers("backup", "cluster", "root")
                 .whereLayer("observation")
                 .mayOnlyBeAccessedByLayers(
-                        "backup",
-                        "cluster",
-                        "console",
-                        "status",
-                        "rollout",
-                        "moves",
-                        "volumes",
-                        "restore",
-                        "link",
-                        "security",
+                        "backup", "cluster", "console", "status", "rollout", "moves", "volumes", "restore", "link",
                         "root")
                 .whereLayer("nodeadmin")
                 .mayOnlyBeAccessedByLayers(
@@ -101,7 +88,6 @@ class ArchitectureTest {
                         "observation",
                         "restore",
                         "link",
-                        "security",
                         "root")
                 .check(CLASSES);
     }

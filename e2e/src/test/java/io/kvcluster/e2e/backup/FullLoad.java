@@ -19,42 +19,35 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** A closed loop of reads and writes of {@link Documents}. */
-public final class FullLoad implements AutoCloseable {
-    
+/** A closed loop of reads and writes of {@link Documents} at quorum. */
+final class FullLoad implements AutoCloseable {
+    private static final int KEYS = 100_000;
     private static final int IN_FLIGHT = 50;
-    
+    private static final RequestOptions QUORUM =
+            RequestOptions.DEFAULT.at(Level.QUORUM).within(Duration.ofSeconds(30));
     private static final List<ByteString> VALUES = LongStream.range(0, 20_000)
             .mapToObj(index -> ByteString.copyFromUtf8(Documents.of(index)))
             .toList();
 
     private final KvClient client;
-private final RequestOptions options;
-private final int keys;
     private final Random random = new Random(1);
 
-    /** Uses 100,000 keys at quorum. */
-FullLoad(Cluster cluster) { this(cluster.connect(), Level.QUORUM, 100_000); }
-
-/** @param client is closed with the load */
-public FullLoad(KvClient client, Level level, int keys) {
-this.client = client;
-this.options = RequestOptions.DEFAULT.at(level).within(Duration.ofSeconds(30));
-this.keys = keys;
-}
+    FullLoad(Cluster cluster) {
+        this.client = cluster.connect();
+    }
 
     /** Returns the operations per second, and fails if an operation does. */
-    public double run(Duration duration, int readPercent) {
+    double run(Duration duration, int readPercent) {
         Semaphore permits = new Semaphore(IN_FLIGHT);
         AtomicReference<@Nullable Outcome> failure = new AtomicReference<>();
         long start = System.nanoTime();
         long operations = 0;
         for (; System.nanoTime() - start < duration.toNanos(); operations++) {
             permits.acquireUninterruptibly();
-            ByteString key = ByteString.copyFromUtf8(Documents.key(random.nextInt(keys)));
+            ByteString key = ByteString.copyFromUtf8(Documents.key(random.nextInt(KEYS)));
             CompletableFuture<? extends Outcome> operation = random.nextInt(100) < readPercent
-                    ? client.getAsync(key, options)
-                    : client.putAsync(key, VALUES.get(random.nextInt(VALUES.size())), options);
+                    ? client.getAsync(key, QUORUM)
+                    : client.putAsync(key, VALUES.get(random.nextInt(VALUES.size())), QUORUM);
             var _ = operation.thenAccept(outcome -> {
                 if (outcome instanceof GetOutcome.Failed
                         || outcome instanceof WriteOutcome.NotApplied

@@ -25,7 +25,7 @@ public final class BenchNodes {
 
     private BenchNodes() {}
 
-    /** Three members with the default partition count, the optimizing compiler, 512 MiB each, and no TLS. */
+    /** Three members with the default partition count, the optimizing compiler and 512 MiB each. */
     public static Spec spec(String cluster) {
         Map<String, Object> container = Map.of(
                 "name", Cluster.CONTAINER,
@@ -33,11 +33,10 @@ public final class BenchNodes {
                 "env", List.of(Map.of("name", "JAVA_OPTS", "value", MARKER + cluster)));
         return new Spec(Map.of(
                 "storage", Map.of("size", "10Gi", "reclaim", "Delete"),
-"security", Map.of("peerTls", "Disabled"),
                 "podTemplate", Map.of("spec", Map.of("containers", List.of(container)))));
     }
 
-    public static List<ProcessHandle> processes(Cluster cluster) {
+    private static List<ProcessHandle> processes(Cluster cluster) {
         List<ProcessHandle> nodes = ProcessHandle.current()
                 .descendants()
                 .filter(process -> arguments(process).contains(MARKER + cluster.name()))

@@ -11,7 +11,6 @@ import io.kvcluster.local.kubelet.ImageCommand;
 import io.kvcluster.local.kubelet.RunningPod;
 import io.kvcluster.operator.Operator;
 import io.kvcluster.operator.OperatorConfig;
-import io.kvcluster.operator.security.SecurityDefaults;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -79,16 +78,9 @@ final class LocalTarget implements Target {
                     FOLDER.resolve("operator.log").toAbsolutePath());
             return program;
         }
-        operator = Operator.start(operatorConfig(), access);
-return operator;
-}
-
-/** Unlike {@code kv local}, the scenarios use the chart's default of peer TLS. */
-private static OperatorConfig operatorConfig() {
- OperatorConfig local = OperatorConfig.inProcess(StorageNodes.IMAGE);
- return new OperatorConfig(local.namespaces(), local.nodeImage(), local.pullSecrets(), local.leaderElection(), local.httpAddress(), local.httpPort(), local.console(), local.consoleAnywhere(), local.operatorNamespace(), local.privilegedPods(), local.nodeImagePullPolicy(),
-   new SecurityDefaults(SecurityDefaults.STANDARD.peerTls(), SecurityDefaults.STANDARD.clientAuth(), CA_ROTATION_CLIENT_WAIT));
-}
+        operator = Operator.start(OperatorConfig.inProcess(StorageNodes.IMAGE), access);
+        return operator;
+    }
 
     private static boolean isOperatorSeparateProcess() {
         return switch (Settings.text("local.operator").orElse("inside")) {
@@ -149,12 +141,6 @@ private static OperatorConfig operatorConfig() {
     public Optional<Target> openSecondNamespace() {
         return Optional.empty();
     }
-
-@Override
-public Target openNamespace(String suffix, Installation installation) { throw new UnsupportedOperationException("local mode does not use Helm"); }
-
-@Override
-public void upgradeOperator(Installation installation) { throw new UnsupportedOperationException("local mode does not use Helm"); }
 
     @Override
     public Optional<String> serviceHost(String service) {
@@ -307,9 +293,6 @@ public void upgradeOperator(Installation installation) { throw new UnsupportedOp
         public int damageLog(String pod, String text) {
             return DataDirectory.of(client, namespace(), pod).damageLog(text);
         }
-
-@Override
-public Path dataDirectory(String pod) { return DataDirectory.of(client, namespace(), pod).path(); }
     }
 
     @Override
@@ -331,10 +314,7 @@ public Path dataDirectory(String pod) { return DataDirectory.of(client, namespac
     }
 
     @Override
-    public List<Pod> operatorPods() { return List.of(); }
-
-@Override
-public Optional<String> otherNodeImage() {
+    public Optional<String> otherNodeImage() {
         return Optional.of(StorageNodes.IMAGE + "-other");
     }
 

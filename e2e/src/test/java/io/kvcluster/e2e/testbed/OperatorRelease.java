@@ -45,13 +45,12 @@ final class OperatorRelease {
         }
     }
 
-    void install(Installation installation) {
+    void install() {
         List<String> command = new ArrayList<>(
-                List.of("upgrade", "--install", release, installation.chart().toString()));
+                List.of("upgrade", "--install", release, Settings.chart().toString()));
         command.addAll(List.of("--wait", "--timeout", START.toSeconds() + "s"));
-        command.addAll(image("image", installation.operatorImage()));
-        command.addAll(image("nodeImage", installation.nodeImage()));
-installation.values().forEach(value -> command.addAll(List.of("--set", value)));
+        command.addAll(image("image", Settings.operatorImage()));
+        command.addAll(image("nodeImage", Settings.nodeImage()));
         command.addAll(List.of("--set", "watchNamespaces={" + namespace + "}", "--set", "replicas=" + REPLICAS));
         Target.FAST_START_ENV.forEach(
                 (field, value) -> command.addAll(List.of("--set-string", "extraEnv[0]." + field + "=" + value)));
@@ -90,9 +89,7 @@ installation.values().forEach(value -> command.addAll(List.of("--set", value)));
                 .ifPresent(pod -> client.resource(pod).withGracePeriod(0).delete());
     }
 
-    boolean isReady() { return !readyPods().isEmpty(); }
-
-List<Pod> readyPods() {
+    boolean isReady() {
         return client
                 .pods()
                 .inNamespace(namespace)
@@ -100,9 +97,10 @@ List<Pod> readyPods() {
                 .list()
                 .getItems()
                 .stream()
-                .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null && pod.getStatus().getConditions().stream()
+                .anyMatch(pod -> pod.getMetadata().getDeletionTimestamp() == null
+                        && pod.getStatus().getConditions().stream()
                                 .anyMatch(condition -> condition.getType().equals("Ready")
-                                        && condition.getStatus().equals("True"))).toList();
+                                        && condition.getStatus().equals("True")));
     }
 
     void start() {

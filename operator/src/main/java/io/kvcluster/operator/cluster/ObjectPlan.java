@@ -39,14 +39,13 @@ final class ObjectPlan {
     static void plan(
             Observation observation, PodSettings podDefaults, boolean pods, List<Step> steps, List<Wait> waits) {
         KvCluster cluster = observation.cluster();
-        boolean https = observation.security().https();
         for (HasMetadata desired : List.of(
                 NodeServiceAccount.desired(
                         cluster, new Archives(observation).mounted().serviceAccountAnnotations()),
-                NodesService.desired(cluster, https),
-                ClientService.desired(cluster, https),
+                NodesService.desired(cluster),
+                ClientService.desired(cluster),
                 budget(observation),
-                NodeNetworkPolicy.desired(cluster, podDefaults.operatorNamespace(), https))) {
+                NodeNetworkPolicy.desired(cluster, podDefaults.operatorNamespace()))) {
             createOrUpdate(
                     cluster,
                     find(observation.supportingObjects(), desired),
@@ -56,7 +55,7 @@ final class ObjectPlan {
                     waits);
         }
         // Once created, the leader Service outlives a change of mode, because clients use its address.
-        HasMetadata leader = ObjectDiff.withHash(ClientService.leader(cluster, https));
+        HasMetadata leader = ObjectDiff.withHash(ClientService.leader(cluster));
         Optional<HasMetadata> existingLeader = find(observation.supportingObjects(), leader);
         if (observation.spec().mode() == Mode.SINGLE_LEADER || existingLeader.isPresent()) {
             createOrUpdate(cluster, existingLeader, leader, 0, steps, waits);

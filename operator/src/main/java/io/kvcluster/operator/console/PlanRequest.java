@@ -61,7 +61,6 @@ final class PlanRequest {
                 now.backup(),
                 now.bootstrap(),
                 now.link(),
-                now.security(),
                 now.readOnly(),
                 now.paused(),
                 now.stopped());

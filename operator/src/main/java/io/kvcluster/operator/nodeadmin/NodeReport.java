@@ -51,8 +51,7 @@ public record NodeReport(
         Optional<PartitionHealth> health,
         Optional<ArchiveStatus> archive,
         Optional<RestoreStatus> restore,
-        LinkReport link,
-        SecurityReport security) {
+        LinkReport link) {
     public NodeReport {
         peers = Map.copyOf(peers);
     }
@@ -240,8 +239,7 @@ public record NodeReport(
                 health,
                 archive.map(NodeReport::withoutDetails),
                 restore.map(NodeReport::withoutDetails),
-                link.withoutLoad(),
-                security);
+                link.withoutLoad());
     }
 
     /** The message of a problem can name a different object after each attempt. */

@@ -1,13 +1,11 @@
 package io.kvcluster.operator.nodeadmin;
 
-import com.google.common.base.Throwables;
+import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.kvcluster.proto.admin.NodeAdminServiceGrpc;
 import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.admin.WatchStatusRequest;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -27,7 +25,7 @@ final class NodeWatch {
     /** Time allowed for a liveness change to reach the KvCluster status. */
     static final Duration STATUS_UPDATE_MARGIN = Duration.ofMillis(500);
 
-    private final NodeChannels channels;
+    private final ManagedChannel channel;
     private final InstantSource clock;
     private final Executor loop;
     private final Runnable changed;
@@ -41,8 +39,8 @@ final class NodeWatch {
     private @Nullable Stream stream;
     private volatile WatchState state;
 
-    NodeWatch(NodeChannels channels, InstantSource clock, Executor loop, Duration downAfter, Runnable changed) {
-        this.channels = channels;
+    NodeWatch(ManagedChannel channel, InstantSource clock, Executor loop, Duration downAfter, Runnable changed) {
+        this.channel = channel;
         this.clock = clock;
         this.loop = loop;
         this.downAfter = downAfter;
@@ -58,8 +56,8 @@ final class NodeWatch {
         return state;
     }
 
-    NodeChannels channels() {
-        return channels;
+    ManagedChannel channel() {
+        return channel;
     }
 
     void downAfter(Duration duration) {
@@ -69,15 +67,11 @@ final class NodeWatch {
     /** Called several times per second. */
     void tick() {
         Instant now = clock.instant();
-        channels.closeObsolete();
-        if (stream != null && stream.channel.grpc().isShutdown()) {
-            redial(now);
-        }
         if (!now.isBefore(silentSince.plus(downAfter).minus(STATUS_UPDATE_MARGIN))) {
             updateLiveness(Liveness.DOWN, now);
             if (stream != null && !now.isBefore(dialAt.plus(downAfter))) {
                 // The stream is open but silent. Reconnect, because a half-open connection never recovers.
-                stream.channel.grpc().enterIdle();
+                channel.enterIdle();
                 redial(now);
             }
         }
@@ -98,20 +92,15 @@ final class NodeWatch {
     }
 
     void close() {
-        redial(clock.instant());
-        channels.close();
+        channel.shutdownNow();
     }
 
     private void dial() {
-        channels.forCalls().or(channels::forPlaintextStatus).ifPresentOrElse(this::dial, this::onStreamClosed);
-    }
-
-    private void dial(NodeChannels.Channel channel) {
-        Stream opened = new Stream(channel);
+        Stream opened = new Stream();
         stream = opened;
         dialAt = clock.instant();
-        channel.grpc().resetConnectBackoff();
-        NodeAdminServiceGrpc.newStub(channel.grpc()).watchStatus(WatchStatusRequest.getDefaultInstance(), opened);
+        channel.resetConnectBackoff();
+        NodeAdminServiceGrpc.newStub(channel).watchStatus(WatchStatusRequest.getDefaultInstance(), opened);
     }
 
     private void redial(Instant now) {
@@ -124,11 +113,6 @@ final class NodeWatch {
 
     private void onReport(NodeReport report) {
         Instant now = clock.instant();
-        if (!channels.accepts(report.security())) {
-            redial(now);
-            onStreamClosed();
-            return;
-        }
         silentSince = now;
         failures = 0;
         boolean differs = state.report()
@@ -168,13 +152,7 @@ final class NodeWatch {
 
     /** Forwards messages from gRPC threads to the watcher thread, and ignores them once the stream is abandoned. */
     private final class Stream implements ClientResponseObserver<WatchStatusRequest, NodeStatus> {
-        private final NodeChannels.Channel channel;
         private volatile @Nullable ClientCallStreamObserver<WatchStatusRequest> call;
-        private volatile boolean responded;
-
-        Stream(NodeChannels.Channel channel) {
-            this.channel = channel;
-        }
 
         @Override
         public void beforeStart(ClientCallStreamObserver<WatchStatusRequest> requests) {
@@ -183,8 +161,7 @@ final class NodeWatch {
 
         @Override
         public void onNext(NodeStatus status) {
-            responded = true;
-            NodeReport report = AdminMessages.report(status, channel.tls().isPresent());
+            NodeReport report = AdminMessages.report(status);
             loop.execute(() -> {
                 if (stream == this) {
                     onReport(report);
@@ -194,23 +171,18 @@ final class NodeWatch {
 
         @Override
         public void onError(Throwable error) {
-            boolean connected = Throwables.getCausalChain(error).stream()
-                    .noneMatch(cause -> cause instanceof ConnectException || cause instanceof NoRouteToHostException);
-            ended(connected && !responded && channel.tls().isPresent());
+            ended();
         }
 
         @Override
         public void onCompleted() {
-            ended(false);
+            ended();
         }
 
-        /** @param tlsFailed whether the node may lack TLS support */
-        private void ended(boolean tlsFailed) {
+        private void ended() {
             loop.execute(() -> {
                 if (stream == this) {
-                    Optional<NodeChannels.Channel> plaintext =
-                            tlsFailed ? channels.forPlaintextStatus() : Optional.empty();
-                    plaintext.ifPresentOrElse(NodeWatch.this::dial, NodeWatch.this::onStreamClosed);
+                    onStreamClosed();
                 }
             });
         }

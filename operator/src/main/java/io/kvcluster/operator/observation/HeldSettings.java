@@ -63,7 +63,6 @@ public final class HeldSettings {
                 spec.backup(),
                 spec.bootstrap(),
                 spec.link(),
-                spec.security(),
                 spec.readOnly(),
                 spec.paused(),
                 spec.stopped());

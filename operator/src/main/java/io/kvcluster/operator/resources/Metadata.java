@@ -9,7 +9,7 @@ import io.kvcluster.crd.KvCluster;
 import java.util.Map;
 
 /** Builds metadata with an owner reference, so that objects are garbage-collected with their cluster. */
-public final class Metadata {
+final class Metadata {
     private Metadata() {}
 
     static ObjectMeta owned(KvCluster cluster, String name, Map<String, String> labels) {
@@ -21,7 +21,7 @@ public final class Metadata {
                 .build();
     }
 
-    public static ObjectMeta owned(KvCluster cluster, String name) {
+    static ObjectMeta owned(KvCluster cluster, String name) {
         return owned(cluster, name, Labels.of(cluster.getMetadata().getName()));
     }
 

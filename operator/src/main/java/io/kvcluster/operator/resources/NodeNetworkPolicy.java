@@ -9,7 +9,6 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeerBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPortBuilder;
 import io.kvcluster.crd.KvCluster;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -23,11 +22,8 @@ public final class NodeNetworkPolicy {
 
     private NodeNetworkPolicy() {}
 
-    /**
-     * @param operatorNamespace the operator's namespace; empty to admit operator pods from any namespace
-     * @param https whether the nodes open their HTTPS ports
-     */
-    public static NetworkPolicy desired(KvCluster cluster, String operatorNamespace, boolean https) {
+    /** @param operatorNamespace the operator's namespace; empty to admit operator pods from any namespace */
+    public static NetworkPolicy desired(KvCluster cluster, String operatorNamespace) {
         String name = cluster.getMetadata().getName();
         return new NetworkPolicyBuilder()
                 .withMetadata(Metadata.owned(cluster, Names.nodesService(name)))
@@ -38,7 +34,6 @@ public final class NodeNetworkPolicy {
                 .withPolicyTypes("Ingress")
                 .addNewIngress()
                 .withPorts(port(Ports.CLIENT), port(Ports.HTTP), port(Ports.LEADER_GRPC), port(Ports.LEADER_HTTP))
-                .addAllToPorts(https ? List.of(port(Ports.HTTPS), port(Ports.LEADER_HTTPS)) : List.of())
                 .endIngress()
                 .addNewIngress()
                 .withFrom(samePods(name), operatorPods(operatorNamespace))

@@ -60,9 +60,6 @@ public final class NodeStatefulSet {
         String statefulSet = Names.statefulSet(name, zone);
         return new StatefulSetBuilder()
                 .withMetadata(Metadata.owned(cluster, statefulSet, Labels.of(name, zone)))
-                .editMetadata()
-                .addToAnnotations(settings.security().annotations())
-                .endMetadata()
                 .withNewSpec()
                 .withReplicas(replicas)
                 .withServiceName(Names.nodesService(name))
@@ -101,8 +98,7 @@ public final class NodeStatefulSet {
 
     /** Returns the validation errors of spec.podTemplate. */
     public static List<String> overlayProblems(KvClusterSpec spec) {
-        List<String> problems = PodOverlay.problems(spec.podTemplate());
-        return problems.isEmpty() ? PodSecurity.overlayProblems(spec) : problems;
+        return PodOverlay.problems(spec.podTemplate());
     }
 
     private static PodTemplateSpec template(KvCluster cluster, KvClusterSpec spec, String zone, PodSettings settings) {
@@ -169,9 +165,6 @@ public final class NodeStatefulSet {
                     NodeSettings.pin(container);
                     fitDrain(container, merged.getSpec().getTerminationGracePeriodSeconds());
                 });
-        if (settings.security().mounted()) {
-            PodSecurity.addTo(merged.getSpec(), name);
-        }
         return merged;
     }
 

@@ -12,10 +12,9 @@ import io.kvcluster.crd.KvCluster;
 public final class NodesService {
     private NodesService() {}
 
-    /** @param https whether the nodes open their HTTPS ports */
-    public static Service desired(KvCluster cluster, boolean https) {
+    public static Service desired(KvCluster cluster) {
         String name = cluster.getMetadata().getName();
-        Service service = new ServiceBuilder()
+        return new ServiceBuilder()
                 .withMetadata(Metadata.owned(cluster, Names.nodesService(name)))
                 .withNewSpec()
                 .withClusterIP("None")
@@ -41,9 +40,5 @@ public final class NodesService {
                 .endPort()
                 .endSpec()
                 .build();
-        if (https) {
-            service.getSpec().getPorts().add(ClientService.httpsPort(Ports.HTTPS));
-        }
-        return service;
     }
 }

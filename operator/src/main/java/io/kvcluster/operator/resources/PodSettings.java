@@ -23,8 +23,7 @@ public record PodSettings(
         int partitions,
         ImagePullPolicy pullPolicy,
         String operatorNamespace,
-        PodArchives archives,
-        SecuritySetup security) {
+        PodArchives archives) {
     public PodSettings {
         pullSecrets = List.copyOf(pullSecrets);
     }
@@ -32,73 +31,33 @@ public record PodSettings(
     /** Returns the default settings with this image. */
     public static PodSettings of(String defaultImage) {
         return new PodSettings(
-                defaultImage,
-                List.of(),
-                false,
-                true,
-                0,
-                ImagePullPolicy.IF_NOT_PRESENT,
-                "",
-                PodArchives.NONE,
-                SecuritySetup.NONE);
+                defaultImage, List.of(), false, true, 0, ImagePullPolicy.IF_NOT_PRESENT, "", PodArchives.NONE);
     }
 
     public PodSettings withPullSecrets(List<String> names) {
         return new PodSettings(
-                defaultImage,
-                names,
-                assignsUserIds,
-                pinsZone,
-                partitions,
-                pullPolicy,
-                operatorNamespace,
-                archives,
-                security);
+                defaultImage, names, assignsUserIds, pinsZone, partitions, pullPolicy, operatorNamespace, archives);
     }
 
     public PodSettings withUserIds(boolean given) {
         return new PodSettings(
-                defaultImage,
-                pullSecrets,
-                given,
-                pinsZone,
-                partitions,
-                pullPolicy,
-                operatorNamespace,
-                archives,
-                security);
+                defaultImage, pullSecrets, given, pinsZone, partitions, pullPolicy, operatorNamespace, archives);
     }
 
     public PodSettings withZonePinning(boolean holds) {
         return new PodSettings(
-                defaultImage,
-                pullSecrets,
-                assignsUserIds,
-                holds,
-                partitions,
-                pullPolicy,
-                operatorNamespace,
-                archives,
-                security);
+                defaultImage, pullSecrets, assignsUserIds, holds, partitions, pullPolicy, operatorNamespace, archives);
     }
 
     public PodSettings withPartitions(int count) {
         return new PodSettings(
-                defaultImage,
-                pullSecrets,
-                assignsUserIds,
-                pinsZone,
-                count,
-                pullPolicy,
-                operatorNamespace,
-                archives,
-                security);
+                defaultImage, pullSecrets, assignsUserIds, pinsZone, count, pullPolicy, operatorNamespace, archives);
     }
 
     /** Returns a copy with the pull policy and operator namespace of the installation. */
     public PodSettings withInstallation(ImagePullPolicy policy, String namespace) {
         return new PodSettings(
-                defaultImage, pullSecrets, assignsUserIds, pinsZone, partitions, policy, namespace, archives, security);
+                defaultImage, pullSecrets, assignsUserIds, pinsZone, partitions, policy, namespace, archives);
     }
 
     public PodSettings withArchives(PodArchives mounted) {
@@ -110,20 +69,6 @@ public record PodSettings(
                 partitions,
                 pullPolicy,
                 operatorNamespace,
-                mounted,
-                security);
-    }
-
-    public PodSettings withSecurity(SecuritySetup setup) {
-        return new PodSettings(
-                defaultImage,
-                pullSecrets,
-                assignsUserIds,
-                pinsZone,
-                partitions,
-                pullPolicy,
-                operatorNamespace,
-                archives,
-                setup);
+                mounted);
     }
 }

@@ -100,7 +100,6 @@ public final class StatusCalculator {
                 restore.orElse(null),
                 before == null ? null : before.backup(),
                 link.state().orElse(null),
-                null,
                 members,
                 all,
                 blockers(before, waits, observation.now()));
@@ -129,7 +128,6 @@ public final class StatusCalculator {
                 null,
                 null,
                 before == null ? null : before.backup(),
-                null,
                 null,
                 List.of(),
                 List.of(

@@ -126,7 +126,6 @@ final class BackupFixture {
                 null,
                 report.status(),
                 null,
-                null,
                 List.of(),
                 List.of(recoverable),
                 List.of());

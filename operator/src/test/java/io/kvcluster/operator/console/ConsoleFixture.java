@@ -112,7 +112,6 @@ final class ConsoleFixture implements AutoCloseable {
                         restore,
                         window,
                         s.link(),
-                        null,
                         s.members(),
                         conditions,
                         s.blockedBy()),

@@ -6,7 +6,6 @@ import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.Moves;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
-import io.kvcluster.operator.nodeadmin.SecurityReport;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.RestoreStatus;
 import io.kvcluster.proto.link.LinkStatus;
@@ -49,9 +48,7 @@ public final class ReportBuilder {
     public boolean supportsLinks = true;
     public Optional<LinkStatus> link = Optional.empty();
 
-    public SecurityReport security = SecurityReport.NONE;
-
-    public ReportBuilder(String name, String storeId) {
+    ReportBuilder(String name, String storeId) {
         this.name = name;
         this.storeId = storeId;
     }
@@ -61,7 +58,7 @@ public final class ReportBuilder {
         drain = Optional.of(new DrainProof(storeId, incarnation, epoch, partitions, records, 0));
     }
 
-    public NodeReport report() {
+    NodeReport report() {
         return new NodeReport(
                 name,
                 storeId,
@@ -83,7 +80,6 @@ public final class ReportBuilder {
                 health,
                 archive,
                 restore,
-                new LinkReport(supportsLinks, link),
-                security);
+                new LinkReport(supportsLinks, link));
     }
 }

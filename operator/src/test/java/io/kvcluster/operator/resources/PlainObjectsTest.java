@@ -18,14 +18,14 @@ class PlainObjectsTest {
 
     @Test
     void peersAreFoundWhetherReadyOrNot() {
-        Service service = NodesService.desired(CLUSTER, false);
+        Service service = NodesService.desired(CLUSTER);
         assertThat(service.getSpec().getClusterIP()).isEqualTo("None");
         assertThat(service.getSpec().getPublishNotReadyAddresses()).isTrue();
     }
 
     @Test
     void clientsNeverSeeThePeersPort() {
-        Service service = ClientService.desired(CLUSTER, false);
+        Service service = ClientService.desired(CLUSTER);
         assertThat(service.getMetadata().getName()).isEqualTo("demo");
         assertThat(service.getSpec().getPorts())
                 .extracting(ServicePort::getPort)
@@ -34,8 +34,7 @@ class PlainObjectsTest {
 
     @Test
     void onlyClusterAndOperatorReachThePeersPort() {
-        var rules =
-                NodeNetworkPolicy.desired(CLUSTER, "kv-system", false).getSpec().getIngress();
+        var rules = NodeNetworkPolicy.desired(CLUSTER, "kv-system").getSpec().getIngress();
         assertThat(rules.getFirst().getFrom()).isEmpty();
         assertThat(rules.getFirst().getPorts())
                 .extracting(port -> port.getPort().getIntVal())
@@ -81,7 +80,7 @@ class PlainObjectsTest {
 
     @Test
     void diffComparesOnlyDesiredFields() {
-        Service wanted = ObjectDiff.withHash(ClientService.desired(CLUSTER, false));
+        Service wanted = ObjectDiff.withHash(ClientService.desired(CLUSTER));
         Service found = new ServiceBuilder(wanted)
                 .editMetadata()
                 .addToLabels("of", "somebody")
@@ -104,12 +103,12 @@ class PlainObjectsTest {
 
     @Test
     void aFieldThatIsNoLongerWantedShowsInTheHash() {
-        Service before = ObjectDiff.withHash(new ServiceBuilder(ClientService.desired(CLUSTER, false))
+        Service before = ObjectDiff.withHash(new ServiceBuilder(ClientService.desired(CLUSTER))
                 .editSpec()
                 .withSessionAffinity("ClientIP")
                 .endSpec()
                 .build());
-        assertThat(ObjectDiff.of(ObjectDiff.withHash(ClientService.desired(CLUSTER, false)), before))
+        assertThat(ObjectDiff.of(ObjectDiff.withHash(ClientService.desired(CLUSTER)), before))
                 .hasValueSatisfying(path -> assertThat(path).contains("desired-hash"));
     }
 

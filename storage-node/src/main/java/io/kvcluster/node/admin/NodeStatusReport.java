@@ -13,7 +13,6 @@ import io.kvcluster.node.storage.StorageReport;
 import io.kvcluster.node.storage.Store;
 import io.kvcluster.node.storage.log.LogReport;
 import io.kvcluster.proto.admin.NodeStatus;
-import io.kvcluster.proto.security.SecurityStatus;
 import io.kvcluster.ring.Ring;
 import java.util.function.Supplier;
 
@@ -29,8 +28,7 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
             RepairService repair,
             MoveReport moves,
             Backups backups,
-            Links links,
-            Supplier<SecurityStatus> security) {}
+            Links links) {}
 
     private final NodeInfo info;
     private final Clock clock;
@@ -76,7 +74,6 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
                 .setKeys(storage.keys())
                 .setHints(components.store().hints().report().hints())
                 .setFollowsMoves(true)
-                .setSecurity(components.security().get())
                 .setRepair(components.repair().status());
         if (ring == null) {
             status.setSuspectPartitions(storage.suspectPartitions());

@@ -10,14 +10,12 @@ import io.kvcluster.proto.peer.PeerFrame;
 /** The server side of a peer stream. */
 final class AcceptedLink extends GrpcLink {
     private final ServerCall<PeerFrame, PeerFrame> call;
-    private final PeerPortStreams.Entry stream;
     private final String remoteAddress;
     private boolean callEnded;
 
-    AcceptedLink(ServerCall<PeerFrame, PeerFrame> call, PeerPortStreams.Entry stream, EventLoop eventLoop) {
+    AcceptedLink(ServerCall<PeerFrame, PeerFrame> call, EventLoop eventLoop) {
         super(eventLoop);
         this.call = call;
-        this.stream = stream;
         this.remoteAddress = remoteHost(call.getAttributes(), "");
     }
 
@@ -46,10 +44,7 @@ final class AcceptedLink extends GrpcLink {
 
             @Override
             public void onCancel() {
-                onCallEnded(
-                        stream.isDenied()
-                                ? "the TLS settings no longer permit the connection"
-                                : "cancelled by the peer, or the connection was lost");
+                onCallEnded("cancelled by the peer, or the connection was lost");
             }
 
             @Override
@@ -91,11 +86,6 @@ final class AcceptedLink extends GrpcLink {
                 callClosed(reason);
             }
         });
-    }
-
-    @Override
-    public boolean isOutdated() {
-        return stream.isOutdated();
     }
 
     @Override

@@ -8,13 +8,11 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
-import java.util.Optional;
 
 /** The client side of a peer stream. Owns its connection, which carries only this stream. */
 final class DialledLink extends GrpcLink {
     private final ManagedChannel channel;
     private final ClientCall<PeerFrame, PeerFrame> call;
-    private final PeerPortStreams.Entry stream;
     private final String address;
     private volatile String resolvedAddress;
     private boolean callEnded;
@@ -22,14 +20,12 @@ final class DialledLink extends GrpcLink {
     DialledLink(
             ManagedChannel channel,
             ClientCall<PeerFrame, PeerFrame> call,
-            PeerPortStreams.Entry stream,
             EventLoop eventLoop,
             String address,
             Transport.Listener<PeerFrame> owner) {
         super(eventLoop);
         this.channel = channel;
         this.call = call;
-        this.stream = stream;
         this.address = address;
         this.resolvedAddress = address;
         setListener(owner);
@@ -43,15 +39,13 @@ final class DialledLink extends GrpcLink {
                         if (!HostAndPort.fromString(address).hasPort()) {
                             resolvedAddress = remoteHost(call.getAttributes(), address);
                         }
-                        onEventLoop(DialledLink.this::onOpened);
+                        onEventLoop(DialledLink.this::callOpened);
                     }
 
                     @Override
                     public void onMessage(PeerFrame frame) {
                         onEventLoop(() -> {
-                            if (!stream.isDenied()) {
-                                callReceived(frame);
-                            }
+                            callReceived(frame);
                             call.request(1);
                         });
                     }
@@ -70,29 +64,16 @@ final class DialledLink extends GrpcLink {
         call.request(1);
     }
 
-    private void onOpened() {
-        if (stream.opened(
-                ConnectionIdentity.remoteChain(call.getAttributes()),
-                denial ->
-                        close("the TLS settings no longer permit the connection (" + denial.getDescription() + ")"))) {
-            callOpened();
-        }
-    }
-
     private String describe(Status status) {
         String description = status.getDescription();
         return switch (status.getCode()) {
             case ABORTED, CANCELLED -> description == null ? "closed" : description;
-            case FAILED_PRECONDITION, UNAUTHENTICATED, PERMISSION_DENIED -> "refused by the peer: " + description;
-            default ->
-                (stream.isTls() ? TlsFailures.describe(status) : Optional.<String>empty())
-                        .orElse(address + ": " + status.getCode() + (description == null ? "" : ", " + description));
+            default -> address + ": " + status.getCode() + (description == null ? "" : ", " + description);
         };
     }
 
     private void onCallEnded(String reason) {
         callEnded = true;
-        stream.remove();
         callClosed(reason);
         channel.shutdownNow();
     }
@@ -117,11 +98,6 @@ final class DialledLink extends GrpcLink {
                 onCallEnded(reason);
             }
         });
-    }
-
-    @Override
-    public boolean isOutdated() {
-        return stream.isOutdated();
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.kvcluster.node.peer.Peer.LaneState;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.Lane;
 import io.kvcluster.proto.peer.PeerFrame;
-import io.kvcluster.proto.peer.Renewal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -44,20 +43,10 @@ final class PendingLinks {
             return;
         }
         String address = addresses.get(lane.backoff.attempts() % addresses.size());
-        lane.dialling = open(address, newSession(lane.lane, peer.storeId, null));
-    }
-
-    /** Dials a new connection for an established link. Returns null if no handshake may start now. */
-    @Nullable LinkSession dialRenewal(LinkSession established, Renewal renewal) {
-        return stopped || opening.size() >= MAX_HANDSHAKES
-                ? null
-                : open(established.resolvedAddress(), newSession(established.lane(), established.storeId(), renewal));
-    }
-
-    private LinkSession open(String address, LinkSession session) {
+        LinkSession session = newSession(lane.lane, peer.storeId);
+        lane.dialling = session;
         opening.add(session);
-        session.link.dial(wiring.transport(), address, session.lane() == Lane.BULK);
-        return session;
+        session.connecting(wiring.transport().connect(address, lane.lane == Lane.BULK, session));
     }
 
     void redialLater(Peer peer, LaneState lane) {
@@ -72,7 +61,7 @@ final class PendingLinks {
 
     /** Called on a transport thread. */
     Transport.Listener<PeerFrame> accepted(Transport.Link<PeerFrame> link) {
-        LinkSession session = newSession(null, "", null);
+        LinkSession session = newSession(null, "");
         wiring.loop().post(() -> {
             if (stopped || opening.size() >= MAX_HANDSHAKES) {
                 link.close(stopped ? "shutting down" : "too many handshakes in progress");
@@ -80,10 +69,10 @@ final class PendingLinks {
                 opening.add(session);
             }
         });
-        return session.link.firstConnection();
+        return session;
     }
 
-    private LinkSession newSession(@Nullable Lane lane, String expectedStoreId, @Nullable Renewal renews) {
+    private LinkSession newSession(@Nullable Lane lane, String expectedStoreId) {
         Outbox outbox = new Outbox(config.queueMessages(), config.queueBytes());
         return new LinkSession(
                 links,
@@ -91,7 +80,6 @@ final class PendingLinks {
                 outbox,
                 lane,
                 expectedStoreId,
-                renews,
                 wiring.clock().nanos());
     }
 

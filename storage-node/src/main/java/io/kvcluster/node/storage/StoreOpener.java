@@ -145,7 +145,7 @@ final class StoreOpener {
     }
 
     private StoreFile storeFile() throws IOException, StoreException {
-        Optional<StoreFile> found = StoreFiles.readStore(disk);
+        Optional<StoreFile> found = SmallFile.read(disk, StoreFiles.STORE, StoreFile.class);
         if (found.isEmpty()) {
             return newStore();
         }

@@ -55,7 +55,7 @@ public final class KubernetesOptions {
         }
         List<String> command = new ArrayList<>(List.of("kubectl"));
         command.addAll(arguments());
-        return new Kubectl(command, namespace);
+        return new Kubectl(command);
     }
 
     private Path possibleLocalKubeconfig() {

@@ -62,7 +62,6 @@ public final class LocalApi implements KubernetesApi {
                 kubeconfig.toRealPath().resolveSibling("")));
     }
 
-    @Override
     public String namespace() {
         return namespace;
     }

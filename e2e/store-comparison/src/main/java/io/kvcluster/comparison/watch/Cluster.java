@@ -3,11 +3,13 @@ package io.kvcluster.comparison.watch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.kvcluster.client.Address;
 import io.kvcluster.client.KvClient;
+import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
-import io.kvcluster.comparison.ClusterAccess;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +28,9 @@ final class Cluster implements Store {
     Cluster(List<String> hosts, List<Server> nodes) {
         this.hosts = hosts;
         this.nodes = nodes;
-        client = KvClient.connect(ClusterAccess.config(hosts));
+        client = KvClient.connect(KvClientConfig.of(hosts.stream()
+                .map(host -> Address.parse(host, KvClientConfig.DEFAULT_PORT))
+                .toArray(Address[]::new)));
         if (!client.awaitConnected(Duration.ofSeconds(60))) {
             throw new IllegalStateException("failed to connect to " + hosts);
         }
@@ -63,7 +67,8 @@ final class Cluster implements Store {
 
     /** Opens a new connection to the first node, which serves all watches. */
     ManagedChannel connect() {
-        return ClusterAccess.channel(hosts.getFirst())
+        return NettyChannelBuilder.forAddress(hosts.getFirst(), KvClientConfig.DEFAULT_PORT)
+                .usePlaintext()
                 .directExecutor()
                 .build();
     }

@@ -31,10 +31,9 @@ final class MemoryLimitedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             memory.forceReserve(bytes);
         } else if (!memory.tryReserve(bytes)) {
             refused = true;
-            GrpcProblems.close(
-                    delegate(),
-                    ResponseMemory.full(
-                            method.equals(KvServiceGrpc.getBatchMethod().getFullMethodName())));
+            GrpcProblems.StatusAndTrailers closing = GrpcProblems.toStatusAndTrailers(ResponseMemory.full(
+                    method.equals(KvServiceGrpc.getBatchMethod().getFullMethodName())));
+            super.close(closing.status(), closing.trailers());
             return;
         }
         super.sendMessage(message);

@@ -61,7 +61,7 @@ final class HttpProblems {
     }
 
     private static String title(Reason reason) {
-        String words = reason.name().toLowerCase(Locale.ROOT).replace('_', ' ').replace("tls", "TLS");
+        String words = reason.name().toLowerCase(Locale.ROOT).replace('_', ' ');
         return Character.toUpperCase(words.charAt(0)) + words.substring(1);
     }
 }

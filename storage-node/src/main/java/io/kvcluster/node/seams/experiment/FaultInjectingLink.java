@@ -120,12 +120,6 @@ final class FaultInjectingLink<F> implements Transport.Link<F>, Transport.Listen
     }
 
     @Override
-    public boolean isOutdated() {
-        Transport.Link<F> link = delegate;
-        return link != null && link.isOutdated();
-    }
-
-    @Override
     public String remoteAddress() {
         Transport.Link<F> link = delegate;
         return link == null ? host : link.remoteAddress();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -15,7 +14,6 @@ import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.rpc.ScriptedEndpoint;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
-import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.proto.link.ClusterDescription;
 import io.kvcluster.proto.link.ImportRequest;
 import io.kvcluster.proto.link.ImportResponse;
@@ -25,7 +23,6 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -56,8 +53,7 @@ class GrpcRemoteClusterTest {
                     return 0;
                 }
             },
-            IMPORT_BYTES,
-            NodeSecurity.none());
+            IMPORT_BYTES);
     private final RpcFixture west = new RpcFixture(RpcFixture.limits(1, RpcLimits.BODY_BYTES, Duration.ofSeconds(5)));
     private final LoopbackProxy proxy = new LoopbackProxy(west.grpc.port());
     private final String direct = "localhost:" + west.grpc.port();
@@ -244,7 +240,7 @@ class GrpcRemoteClusterTest {
     @Test
     void anUnknownHostIsNamed() {
         Status status = Status.UNAVAILABLE.withCause(new RuntimeException(new UnknownHostException("west")));
-        assertThat(RemoteFailures.describe("west:50051", Optional.empty(), status, new Metadata(), LONG))
+        assertThat(RemoteFailures.describe("west:50051", status, LONG))
                 .isEqualTo("cannot resolve the host name in west:50051");
     }
 }
