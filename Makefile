@@ -6,6 +6,8 @@ export JAVA_HOME
 MVN := mvn
 # Suppresses the JDK 25 warnings that Maven's own libraries cause.
 export MAVEN_OPTS := $(MAVEN_OPTS) --sun-misc-unsafe-memory-access=allow
+# Tests and benchmarks start their own clusters, which the credentials of the caller do not fit.
+unexport KV_CREDENTIALS
 
 # Help syntax: "##@ Heading", "target: ## Description", and "#> VARIABLE=example  meaning" (two spaces) below a target.
 .PHONY: help
@@ -153,7 +155,7 @@ console-check: jdk ## Test the console in Chromium (screenshots in operator/targ
 .PHONY: examples-check
 examples-check: ## Build and test the Python and Go example clients
 #> SERVER=host:50051  also run the clients against this node
-	SERVER=$(SERVER) examples/clients/check.sh
+	$(if $(KV_CREDENTIALS),KV_CREDENTIALS='$(KV_CREDENTIALS)') SERVER=$(SERVER) examples/clients/check.sh
 
 ##@ Benchmarks
 
@@ -216,6 +218,13 @@ bench-regions: linux jdk ## Measure linked and stretched clusters with a 50 ms r
 #> WARM=60 ROUND=12 RATE=2000  seconds of warm-up and per round, and operations per second
 	$(E2E) -q -Dit.test=RegionsBench -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g \
 	  '-De2e.bench.parts=$(REGIONS_PARTS)' '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)' '-De2e.bench.rate=$(RATE)'
+
+.PHONY: bench-security
+bench-security: linux jdk ## Measure the cost of TLS and tokens (docs/results/security.md)
+#> SECURITY_PARTS="start throughput reconnects"  parts to run
+#> WARM=40 ROUND=12  seconds of warm-up, and per round
+	$(E2E) -q -Dit.test=SecurityBench -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g \
+	  '-De2e.bench.parts=$(SECURITY_PARTS)' '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)'
 
 .PHONY: bench-growth
 bench-growth: package ## Measure CPU time at 3 to 9 nodes and 10k to 1M keys (client/target/growth)
@@ -325,6 +334,9 @@ NODE_START ?=
 # This machine's address as pods reach it, for the S3 server and the link proxy, and a storage class with ReadWriteMany volumes.
 S3_HOST ?=
 SHARED_STORAGE_CLASS ?=
+# The tag of the operator and node images of release b0fcee6, and an image with sh and curl.
+EARLIER_TAG ?=
+CURL_IMAGE ?=
 # The MinIO server binary, which then replaces S3Proxy.
 MINIO ?=
 E2E_RESULTS ?= $(CURDIR)/e2e/target/results
@@ -335,6 +347,9 @@ NO_PARTITION = $(if $(PARTITION),, | needs-partition)
 NO_NODE_KILL = $(if $(NODE_KILL),, | needs-node-loss)
 NO_S3 = $(if $(S3_HOST),, | needs-s3 | needs-proxy)
 NO_SHARED_VOLUME = $(if $(SHARED_STORAGE_CLASS),, | needs-shared-volume)
+NO_EARLIER_IMAGES = $(if $(EARLIER_TAG),, | needs-earlier-images)
+NO_CURL_POD = $(if $(CURL_IMAGE),, | needs-curl-pod)
+KUBERNETES_ONLY = needs-read-audit-log | needs-helm | needs-curl-pod
 K8S = -De2e.target=kubernetes -De2e.kubeconfig=$(KUBECONFIG) \
 	  -De2e.operatorImage=$(OPERATOR_IMAGE) -De2e.nodeImage=$(NODE_IMAGE) -De2e.chart=$(CURDIR)/helm/kvcluster \
 	  '-De2e.hook.apiDown=$(API_DOWN)' '-De2e.hook.apiUp=$(API_UP)' '-De2e.hook.kill9=$(KILL9)' \
@@ -348,7 +363,7 @@ e2e: jdk ## Run all local scenarios and the lengthy tests of all modules
 #> MINIO=PATH  repeat the backup scenarios with this MinIO server binary
 #> E2E_ARGS="-De2e.NAME=VALUE"  properties listed in e2e/README.md
 	$(MVN) verify -De2e.skip=true -Dgroups=lengthy -Dtest.groups.excluded=timing
-	$(E2E) '-Dtest.groups.excluded=timing | chaos | experiment | needs-read-audit-log | needs-kill-operator$(NO_KUBECTL)' -De2e.history.seconds=300 -De2e.results=$(E2E_RESULTS) \
+	$(E2E) '-Dtest.groups.excluded=timing | chaos | experiment | $(KUBERNETES_ONLY) | needs-kill-operator$(NO_KUBECTL)' -De2e.history.seconds=300 -De2e.results=$(E2E_RESULTS) \
 	  -De2e.kubectl=$(KUBECTL)
 	$(BACKUP_E2E) -Dit.test=$(if $(MINIO),$(BACKUP_SCENARIOS),BackupKillsE2E)
 
@@ -364,6 +379,12 @@ e2e-link: jdk ## Run only the scenarios of linked clusters
 #> KUBECTL=kubectl  kubectl binary, for the runbooks
 	$(E2E) -Dit.test=LinkE2E,LinkOutagesE2E,LinkFullDiskE2E,FailoverE2E -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) \
 	  -De2e.kubectl=$(or $(KUBECTL),kubectl) -De2e.results=$(E2E_RESULTS)
+
+SECURITY_SCENARIOS = io/kvcluster/e2e/security/*E2E,ProtectedRestoreE2E,ProtectedLinkE2E,TracedSecretsE2E
+.PHONY: e2e-security
+e2e-security: jdk ## Run only the local scenarios of TLS, authentication and authorization
+	$(E2E) '-Dit.test=$(SECURITY_SCENARIOS)' -Dfailsafe.failIfNoSpecifiedTests=false '-Dtest.groups.excluded=$(KUBERNETES_ONLY)' \
+	  -De2e.results=$(E2E_RESULTS)
 
 .PHONY: operator-killed
 operator-killed: jdk ## Kill the operator every 20 s during scaling and replacement
@@ -412,13 +433,16 @@ e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
 #> KUBECONFIG=FILE  Kubernetes to use; e2e/README.md lists the fault commands
 #> OPERATOR_IMAGE= NODE_IMAGE=  images available on its machines
 #> S3_HOST=ADDRESS SHARED_STORAGE_CLASS=NAME  also run the backup and link outage scenarios
-#> SUITE=chaos  run the chaos suite instead (also for e2e-k3d)
+#> EARLIER_TAG=b0fcee6 CURL_IMAGE=IMAGE  also run the upgrade to TLS, and ServiceAccount tokens
+#> SUITE=chaos|security  run the chaos suite (also for e2e-k3d) or only the security scenarios
 	$(SUITE_$(SUITE))
 
 SUITE_scenarios = $(E2E) $(K8S) \
-	  '-Dtest.groups.excluded=timing | chaos | experiment | large | needs-restart-everything | needs-clock-offset$(NO_API_DOWN)$(NO_AUDIT_LOG)$(NO_KUBECTL)$(NO_PARTITION)$(NO_NODE_KILL)$(NO_S3)$(NO_SHARED_VOLUME)' \
+	  '-Dtest.groups.excluded=timing | chaos | experiment | large | needs-restart-everything | needs-clock-offset | needs-disk-faults$(NO_API_DOWN)$(NO_AUDIT_LOG)$(NO_KUBECTL)$(NO_PARTITION)$(NO_NODE_KILL)$(NO_S3)$(NO_SHARED_VOLUME)$(NO_EARLIER_IMAGES)$(NO_CURL_POD)' \
+	  -De2e.earlierTag=$(EARLIER_TAG) -De2e.curlImage=$(CURL_IMAGE) \
 	  -De2e.s3.host=$(S3_HOST) -De2e.sharedStorageClass=$(SHARED_STORAGE_CLASS) '-De2e.minio=$(MINIO)' \
 	  -De2e.kubectl=$(KUBECTL) -De2e.auditLog=$(AUDIT_LOG) -De2e.results=$(E2E_RESULTS)
+SUITE_security = $(SUITE_scenarios) '-Dit.test=$(SECURITY_SCENARIOS)' -Dfailsafe.failIfNoSpecifiedTests=false
 
 .PHONY: e2e-k3d
 e2e-k3d: images ## Run the scenarios on a new k3d cluster (needs Docker, k3d and helm)

@@ -11,6 +11,8 @@
   <description>Ring-aware Java client of kvcluster (io.kvcluster.client), and the kv command line.</description>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>ring</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.kvcluster</groupId><artifactId>security</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <!-- Optional dependencies are used only by the command line. Library users do not inherit them. -->

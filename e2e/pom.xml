@@ -63,7 +63,7 @@
       <id>k3s</id>
       <properties>
         <e2e.target>k3s</e2e.target>
-        <test.groups.excluded>timing | chaos | experiment | large | needs-partition | needs-node-loss | needs-stop-api-server | needs-restart-everything | needs-read-audit-log | needs-kubectl | needs-s3 | needs-proxy | needs-shared-volume</test.groups.excluded>
+        <test.groups.excluded>timing | chaos | experiment | large | needs-partition | needs-node-loss | needs-stop-api-server | needs-restart-everything | needs-read-audit-log | needs-kubectl | needs-s3 | needs-proxy | needs-shared-volume | needs-disk-faults | needs-earlier-images | needs-curl-pod</test.groups.excluded>
       </properties>
     </profile>
   </profiles>

@@ -17,6 +17,9 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>ring</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.kvcluster</groupId><artifactId>security</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>raft</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>resolver</artifactId><version>${project.version}</version></dependency>

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Generates Python and Go code from kv.proto and runs the examples' tests.
-# With SERVER=host:50051, also runs the examples against that server.
+# With SERVER=host:50051, also runs the examples against that server, with the directory KV_CREDENTIALS if it is set.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 proto=$here/../../proto/src/main/protobuf
@@ -11,6 +11,10 @@ done
 if [ -n "$missing" ]; then
     echo "examples-check needs python3 (3.10 or newer) and go (1.25 or newer); not found:$missing" >&2
     exit 1
+fi
+
+if [ -n "${KV_CREDENTIALS:-}" ]; then
+    KV_CREDENTIALS=$(cd "$KV_CREDENTIALS" && pwd) # The Go example runs in another directory.
 fi
 
 work=$here/target

@@ -44,6 +44,17 @@ podTemplates:
   # ServiceAccount. Clusters whose pods already have these privileges keep them.
   privileged: false
 
+security:
+  # -- `spec.security.peerTls` of clusters that omit it: `Disabled`, `Auto` or `Required`. It also applies to existing
+  # clusters, and `Required` restarts pods that lack the security volume. See docs/guides/security.md.
+  defaultPeerTls: Auto
+  # -- `spec.security.clientAuth` of new clusters that omit it: `Disabled`, `Permissive` or `Required`. Existing clusters
+  # keep their mode.
+  defaultClientAuth: Disabled
+  # -- Time that clients have to load the new CA before the nodes use it, in a rotation that the annotation
+  # `kvcluster.io/renew=ca` requests. A duration such as `90s`, `10m` or `24h`.
+  caRotationClientWait: 10m
+
 serviceAccount:
   # -- Create the operator's ServiceAccount.
   create: true
@@ -60,6 +71,10 @@ rbac:
   # Unset means true for a new release; an upgrade keeps the previous setting, which is false for a release that
   # predates this value.
   clusterWide:
+  # -- Allow the operator to get, create and update Secrets, and to annotate pods so that they load a changed Secret at
+  # once. TLS and authentication need this. If false, new clusters run without TLS, and existing certificates are not
+  # renewed. See docs/guides/install.md.
+  secrets: true
 
 # -- Resource requests and limits of the operator container. The defaults are enough for about 60 clusters of three pods
 # (see docs/results/operator-cost.md).

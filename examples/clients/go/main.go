@@ -3,6 +3,8 @@
 //	make -C ../../.. examples-check   # generates the package kvpb from kv.proto
 //	go run . localhost:50051
 //	go run . localhost:50051 config/  # prints the changes under this prefix
+//
+// For a protected cluster, set KV_CREDENTIALS to a credentials directory, such as one from kv login.
 package main
 
 import (
@@ -15,8 +17,6 @@ import (
 	"time"
 
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
 	"example.com/kv/kvpb"
@@ -97,7 +97,7 @@ func main() {
 	if len(os.Args) > 1 {
 		server = os.Args[1]
 	}
-	connection, err := grpc.NewClient(server, grpc.WithTransportCredentials(insecure.NewCredentials()))
+	connection, err := connect(server, os.Getenv("KV_CREDENTIALS"))
 	if err != nil {
 		log.Fatal(err)
 	}

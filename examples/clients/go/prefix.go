@@ -51,7 +51,9 @@ func watch(ctx context.Context, kv kvpb.KvServiceClient, prefix []byte, silence 
 		token := ""
 		for pause := firstPause; ; pause = min(2*pause, 2*time.Second) {
 			request := &kvpb.WatchRequest{Target: &kvpb.WatchRequest_Prefix{Prefix: prefix}, List: true, Resume: token}
+			established := false
 			err := receive(ctx, kv, request, silence, func(event *kvpb.WatchEvent) bool {
+				established = true
 				if checkpoint := cmp.Or(event.GetReset_(), event.GetSynced(), event.GetProgress()); checkpoint != nil {
 					token = checkpoint.Token
 				}
@@ -63,7 +65,9 @@ func watch(ctx context.Context, kv kvpb.KvServiceClient, prefix []byte, silence 
 			if err == nil {
 				return
 			}
-			if !isRetryable(err) {
+			// A watch ends when its credential expires. The next call sends the renewed one, or fails at once.
+			expired := established && status.Code(err) == codes.Unauthenticated
+			if !isRetryable(err) && !expired {
 				yield(nil, err)
 				return
 			}

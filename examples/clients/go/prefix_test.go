@@ -83,3 +83,30 @@ func TestWatchResumesWithTheLatestTokenUntilAPermanentError(t *testing.T) {
 		t.Errorf("events %v", seen)
 	}
 }
+
+// expiring ends the first watch because its credential expires, and rejects the next credential.
+type expiring struct {
+	kvpb.UnimplementedKvServiceServer
+}
+
+func (expiring) Watch(request *kvpb.WatchRequest, stream kvpb.KvService_WatchServer) error {
+	if request.Resume == "" {
+		synced := &kvpb.WatchEvent{Event: &kvpb.WatchEvent_Synced{Synced: &kvpb.WatchCheckpoint{Token: "1"}}}
+		_ = stream.Send(&kvpb.WatchResponse{Events: []*kvpb.WatchEvent{synced}})
+	}
+	refused := status.Convert(refusal("UNAUTHENTICATED")).Proto()
+	refused.Code, refused.Message = int32(codes.Unauthenticated), "at "+request.Resume
+	return status.ErrorProto(refused)
+}
+
+func TestWatchResumesAfterItsCredentialExpiresUnlessTheNextIsRejected(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	var last error
+	for _, err := range watch(ctx, serve(t, expiring{}), nil, time.Minute) {
+		last = err
+	}
+	if status.Convert(last).Message() != "at 1" {
+		t.Errorf("error %v", last)
+	}
+}

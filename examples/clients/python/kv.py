@@ -4,9 +4,13 @@
     python -m grpc_tools.protoc -I proto --python_out=. --grpc_python_out=. kvcluster/v1/kv.proto kvcluster/v1/ring.proto
     python kv.py localhost:50051
     python kv.py localhost:50051 config/   # prints the changes under this prefix
+
+For a protected cluster, set KV_CREDENTIALS to a credentials directory, such as one from `kv login`.
 """
 
 import contextlib
+import os
+import pathlib
 import random
 import sys
 import threading
@@ -20,6 +24,26 @@ from kvcluster.v1 import kv_pb2, kv_pb2_grpc
 
 class OutcomeUnknown(Exception):
     """The write may have been applied, or may still be applied later."""
+
+
+def connect(server, credentials=None):
+    """Returns a channel. With a credentials directory, it uses TLS and the token or client certificate in it."""
+    if not credentials:
+        return grpc.insecure_channel(server)
+    directory = pathlib.Path(credentials)
+
+    def read(name):
+        return (directory / name).read_bytes() if (directory / name).exists() else None
+
+    def add_token(_context, callback):  # reads the file for each call, because a token may be renewed
+        callback([("authorization", "Bearer " + (directory / "token").read_text().strip())], None)
+
+    # Pod addresses change, so the certificate is verified against a fixed name.
+    name = (directory / "server-name").read_text().strip()
+    tls = grpc.ssl_channel_credentials(read("ca.crt"), read("tls.key"), read("tls.crt"))
+    if (directory / "token").exists():
+        tls = grpc.composite_channel_credentials(tls, grpc.metadata_call_credentials(add_token))
+    return grpc.secure_channel(server, tls, [("grpc.ssl_target_name_override", name)])
 
 
 def error_info(error):
@@ -106,9 +130,11 @@ def watch(kv, prefix, silence=25.0):
     """
     token, pause = "", 0.05
     while True:
+        established = False
         stream = kv.Watch(kv_pb2.WatchRequest(prefix=prefix, list=True, resume=token))
         try:
             while response := receive(stream, silence):
+                established = True
                 for event in response.events:
                     kind = event.WhichOneof("event")
                     if kind in ("reset", "synced", "progress"):
@@ -120,7 +146,9 @@ def watch(kv, prefix, silence=25.0):
         except grpc.RpcError as error:
             info = error_info(error)
             retryable = info.metadata["retryable"] == "true" if info else error.code() != grpc.StatusCode.UNIMPLEMENTED
-            if not retryable:
+            # A watch ends when its credential expires. The next call sends the renewed one, or fails at once.
+            expired = established and error.code() == grpc.StatusCode.UNAUTHENTICATED
+            if not retryable and not expired:
                 raise
         finally:
             stream.cancel()
@@ -147,14 +175,14 @@ def describe(event):
 
 
 def follow(server, prefix):
-    with grpc.insecure_channel(server) as channel, contextlib.suppress(KeyboardInterrupt):
+    with connect(server, os.environ.get("KV_CREDENTIALS")) as channel, contextlib.suppress(KeyboardInterrupt):
         for event in watch(kv_pb2_grpc.KvServiceStub(channel), prefix):
             if not event.HasField("progress"):
                 print(describe(event), flush=True)
 
 
 def main(server):
-    with grpc.insecure_channel(server) as channel:
+    with connect(server, os.environ.get("KV_CREDENTIALS")) as channel:
         kv = kv_pb2_grpc.KvServiceStub(channel)
         version = put(kv, b"greeting", "héllo from Python".encode())
         print("version", version)

@@ -29,7 +29,8 @@ class Node(kv_pb2_grpc.KvServiceServicer):
     def Watch(self, request, context):
         self.resumed.append(request.resume)
         events, failure = self.streams.pop(0)
-        yield kv_pb2.WatchResponse(events=events)
+        if events is not None:
+            yield kv_pb2.WatchResponse(events=events)
         if failure == "silent":
             cancelled = threading.Event()
             if context.add_callback(cancelled.set):
@@ -67,8 +68,9 @@ class Node(kv_pb2_grpc.KvServiceServicer):
         info.metadata["retryable"] = str(failure == "OVERLOADED").lower()
         detail = any_pb2.Any()
         detail.Pack(info)
+        code = code_pb2.UNAUTHENTICATED if failure == "UNAUTHENTICATED" else code_pb2.UNAVAILABLE
         context.abort_with_status(
-            rpc_status.to_status(status_pb2.Status(code=code_pb2.UNAVAILABLE, message=failure, details=[detail]))
+            rpc_status.to_status(status_pb2.Status(code=code, message=failure, details=[detail]))
         )
 
 
@@ -128,6 +130,12 @@ class KvTest(unittest.TestCase):
         self.node.pages = {b"": kv_pb2.FindKeysResponse(keys=[b"a"])}
         with self.assertRaises(NotImplementedError):
             list(kv.read_prefix(self.kv, b""))
+
+    def test_a_watch_resumes_after_its_credential_expires_unless_the_next_is_rejected(self):
+        self.node.streams = [([{"synced": {"token": "1"}}], "UNAUTHENTICATED"), (None, "UNAUTHENTICATED")]
+        with self.assertRaises(grpc.RpcError):
+            list(kv.watch(self.kv, b""))
+        self.assertEqual(self.node.resumed, ["", "1"])
 
     def test_a_watch_resumes_with_the_latest_token_until_a_permanent_error(self):
         self.node.streams = [

@@ -252,6 +252,45 @@ groups:
           summary: "The link of cluster {{ $labels.namespace }}/{{ $labels.cluster }} delays tombstone collection by more than a day"
           description: "Deleted and expired values keep using disk space. Restore the link, or remove it if the other cluster is lost or was promoted."
           runbook_url: "docs/guides/troubleshooting.md#kvlinkdelayscollection"
+      - alert: KvCertificateExpiring
+        # The nodes report the certificates in use, even without the operator. The operator also covers stopped clusters.
+        expr: |
+          min by (namespace, cluster, certificate) (
+            kvstore_certificate_expiry_timestamp_seconds or kvcluster_operator_certificate_expiry_timestamp_seconds
+          ) - time() < 30 * 86400
+        for: 1h
+        labels: {severity: critical}
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of cluster {{ $labels.namespace }}/{{ $labels.cluster }} expires within 30 days"
+          description: "Connections fail once it has expired. Renew a server certificate in its Secret. The operator renews the others; check that it is running, and the Secured condition: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}."
+          runbook_url: "docs/guides/troubleshooting.md#kvcertificateexpiring"
+      - alert: KvCertificateRenewalOverdue
+        # The node certificate is valid for 365 days and renewed after 30. The first condition works without the operator.
+        expr: |
+          min by (namespace, cluster) (kvstore_certificate_expiry_timestamp_seconds{certificate="node"}) - time() < (365 - 37) * 86400
+          or max by (namespace, cluster) (kvcluster_operator_certificate_renewal_overdue) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "Certificate renewal of cluster {{ $labels.namespace }}/{{ $labels.cluster }} is overdue"
+          description: "The operator has not renewed a certificate, or a node has not loaded it. Check that the operator is running and may update Secrets, and the Secured condition: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}."
+          runbook_url: "docs/guides/troubleshooting.md#kvcertificaterenewaloverdue"
+      - alert: KvSecurityReloadFailing
+        expr: increase(kvstore_security_reload_failures_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} cannot load its security settings"
+          description: "The node keeps its previous certificates and rules, so renewals and revocations do not reach it. Its log and the Secured condition name the invalid file."
+          runbook_url: "docs/guides/troubleshooting.md#kvsecurityreloadfailing"
+      - alert: KvClientsRejected
+        expr: sum by (namespace, cluster, reason) (rate(kvstore_auth_rejections_total{enforced="true"}[5m])) > 0.1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} rejects requests with {{ $labels.reason }}"
+          description: "More than 0.1 requests per second have been rejected for 15 minutes. The audit log of the nodes names the identities and addresses."
+          runbook_url: "docs/guides/troubleshooting.md#kvclientsrejected"
       - alert: KvClusterUnavailable
         expr: kvcluster_operator_available == 0 unless kvcluster_operator_stopped > 0 unless kvcluster_operator_awaiting_copy > 0
         for: 1m

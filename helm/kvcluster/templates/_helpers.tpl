@@ -87,3 +87,19 @@ an upgrade keeps the value recorded in an annotation of the Deployment, or "was"
 {{- define "kvcluster.clusterWide" -}}
 {{- include "kvcluster.remembered" (dict "root" . "value" .Values.rbac.clusterWide "setting" "cluster-wide" "was" "false" "new" "true") -}}
 {{- end -}}
+
+{{- define "kvcluster.secrets" -}}
+{{- dig "secrets" true (.Values.rbac | default dict) -}}
+{{- end -}}
+
+{{/* The security values as YAML, with their defaults. Fails on a combination with which no new cluster could start. */}}
+{{- define "kvcluster.security" -}}
+{{- $security := merge (dict) (.Values.security | default dict) (dict "defaultPeerTls" "Auto" "defaultClientAuth" "Disabled" "caRotationClientWait" "10m") -}}
+{{- if and (eq $security.defaultClientAuth "Required") (eq $security.defaultPeerTls "Disabled") -}}
+{{- fail "security.defaultPeerTls cannot be Disabled when security.defaultClientAuth is Required, because the peer port bypasses authorization" -}}
+{{- end -}}
+{{- if and .Values.rbac.create (eq (include "kvcluster.secrets" .) "false") (or (eq $security.defaultPeerTls "Required") (ne $security.defaultClientAuth "Disabled")) -}}
+{{- fail "rbac.secrets must be true unless security.defaultClientAuth is Disabled and security.defaultPeerTls is Auto or Disabled, because the operator stores certificates in Secrets" -}}
+{{- end -}}
+{{- toYaml $security -}}
+{{- end -}}

@@ -55,6 +55,13 @@ spec:
               value: {{ include "kvcluster.consoleAnywhere" . | quote }}
             - name: KV_PRIVILEGED_PODS
               value: {{ dig "privileged" false (.Values.podTemplates | default dict) | quote }}
+            {{- $security := include "kvcluster.security" . | fromYaml }}
+            - name: KV_DEFAULT_PEER_TLS
+              value: {{ $security.defaultPeerTls | quote }}
+            - name: KV_DEFAULT_CLIENT_AUTH
+              value: {{ $security.defaultClientAuth | quote }}
+            - name: KV_CA_ROTATION_CLIENT_WAIT
+              value: {{ $security.caRotationClientWait | quote }}
             - name: KV_OPERATOR_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: KV_OPERATOR_POD

@@ -19,7 +19,15 @@
   verbs: [update]
 - apiGroups: [""]
   resources: [configmaps] # the ring is written with PUT, never with server-side apply
-  verbs: [list, watch, create, update]
+  verbs: [get, list, watch, create, update]
+{{- if eq (include "kvcluster.secrets" .) "true" }}
+- apiGroups: [""]
+  resources: [secrets] # certificates and credentials; read by name, never listed or watched
+  verbs: [get, create, update]
+- apiGroups: [""]
+  resources: [pods] # a changed annotation makes the kubelet update the mounted Secret at once
+  verbs: [patch]
+{{- end }}
 - apiGroups: [""]
   resources: [services, serviceaccounts]
   verbs: [list, watch, create, patch]

@@ -9,6 +9,7 @@
     </encoder>
   </appender>
   <logger name="io.kvcluster" level="${KV_LOG_LEVEL:-INFO}"/>
+  <logger name="audit" level="INFO"/>
   <!-- At WARN, this logger prints a stack trace for every oversized client message. -->
   <logger name="io.grpc.netty.shaded.io.grpc.netty.NettyServerStream" level="ERROR"/>
   <root level="WARN">

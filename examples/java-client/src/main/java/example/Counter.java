@@ -10,6 +10,7 @@ import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
+import java.nio.file.Path;
 
 /**
  * Increments a counter that other clients also update. No increment is lost, because each write is conditional on the
@@ -24,6 +25,10 @@ public final class Counter {
     public static void main(String[] args) {
         String server = System.getenv().getOrDefault("KV_SERVER", "localhost:50051");
         KvClientConfig config = KvClientConfig.of(Address.parse(server, KvClientConfig.DEFAULT_PORT));
+        String credentials = System.getenv().getOrDefault("KV_CREDENTIALS", "");
+        if (!credentials.isEmpty()) {
+            config = config.withCredentials(Path.of(credentials));
+        }
         try (KvClient client = KvClient.connect(config)) {
             System.out.println("visits: " + increment(client, ByteString.copyFromUtf8("visits")));
         }

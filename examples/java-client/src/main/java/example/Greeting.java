@@ -8,6 +8,7 @@ import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
+import java.nio.file.Path;
 
 /**
  * Writes a key and reads it back.
@@ -20,6 +21,10 @@ public final class Greeting {
     public static void main(String[] args) {
         String server = System.getenv().getOrDefault("KV_SERVER", "localhost:50051");
         KvClientConfig config = KvClientConfig.of(Address.parse(server, KvClientConfig.DEFAULT_PORT));
+        String credentials = System.getenv().getOrDefault("KV_CREDENTIALS", "");
+        if (!credentials.isEmpty()) {
+            config = config.withCredentials(Path.of(credentials));
+        }
         ByteString key = ByteString.copyFromUtf8("greeting");
         ByteString value = ByteString.copyFromUtf8("hello from Java");
         RequestOptions quorum = RequestOptions.DEFAULT.at(Level.QUORUM);

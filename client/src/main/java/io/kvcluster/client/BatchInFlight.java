@@ -118,7 +118,7 @@ final class BatchInFlight {
                 engine.discovery().requestRefresh();
             }
             boolean safe = failure.nothingApplied() || items.get(miss.index()) instanceof BatchItem.Get;
-            if (hasTime && failure.retryable() && safe) {
+            if (hasTime && safe && engine.nodes().mayRetry(failure, miss.node(), tried)) {
                 byte[] key = items.get(miss.index()).key().toByteArray();
                 if (failure.leader().isEmpty() || !engine.nodes().recordLeader(key, failure.leader())) {
                     tried.add(miss.node());

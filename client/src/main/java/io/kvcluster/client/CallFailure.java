@@ -82,6 +82,19 @@ record CallFailure(
         return reason.equals(Reason.NOT_FOUND.name());
     }
 
+    boolean isAccessError() {
+        return AccessErrors.includes(reason);
+    }
+
+    boolean concernsCredentials() {
+        return AccessErrors.concernsCredentials(reason);
+    }
+
+    CallFailure withRetryable(boolean nowRetryable) {
+        return new CallFailure(
+                reason, message, nothingApplied, nowRetryable, nodeSuspect, ringEpoch, context, version, leader);
+    }
+
     CallFailure withMessage(String newMessage) {
         return new CallFailure(
                 reason, newMessage, nothingApplied, retryable, nodeSuspect, ringEpoch, context, version, leader);
@@ -97,6 +110,8 @@ record CallFailure(
             case UNAVAILABLE,
                     RESOURCE_EXHAUSTED,
                     INVALID_ARGUMENT,
+                    UNAUTHENTICATED,
+                    PERMISSION_DENIED,
                     FAILED_PRECONDITION,
                     UNIMPLEMENTED,
                     NOT_FOUND,
@@ -141,6 +156,10 @@ record CallFailure(
     }
 
     private static CallFailure fromStatus(Status status, boolean reachedTransport, String node) {
+        Optional<String> handshake = reachedTransport ? Optional.empty() : TlsFailures.explain(status.getCause());
+        if (handshake.isPresent()) {
+            return of(ClientReason.TLS_FAILED, "the TLS handshake with " + node + " failed: " + handshake.get());
+        }
         String cause = status.getCause() == null || status.getCause().getMessage() == null
                 ? ""
                 : " (" + status.getCause().getMessage() + ")";
@@ -179,7 +198,14 @@ record CallFailure(
     /** Infers retryability for an error without that metadata. Reasons numbered below NO_RING are permanent. */
     private static boolean isTransient(Status.Code code, String name) {
         return switch (code) {
-            case INVALID_ARGUMENT, FAILED_PRECONDITION, UNIMPLEMENTED, NOT_FOUND, ABORTED, OUT_OF_RANGE -> false;
+            case INVALID_ARGUMENT,
+                    FAILED_PRECONDITION,
+                    UNAUTHENTICATED,
+                    PERMISSION_DENIED,
+                    UNIMPLEMENTED,
+                    NOT_FOUND,
+                    ABORTED,
+                    OUT_OF_RANGE -> false;
             default ->
                 reason(name)
                         .map(reason -> reason.getNumber() >= Reason.NO_RING_VALUE)

@@ -16,5 +16,7 @@ public enum ClientReason {
     /** The calling thread was interrupted. */
     INTERRUPTED,
     /** The client was closed before the operation completed. */
-    CLIENT_CLOSED
+    CLIENT_CLOSED,
+    /** The request was not sent because the TLS handshake failed. The message names the setting to correct. */
+    TLS_FAILED
 }

@@ -47,6 +47,10 @@ final class Discovery {
     private volatile @Nullable Node lastQueried;
     private volatile boolean refreshRequested = true;
     private volatile long lastRefreshNanos;
+    private volatile @Nullable AccessError accessError;
+
+    /** The rejection of a refresh because of the client's credentials or permissions. */
+    record AccessError(CallFailure failure, long atNanos) {}
 
     Discovery(NodePool nodes, LongSupplier nanoTime) {
         this.nodes = nodes;
@@ -72,6 +76,11 @@ final class Discovery {
             refreshRequested = true;
             refresh(nodes.chooseAny(nodesToSkip()));
         }
+    }
+
+    /** Returns the access error that no successful refresh has followed, if any. */
+    Optional<AccessError> accessError() {
+        return Optional.ofNullable(accessError);
     }
 
     /** Requests a refresh at the next tick. */
@@ -120,7 +129,7 @@ final class Discovery {
                         switch (response) {
                             case UnaryCall.CallResult.Success<GetResponse> _ -> true;
                             case UnaryCall.CallResult.Failed<GetResponse>(CallFailure failure, Node _) ->
-                                failure.isNotFound();
+                                failure.isNotFound() || failure.isAccessError();
                         }));
     }
 
@@ -142,6 +151,7 @@ final class Discovery {
                 ClusterServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance(), TIMEOUT_NANOS, answer -> {
                     switch (answer) {
                         case UnaryCall.CallResult.Success(GetNodesResponse response, Node at) -> {
+                            accessError = null;
                             updateTopology(table, response, at);
                             failed.clear();
                             finishRefresh();
@@ -184,10 +194,16 @@ final class Discovery {
 
     private void onRefreshFailure(CallFailure failure, Node node) {
         LOG.debug("failed to fetch the ring from {}: {}", node, failure.message());
+        boolean rejected = failure.isAccessError() && !nodes.mayRetry(failure, node, failed);
+        if (rejected) {
+            accessError = new AccessError(failure, nanoTime.getAsLong());
+        }
         if (!failed.add(node) || failed.size() >= nodes.all().size()) {
             failed.clear();
         }
-        refreshRequested = true;
+        if (!rejected) {
+            refreshRequested = true;
+        }
         finishRefresh();
     }
 

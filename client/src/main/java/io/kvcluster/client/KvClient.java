@@ -37,6 +37,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client of one cluster. It is thread-safe, and one instance per process is usually enough. It connects in the
@@ -63,10 +64,11 @@ public final class KvClient implements AutoCloseable {
             KvClientConfig config,
             Function<Address, Connection> connector,
             AutoCloseable network,
+            CredentialChanges credentials,
             LongSupplier nanoTime) {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name("kv-client-timer").factory());
-        NodePool nodes = new NodePool(config, connector, nanoTime);
+        NodePool nodes = new NodePool(config, connector, credentials, nanoTime);
         Discovery discovery = new Discovery(nodes, nanoTime);
         this.engine = new ClientContext(nodes, discovery, timer, nanoTime, new Random());
         this.targets = new Targets(nodes);
@@ -79,12 +81,35 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * Creates a client and returns immediately. Connections are opened in the background. The caller must close the
-     * client.
+     * Creates a client and returns immediately. Connections are opened in the background. The caller must close the client.
+     *
+     * @throws IllegalArgumentException if the credentials directory is unreadable or invalid
      */
     public static KvClient connect(KvClientConfig config) {
-        NettyConnector connector = new NettyConnector(config.networkThreads(), config.sessions());
-        return new KvClient(config, connector, connector, System::nanoTime);
+        return switch (config.credentials().orElse(null)) {
+            case null -> connectWith(config, null);
+            case CredentialSource.Fixed fixed -> connectWith(config, new ChannelSecurity(fixed.credentials()));
+            case CredentialSource.Directory directory ->
+                connectReloading(config, new CredentialFiles(directory.path()));
+        };
+    }
+
+    private static KvClient connectWith(KvClientConfig config, @Nullable ChannelSecurity security) {
+        NettyConnector connector = new NettyConnector(config.networkThreads(), config.sessions(), security);
+        return new KvClient(config, connector, connector, CredentialChanges.NONE, System::nanoTime);
+    }
+
+    private static KvClient connectReloading(KvClientConfig config, CredentialFiles files) {
+        ChannelSecurity security = new ChannelSecurity(files.credentials());
+        NettyConnector connector = new NettyConnector(config.networkThreads(), config.sessions(), security);
+        CredentialReloader reloader = new CredentialReloader(files, security);
+        AutoCloseable network = () -> {
+            reloader.close();
+            connector.close();
+        };
+        KvClient client = new KvClient(config, connector, network, reloader, System::nanoTime);
+        reloader.start(newCertificate -> client.engine.nodes().all().forEach(node -> node.renew(newCertificate)));
+        return client;
     }
 
     /** Creates a client over the given channels. They have no event loop, so sessions are disabled. */
@@ -93,7 +118,12 @@ public final class KvClient implements AutoCloseable {
     }
 
     static KvClient connect(KvClientConfig config, Function<Address, ManagedChannel> connector, LongSupplier nanoTime) {
-        return new KvClient(config, address -> new Connection(connector.apply(address), null), () -> {}, nanoTime);
+        return new KvClient(
+                config,
+                address -> new Connection(connector.apply(address), null),
+                () -> {},
+                CredentialChanges.NONE,
+                nanoTime);
     }
 
     /** Reads a key. A key without a value yields {@link GetOutcome.NotFound}. */
@@ -315,13 +345,14 @@ public final class KvClient implements AutoCloseable {
     /**
      * Waits for the ring and for a connection to every member that is reported as up.
      *
-     * @return false on timeout or interrupt; operations still work through the seeds
+     * @return false on timeout or interrupt, when operations still work through the seeds, or on an {@link
+     *     #accessError}
      */
     public boolean awaitConnected(Duration timeout) {
         return awaitTopology(Topology::isConnected, timeout);
     }
 
-    /** Waits for the ring, but not for connections to its members. Returns empty on timeout. */
+    /** Waits for the ring, but not for connections to its members. Returns empty on timeout or an {@link #accessError}. */
     public Optional<Ring> awaitRing(Duration timeout) {
         boolean _ = awaitTopology(topology -> topology.ring().isPresent(), timeout);
         return ring();
@@ -335,12 +366,30 @@ public final class KvClient implements AutoCloseable {
         var _ = engine.nodes().firstRing().thenAccept(action);
     }
 
+    /**
+     * Returns the error with which the cluster currently rejects this client's requests for the ring: {@code
+     * UNAUTHENTICATED}, {@code FORBIDDEN}, {@code TLS_REQUIRED} or {@code TLS_FAILED}. Does not block.
+     */
+    public Optional<Answer.Failed<Ring>> accessError() {
+        return engine.discovery()
+                .accessError()
+                .map(error -> new Answer.Failed<>(
+                        error.failure().reason(), error.failure().message()));
+    }
+
     private boolean awaitTopology(Predicate<Topology> condition, Duration timeout) {
+        long startNanos = engine.nanoTime();
+        // An earlier error may be outdated, so only a new one ends the wait.
+        engine.discovery().accessError().ifPresent(_ -> engine.discovery().requestRefresh());
         CountDownLatch connected = new CountDownLatch(1);
         var check = engine.timer()
                 .scheduleWithFixedDelay(
                         () -> {
-                            if (condition.test(engine.nodes().topology())) {
+                            if (condition.test(engine.nodes().topology())
+                                    || engine.discovery()
+                                            .accessError()
+                                            .filter(error -> error.atNanos() - startNanos >= 0)
+                                            .isPresent()) {
                                 connected.countDown();
                             }
                         },
@@ -348,7 +397,8 @@ public final class KvClient implements AutoCloseable {
                         20,
                         TimeUnit.MILLISECONDS);
         try {
-            return connected.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return connected.await(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                    && (accessError().isEmpty() || condition.test(engine.nodes().topology()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;

@@ -1,7 +1,10 @@
 package io.kvcluster.client;
 
+import io.kvcluster.security.Credentials;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The configuration of a {@link KvClient}. Start with {@link #of}. The constructors and the {@code with} methods throw
@@ -16,6 +19,7 @@ import java.util.Map;
  * @param sessions whether to multiplex operations over one streaming RPC per connection, which uses less CPU than one
  *     RPC per operation
  * @param forwards addresses to use instead of the advertised ones, by node name
+ * @param credentials the TLS settings and the identity; empty for plaintext
  */
 public record KvClientConfig(
         List<Address> seeds,
@@ -24,7 +28,8 @@ public record KvClientConfig(
         int networkThreads,
         int maxInFlight,
         boolean sessions,
-        Map<String, Address> forwards) {
+        Map<String, Address> forwards,
+        Optional<CredentialSource> credentials) {
     public static final int DEFAULT_PORT = 50_051;
     public static final int MOST_CHANNELS_PER_NODE = 16;
     public static final int MOST_NETWORK_THREADS = 64;
@@ -39,7 +44,19 @@ public record KvClientConfig(
         check("maxInFlight", maxInFlight, 1, 1_000_000);
     }
 
-    /** Creates a configuration without forwards. */
+    /** Creates a configuration without credentials. */
+    public KvClientConfig(
+            List<Address> seeds,
+            int nodePort,
+            int channelsPerNode,
+            int networkThreads,
+            int maxInFlight,
+            boolean sessions,
+            Map<String, Address> forwards) {
+        this(seeds, nodePort, channelsPerNode, networkThreads, maxInFlight, sessions, forwards, Optional.empty());
+    }
+
+    /** Creates a configuration without forwards and credentials. */
     public KvClientConfig(
             List<Address> seeds,
             int nodePort,
@@ -69,27 +86,32 @@ public record KvClientConfig(
 
     /** Returns a copy with this default gRPC port, 1 to 65535. */
     public KvClientConfig withNodePort(int port) {
-        return new KvClientConfig(seeds, port, channelsPerNode, networkThreads, maxInFlight, sessions, forwards);
+        return new KvClientConfig(
+                seeds, port, channelsPerNode, networkThreads, maxInFlight, sessions, forwards, credentials);
     }
 
     /** Returns a copy with this number of connections per node, 1 to 16. */
     public KvClientConfig withChannelsPerNode(int channels) {
-        return new KvClientConfig(seeds, nodePort, channels, networkThreads, maxInFlight, sessions, forwards);
+        return new KvClientConfig(
+                seeds, nodePort, channels, networkThreads, maxInFlight, sessions, forwards, credentials);
     }
 
     /** Returns a copy with this number of network threads, 1 to 64. */
     public KvClientConfig withNetworkThreads(int threads) {
-        return new KvClientConfig(seeds, nodePort, channelsPerNode, threads, maxInFlight, sessions, forwards);
+        return new KvClientConfig(
+                seeds, nodePort, channelsPerNode, threads, maxInFlight, sessions, forwards, credentials);
     }
 
     /** Returns a copy with this limit on pending operations, 1 to 1,000,000. */
     public KvClientConfig withMaxInFlight(int operations) {
-        return new KvClientConfig(seeds, nodePort, channelsPerNode, networkThreads, operations, sessions, forwards);
+        return new KvClientConfig(
+                seeds, nodePort, channelsPerNode, networkThreads, operations, sessions, forwards, credentials);
     }
 
     /** Returns a copy with sessions disabled, so that each operation uses its own RPC. */
     public KvClientConfig withoutSessions() {
-        return new KvClientConfig(seeds, nodePort, channelsPerNode, networkThreads, maxInFlight, false, forwards);
+        return new KvClientConfig(
+                seeds, nodePort, channelsPerNode, networkThreads, maxInFlight, false, forwards, credentials);
     }
 
     /**
@@ -98,7 +120,27 @@ public record KvClientConfig(
      * @param addresses the address to use for each node, by node name
      */
     public KvClientConfig withForwards(Map<String, Address> addresses) {
-        return new KvClientConfig(seeds, nodePort, channelsPerNode, networkThreads, maxInFlight, sessions, addresses);
+        return new KvClientConfig(
+                seeds, nodePort, channelsPerNode, networkThreads, maxInFlight, sessions, addresses, credentials);
+    }
+
+    /**
+     * Returns a copy that connects with TLS. The directory contains {@code server-name}, usually {@code ca.crt}, and
+     * as the identity either {@code token}, or {@code tls.crt} and {@code tls.key}. The client reads it in {@link
+     * KvClient#connect} and then every second. While the files are invalid, it keeps the previous ones.
+     */
+    public KvClientConfig withCredentials(Path directory) {
+        return with(new CredentialSource.Directory(directory));
+    }
+
+    /** Returns a copy that connects with TLS and these credentials, which are never reloaded. */
+    public KvClientConfig withCredentials(Credentials fixed) {
+        return with(new CredentialSource.Fixed(fixed));
+    }
+
+    private KvClientConfig with(CredentialSource source) {
+        return new KvClientConfig(
+                seeds, nodePort, channelsPerNode, networkThreads, maxInFlight, sessions, forwards, Optional.of(source));
     }
 
     private static void check(String name, int value, int min, int max) {

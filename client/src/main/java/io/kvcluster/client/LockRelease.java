@@ -38,7 +38,8 @@ final class LockRelease {
                         return;
                     }
                     case LockStore.Owner.Unknown unknown -> {
-                        if (unknown.reason().equals(ClientReason.CLIENT_CLOSED.name())) {
+                        if (unknown.reason().equals(ClientReason.CLIENT_CLOSED.name())
+                                || AccessErrors.includes(unknown.reason())) {
                             return;
                         }
                         store.sleep(LeaseTimes.backoffNanos(++failures));

@@ -18,6 +18,7 @@ import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Creates TCP channels that share a few event loops and have gRPC's own retries disabled. */
 final class NettyConnector implements Function<Address, Connection>, AutoCloseable {
@@ -36,10 +37,13 @@ final class NettyConnector implements Function<Address, Connection>, AutoCloseab
     private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(5);
 
     private final boolean sessions;
+    private final @Nullable ChannelSecurity security;
     private final EventLoopGroup threads;
     private final Class<? extends Channel> channelType;
 
-    NettyConnector(int networkThreads, boolean sessions) {
+    /** @param security null for plaintext */
+    NettyConnector(int networkThreads, boolean sessions, @Nullable ChannelSecurity security) {
+        this.security = security;
         this.sessions = sessions;
         boolean epoll = Epoll.isAvailable();
         this.channelType = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
@@ -52,11 +56,11 @@ final class NettyConnector implements Function<Address, Connection>, AutoCloseab
     @Override
     public Connection apply(Address address) {
         EventLoop eventLoop = threads.next();
-        ManagedChannel channel = NettyChannelBuilder.forTarget(target(address))
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target(address));
+        ManagedChannel channel = (security == null ? builder.usePlaintext() : security.secure(builder))
                 .eventLoopGroup(eventLoop)
                 .channelType(channelType, InetSocketAddress.class)
                 .directExecutor()
-                .usePlaintext()
                 .disableRetry()
                 .keepAliveTime(KEEPALIVE_TIME.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)

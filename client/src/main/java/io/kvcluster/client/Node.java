@@ -32,6 +32,7 @@ final class Node {
     private final Address address;
     private final List<NodeChannel> channels;
     private final LongSupplier nanoTime;
+    private final CredentialChanges credentials;
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicInteger inFlight = new AtomicInteger();
     /** Key requests served since the node recovered. Slow start ends at {@link #SLOW_START_RESPONSES}. */
@@ -44,7 +45,8 @@ final class Node {
     private volatile long reconnectAtNanos;
     private volatile long reconnectDelayNanos = MIN_RECONNECT_NANOS;
 
-    Node(Address address, List<Connection> connections, LongSupplier nanoTime) {
+    Node(Address address, List<Connection> connections, CredentialChanges credentials, LongSupplier nanoTime) {
+        this.credentials = credentials;
         this.address = address;
         this.channels = connections.stream()
                 .map(connection -> new NodeChannel(connection, nanoTime))
@@ -68,7 +70,7 @@ final class Node {
     /**
      * Sends one request, over the session if possible and as a unary call otherwise.
      *
-     * @param callback called exactly once, on a network thread or on the calling thread
+     * @param callback called exactly once, on a thread of the client or on the calling thread
      */
     <Q, R> void send(
             MethodDescriptor<Q, R> method, Q request, long timeoutNanos, Consumer<UnaryCall.CallResult<R>> callback) {
@@ -82,11 +84,32 @@ final class Node {
             long timeoutNanos,
             String traceparent,
             Consumer<UnaryCall.CallResult<R>> callback) {
+        long generation = credentials.generation();
+        Consumer<UnaryCall.CallResult<R>> checked = result -> deliver(result, generation, callback);
         NodeChannel lane = nextChannel();
         Session session = lane.session(this);
-        if (session == null || !session.offer(request, timeoutNanos, traceparent, callback)) {
-            UnaryCall.send(this, lane.channel(), method, request, timeoutNanos, traceparent, callback);
+        if (session == null || !session.offer(request, timeoutNanos, traceparent, checked)) {
+            UnaryCall.send(this, lane.channel(), method, request, timeoutNanos, traceparent, checked);
         }
+    }
+
+    /** Makes a rejection retryable if the credentials have changed since the request was sent. */
+    private <R> void deliver(
+            UnaryCall.CallResult<R> result, long generation, Consumer<UnaryCall.CallResult<R>> callback) {
+        if (result instanceof UnaryCall.CallResult.Failed<R>(CallFailure failure, Node node)
+                && failure.concernsCredentials()) {
+            var _ = credentials
+                    .changedSince(generation)
+                    .thenAccept(changed -> callback.accept(
+                            changed ? new UnaryCall.CallResult.Failed<>(failure.withRetryable(true), node) : result));
+        } else {
+            callback.accept(result);
+        }
+    }
+
+    /** Applies new credentials without interrupting requests. */
+    void renew(boolean newCertificate) {
+        channels.forEach(lane -> lane.renew(newCertificate));
     }
 
     /** Creates a long-lived call. It does not count as a pending request, because it may be silent for seconds. */

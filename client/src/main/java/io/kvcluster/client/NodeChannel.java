@@ -57,6 +57,18 @@ final class NodeChannel {
         channel().shutdown();
     }
 
+    /** Applies new credentials. Calls in flight finish on the previous session and connection. */
+    void renew(boolean newCertificate) {
+        if (newCertificate || channel().getState(false) != ConnectivityState.READY) {
+            channel().enterIdle();
+            var _ = channel().getState(true);
+        }
+        Session outdated = session.getAndSet(null);
+        if (outdated != null) {
+            outdated.closeGracefully();
+        }
+    }
+
     /** Called when a session has closed. Delays the next session. */
     void onSessionClosed(Session closed, boolean unsupported) {
         nextSessionNanos = nanoTime.getAsLong() + (unsupported ? UNSUPPORTED_RETRY_NANOS : SESSION_RETRY_NANOS);

@@ -41,6 +41,7 @@ final class NodePool implements AutoCloseable {
     private final Function<Address, Connection> connector;
     private final KvClientConfig config;
     private final LongSupplier nanoTime;
+    private final CredentialChanges credentials;
     private final List<Node> seeds;
     private final Map<Address, Node> byAddress = new ConcurrentHashMap<>();
     private final AtomicReference<Topology> topology = new AtomicReference<>(Topology.UNKNOWN);
@@ -54,7 +55,12 @@ final class NodePool implements AutoCloseable {
     private volatile long forwardUntil;
     private volatile boolean closed;
 
-    NodePool(KvClientConfig config, Function<Address, Connection> connector, LongSupplier nanoTime) {
+    NodePool(
+            KvClientConfig config,
+            Function<Address, Connection> connector,
+            CredentialChanges credentials,
+            LongSupplier nanoTime) {
+        this.credentials = credentials;
         this.config = config;
         this.connector = connector;
         this.nanoTime = nanoTime;
@@ -68,6 +74,23 @@ final class NodePool implements AutoCloseable {
 
     CompletionStage<Ring> firstRing() {
         return firstRing;
+    }
+
+    CredentialChanges credentials() {
+        return credentials;
+    }
+
+    /**
+     * Returns whether another attempt may succeed. A failed TLS handshake is final only if no other node is left,
+     * because one address may lead to another cluster or to a pod that has no certificate yet.
+     */
+    boolean mayRetry(CallFailure failure, Node failed, Set<Node> tried) {
+        return failure.retryable()
+                || (failure.reason().equals(ClientReason.TLS_FAILED.name())
+                        && all().stream()
+                                .anyMatch(node -> !node.equals(failed)
+                                        && !tried.contains(node)
+                                        && (node.isReady() || seeds.contains(node))));
     }
 
     List<Node> seeds() {
@@ -232,7 +255,7 @@ final class NodePool implements AutoCloseable {
         for (int i = 0; i < config.channelsPerNode(); i++) {
             connections.add(connector.apply(address));
         }
-        Node node = new Node(address, connections, nanoTime);
+        Node node = new Node(address, connections, credentials, nanoTime);
         node.reconnect();
         return node;
     }

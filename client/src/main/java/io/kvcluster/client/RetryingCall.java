@@ -146,7 +146,9 @@ final class RetryingCall<Q, R, O> {
         boolean safe = kind == Kind.READ || failure.nothingApplied();
         long backoffNanos = engine.backoffNanos(INITIAL_BACKOFF, MAX_BACKOFF, attempts);
         boolean hasTime = deadlineNanos - engine.nanoTime() - backoffNanos > minRemainingNanos();
-        if (!failure.retryable() || !safe || !hasTime || attempts >= MAX_ATTEMPTS) {
+        boolean retryable =
+                target.hasAlternatives() ? engine.nodes().mayRetry(failure, node, tried) : failure.retryable();
+        if (!retryable || !safe || !hasTime || attempts >= MAX_ATTEMPTS) {
             CallFailure best = withLeaderHint(mostSpecificFailure(failure));
             outcome.complete(mapFailure.apply(attempts == 1 ? best : withAttemptCount(best)));
             return;

@@ -55,6 +55,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     private final PendingRequests pending = new PendingRequests();
     private final ClientCall<SessionRequests, SessionAnswers> call;
     private boolean expiryScheduled;
+    private boolean accessEnded;
 
     Session(NodeChannel channel, Node node, EventLoop eventLoop, LongSupplier nanoTime) {
         this.channel = channel;
@@ -66,8 +67,10 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     void start() {
         onNetworkThread(() -> {
-            call.start(this, new Metadata());
-            call.request(1);
+            if (state == State.OPENING) {
+                call.start(this, new Metadata());
+                call.request(1);
+            }
         });
     }
 
@@ -79,7 +82,10 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     void closeGracefully() {
         boolean _ = onNetworkThread(() -> {
             switch (state) {
-                case OPENING -> call.cancel("the session is no longer needed", null);
+                case OPENING -> {
+                    state = State.ENDING;
+                    call.cancel("the session is no longer needed", null);
+                }
                 case OPEN -> halfClose();
                 case ENDING, ENDED -> {}
             }
@@ -187,7 +193,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     private void failQueued() {
         for (PendingRequest next = queue.poll(); next != null; next = queue.poll()) {
-            boolean broken = state == State.ENDED;
+            boolean broken = state == State.ENDED && !accessEnded;
             next.fail(
                     new CallFailure(
                             ClientReason.NODE_UNREACHABLE.name(),
@@ -239,7 +245,9 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     @Override
     public void onHeaders(Metadata headers) {
-        state = State.OPEN;
+        if (state == State.OPENING) {
+            state = State.OPEN;
+        }
     }
 
     @Override
@@ -256,7 +264,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
             }
         }
         if (message.getClosing() && state == State.OPEN) {
-            node.markSuspect(); // The node is shutting down.
+            node.markSuspect(); // The node is shutting down, or the credential expires and was not renewed.
             halfClose();
         }
         call.request(1);
@@ -297,7 +305,19 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         state = State.ENDED;
         channel.onSessionClosed(this, status.getCode() == Status.Code.UNIMPLEMENTED);
         Status cause = status.isOk() ? Status.UNAVAILABLE.withDescription("the session ended") : status;
-        CallFailure failure = CallFailure.of(cause, new Metadata(), true, node.toString());
+        accessEnded = switch (status.getCode()) {
+            case UNAUTHENTICATED, PERMISSION_DENIED, FAILED_PRECONDITION -> true;
+            default -> false;
+        };
+        // The status describes the stream. A request that was sent before it may have been applied.
+        CallFailure failure = accessEnded
+                ? new CallFailure(
+                        ClientReason.NO_ANSWER.name(),
+                        node + " ended the session: " + status.getDescription(),
+                        false,
+                        true,
+                        false)
+                : CallFailure.of(cause, new Metadata(), true, node.toString());
         pending.removeAll(lost -> lost.fail(failure, node));
         flush();
     }

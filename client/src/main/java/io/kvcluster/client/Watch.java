@@ -63,6 +63,7 @@ public final class Watch implements AutoCloseable {
     private boolean established;
     private @Nullable CallFailure openingFailure;
     private int failuresSinceSynced;
+    private long credentialGeneration;
     private long connectAtNanos;
     private long silentSinceNanos;
     private long silenceLimitNanos;
@@ -182,6 +183,7 @@ public final class Watch implements AutoCloseable {
     }
 
     private void connect() {
+        credentialGeneration = engine.nodes().credentials().generation();
         silentSinceNanos = engine.nanoTime();
         silenceLimitNanos = established ? SILENCE_NANOS : openingAttemptNanos();
         call.set(WatchCall.start(watches.acquire(tried), options.resuming(token)));
@@ -233,9 +235,16 @@ public final class Watch implements AutoCloseable {
         if (end.isDone()) {
             return;
         }
+        if (failure.concernsCredentials()
+                && engine.nodes()
+                        .credentials()
+                        .changedSince(credentialGeneration)
+                        .join()) {
+            return; // The next step connects with the new credentials.
+        }
         // During a rolling upgrade or downgrade, another node or a later attempt can serve an established watch.
         boolean mixedReleases = established && failure.reason().equals(Reason.NOT_BUILT.name());
-        if (!failure.retryable() && !mixedReleases) {
+        if (!engine.nodes().mayRetry(failure, node, tried) && !mixedReleases) {
             end(WatchException.of(failure));
             return;
         }

@@ -48,7 +48,7 @@ class AddressTest {
 
     @Test
     void createsChannelForIpv6Address() {
-        try (NettyConnector connector = new NettyConnector(1, false)) {
+        try (NettyConnector connector = new NettyConnector(1, false, null)) {
             ManagedChannel channel = connector.apply(new Address("::1", 80)).channel();
             assertThat(channel.authority()).isEqualTo("[::1]:80");
             channel.shutdownNow();

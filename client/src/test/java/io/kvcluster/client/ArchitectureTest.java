@@ -74,7 +74,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void dependsOnlyOnRingAndProtoModules() {
+    void dependsOnlyOnRingProtoAndSecurityModules() {
         classes()
                 .that()
                 .resideInAPackage("io.kvcluster..")
@@ -82,6 +82,7 @@ class ArchitectureTest {
                 .onlyDependOnClassesThat(resideInAPackage("io.kvcluster.client..")
                         .or(resideInAPackage("io.kvcluster.ring.."))
                         .or(resideInAPackage("io.kvcluster.proto.."))
+                        .or(resideInAPackage("io.kvcluster.security.."))
                         .or(com.tngtech.archunit.base.DescribedPredicate.not(resideInAPackage("io.kvcluster.."))))
                 .check(CLASSES);
         slices().matching("io.kvcluster.client.(*)..").should().beFreeOfCycles().check(CLASSES);

@@ -1,8 +1,10 @@
 package io.kvcluster.client;
 
 import com.google.protobuf.ByteString;
+import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.ServerBuilder;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -26,6 +28,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -44,9 +47,15 @@ public final class FakeCluster implements AutoCloseable {
     private final FakeWatches watches = new FakeWatches();
     private final Map<Integer, String> relocated = new ConcurrentHashMap<>();
     private final int replicationFactor;
+    private final Optional<FakeAccess> access;
     private volatile Ring ring;
 
     private FakeCluster(int size, int replicationFactor, boolean loopback) {
+        this(size, replicationFactor, loopback, Optional.empty());
+    }
+
+    private FakeCluster(int size, int replicationFactor, boolean loopback, Optional<FakeAccess> access) {
+        this.access = access;
         this.loopback = loopback;
         this.replicationFactor = replicationFactor;
         for (int i = 0; i < size; i++) {
@@ -73,6 +82,11 @@ public final class FakeCluster implements AutoCloseable {
 
     public static FakeCluster onLoopback(int size, int factor) {
         return new FakeCluster(size, factor, true);
+    }
+
+    /** Starts a cluster on loopback ports that serves only the callers that the rules admit. */
+    public static FakeCluster protectedBy(FakeAccess access, int size) {
+        return new FakeCluster(size, size, true, Optional.of(access));
     }
 
     /** Opens an in-process channel. An address that belongs to no fake node behaves as an unreachable host. */
@@ -194,19 +208,17 @@ public final class FakeCluster implements AutoCloseable {
     public void start(int node) {
         FakeNode fake = nodes.get(node);
         try {
-            Server server = loopback
-                    ? NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", fake.port))
-                            .addService(fake.kv)
-                            .addService(fake.cluster)
-                            .addService(fake.repair)
-                            .directExecutor()
-                            .build()
-                    : InProcessServerBuilder.forName(id + "/" + fake.name())
-                            .addService(fake.kv)
-                            .addService(fake.cluster)
-                            .addService(fake.repair)
-                            .directExecutor()
-                            .build();
+            ServerBuilder<?> builder = loopback
+                    ? NettyServerBuilder.forAddress(
+                            new InetSocketAddress("127.0.0.1", fake.port),
+                            access.map(FakeAccess::serverCredentials).orElseGet(InsecureServerCredentials::create))
+                    : InProcessServerBuilder.forName(id + "/" + fake.name());
+            access.ifPresent(builder::intercept);
+            Server server = builder.addService(fake.kv)
+                    .addService(fake.cluster)
+                    .addService(fake.repair)
+                    .directExecutor()
+                    .build();
             servers.set(node, server.start());
             fake.port = loopback ? server.getPort() : 0;
         } catch (IOException e) {

@@ -50,7 +50,10 @@ class UnaryCallTest {
                 .disableRetry()
                 .build();
         node = new Node(
-                Address.parse("127.0.0.1", server.getPort()), List.of(new Connection(channel, null)), System::nanoTime);
+                Address.parse("127.0.0.1", server.getPort()),
+                List.of(new Connection(channel, null)),
+                CredentialChanges.NONE,
+                System::nanoTime);
     }
 
     @AfterEach

@@ -240,6 +240,10 @@ public record KvClusterSpec(
         @Nullable Link link,
 
         @JsonPropertyDescription(
+                "TLS, authentication and authorization. Changes restart no pod, except to add the security volume to pods that lack it.")
+        @Nullable Security security,
+
+        @JsonPropertyDescription(
                 "If true, the cluster refuses all writes of clients with READ_ONLY. On a primary, the condition Linked then reports Drained once the secondary has every write.")
         @Default("false")
         Boolean readOnly,

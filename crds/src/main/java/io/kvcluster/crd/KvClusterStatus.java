@@ -53,11 +53,13 @@ public record KvClusterStatus(
 
         @JsonPropertyDescription("The link to another cluster that is in effect. Omitted if there is none.") @Nullable LinkState link,
 
+        @JsonPropertyDescription("The published security settings and the expiry of the certificates.") @Nullable SecurityState security,
+
         @JsonPropertyDescription("The members of the ring, and the pods that have yet to join it.")
         List<MemberStatus> members,
 
         @JsonPropertyDescription(
-                "Standard Kubernetes conditions: Ready, Available, Progressing, Degraded and Warning; Recoverable with spec.backup; Restored with spec.bootstrap.restore; Linked with a link.")
+                "Standard Kubernetes conditions: Ready, Available, Progressing, Degraded, Warning and Secured; Recoverable with spec.backup; Restored with spec.bootstrap.restore; Linked with a link.")
         List<Condition> conditions,
 
         @JsonPropertyDescription("Problems that block the operator's progress, each with a remedy.")
@@ -86,6 +88,7 @@ public record KvClusterStatus(
                 restore,
                 value,
                 link,
+                security,
                 members,
                 conditions,
                 blockedBy);

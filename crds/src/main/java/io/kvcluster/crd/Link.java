@@ -10,6 +10,7 @@ import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One side of a link between two clusters. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -24,6 +25,10 @@ public record Link(
                 "The client port of the other cluster, as host:port. It must be reachable from every storage pod, and may lead to any node.")
         @Required
         @Size(min = 3, max = 259) @Pattern(Link.ADDRESS) String address,
+
+        @JsonPropertyDescription(
+                "Name of a Secret in the cluster's namespace, with credentials for the other cluster: ca.crt, server-name, and either token or tls.crt and tls.key. They need the permission Replicate there. If omitted, the link uses plaintext.")
+        @Nullable @Size(min = 1, max = 253) @Pattern(Security.OBJECT_NAME) String credentialsSecret,
 
         @JsonPropertyDescription(
                 "Both clusters accept writes of the keys with these prefixes, and neither offers level Strong or conditional writes for them. An empty string selects all keys. The list must be the same in both clusters, and cannot change while they are linked. At most 64 prefixes of at most 1024 bytes.")

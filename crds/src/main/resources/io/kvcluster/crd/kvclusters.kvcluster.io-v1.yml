@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "10"
+    kvcluster.io/revision: "11"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -430,18 +430,12 @@ spec:
                               - message: a replication delay may be at most 10s
                                 reason: FieldValueInvalid
                                 rule: duration(self) <= duration('10s')
-                              - message: a replication delay may be at most 10s
-                                reason: FieldValueInvalid
-                                rule: duration(self) <= duration('10s')
                             min:
                               description: Minimum delay for this follower, from 0ms
                                 to 10s. Defaults to 0ms.
                               pattern: ^[0-9]{1,5}(ms|s)$
                               type: string
                               x-kubernetes-validations:
-                              - message: a replication delay may be at most 10s
-                                reason: FieldValueInvalid
-                                rule: duration(self) <= duration('10s')
                               - message: a replication delay may be at most 10s
                                 reason: FieldValueInvalid
                                 rule: duration(self) <= duration('10s')
@@ -557,6 +551,15 @@ spec:
                       reason: FieldValueInvalid
                       rule: quantity(string(self)).compareTo(quantity('1Ki')) >= 0
                         && quantity(string(self)).compareTo(quantity('1Ti')) <= 0
+                  credentialsSecret:
+                    description: 'Name of a Secret in the cluster''s namespace, with
+                      credentials for the other cluster: ca.crt, server-name, and
+                      either token or tls.crt and tls.key. They need the permission
+                      Replicate there. If omitted, the link uses plaintext.'
+                    maxLength: 253
+                    minLength: 1
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                    type: string
                   multiWriterPrefixes:
                     description: Both clusters accept writes of the keys with these
                       prefixes, and neither offers level Strong or conditional writes
@@ -733,6 +736,188 @@ spec:
                       500m and memory: 1Gi.'
                     type: object
                 type: object
+              security:
+                description: TLS, authentication and authorization. Changes restart
+                  no pod, except to add the security volume to pods that lack it.
+                properties:
+                  access:
+                    description: Rules that grant permissions. An identity has the
+                      permissions of all rules that name it, and no others. Requires
+                      clientAuth, and has no effect while that is Disabled. At most
+                      256 rules.
+                    items:
+                      properties:
+                        allow:
+                          description: 'The permissions. Read: get, list and watch.
+                            Write: put and delete; conditional writes also need Read.
+                            Replicate: the calls of a linked cluster. Admin: everything.'
+                          items:
+                            enum:
+                            - Admin
+                            - Read
+                            - Replicate
+                            - Write
+                            maxLength: 16
+                            type: string
+                          maxItems: 4
+                          minItems: 1
+                          type: array
+                        certificate:
+                          description: Common name of a client certificate that a
+                            CA in clientCa has issued.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        prefixes:
+                          description: Restricts Read and Write to the keys with these
+                            prefixes. Omit it for all keys. Not allowed with Admin
+                            or Replicate. From 1 to 16 prefixes of 1 to 128 bytes.
+                          items:
+                            maxLength: 128
+                            type: string
+                          maxItems: 16
+                          minItems: 1
+                          type: array
+                          x-kubernetes-validations:
+                          - message: spec.security.access.prefixes must have 1 to
+                              128 bytes each; omit the field to allow all keys
+                            reason: FieldValueInvalid
+                            rule: self.all(prefix, prefix != '' && size(bytes(prefix))
+                              <= 128)
+                        serviceAccount:
+                          description: A ServiceAccount as NAMESPACE/NAME, or all
+                            ServiceAccounts of a namespace as NAMESPACE/*. Callers
+                            send a projected token with the audience kvcluster.io/NAMESPACE/NAME
+                            of the cluster.
+                          maxLength: 317
+                          type: string
+                          x-kubernetes-validations:
+                          - message: spec.security.access.serviceAccount must be NAMESPACE/NAME
+                              or NAMESPACE/*, such as orders/api
+                            reason: FieldValueInvalid
+                            rule: self.matches('^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?/([*]|[a-z0-9]([-.a-z0-9]*[a-z0-9])?)$')
+                        tokenSha256:
+                          description: SHA-256 of the user's token in lower-case hex,
+                            as printed by kv token new. List two hashes while you
+                            rotate the token.
+                          items:
+                            maxLength: 128
+                            type: string
+                          maxItems: 2
+                          minItems: 1
+                          type: array
+                        user:
+                          description: Name of the holder of an API token, as shown
+                            in errors and the audit log. Requires tokenSha256. The
+                            name admin is reserved.
+                          maxLength: 63
+                          minLength: 1
+                          pattern: ^[A-Za-z0-9][-A-Za-z0-9_.@]*$
+                          type: string
+                      required:
+                      - allow
+                      type: object
+                      x-kubernetes-validations:
+                      - message: spec.security.access needs exactly one of serviceAccount,
+                          user and certificate in each rule
+                        reason: FieldValueInvalid
+                        rule: '(has(self.serviceAccount) ? 1 : 0) + (has(self.user)
+                          ? 1 : 0) + (has(self.certificate) ? 1 : 0) == 1'
+                      - fieldPath: .tokenSha256
+                        message: spec.security.access.tokenSha256 is required with
+                          user, and not allowed otherwise; kv token new prints a token
+                          and its hash
+                        reason: FieldValueInvalid
+                        rule: has(self.user) == has(self.tokenSha256)
+                      - fieldPath: .tokenSha256
+                        message: spec.security.access.tokenSha256 must list SHA-256
+                          hashes of 64 lower-case hex digits, not tokens; kv token
+                          new prints both
+                        reason: FieldValueInvalid
+                        rule: '!has(self.tokenSha256) || self.tokenSha256.all(hash,
+                          hash.matches(''^[0-9a-f]{64}$''))'
+                      - fieldPath: .user
+                        message: spec.security.access.user cannot be admin, which
+                          is reserved for the user in the Secret NAME-admin; choose
+                          another name
+                        reason: FieldValueInvalid
+                        rule: '!has(self.user) || self.user != ''admin'''
+                      - fieldPath: .prefixes
+                        message: spec.security.access.prefixes cannot be combined
+                          with Admin or Replicate, which apply to all keys; use a
+                          separate rule
+                        reason: FieldValueInvalid
+                        rule: '!has(self.prefixes) || self.allow.all(permission, permission
+                          == ''Read'' || permission == ''Write'')'
+                    maxItems: 256
+                    type: array
+                  clientAuth:
+                    description: 'Client authentication. Disabled: callers are not
+                      checked. Permissive: all callers are served, and requests that
+                      Required would reject are counted and logged. Required: callers
+                      need TLS, credentials and a rule in access. If omitted, an existing
+                      cluster keeps its mode, and a new one uses the Helm value security.defaultClientAuth.'
+                    enum:
+                    - Disabled
+                    - Permissive
+                    - Required
+                    type: string
+                  clientCa:
+                    description: Name of a ConfigMap in the cluster's namespace. Its
+                      key ca.crt holds the CAs whose client certificates the nodes
+                      accept.
+                    maxLength: 253
+                    minLength: 1
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                    type: string
+                  peerTls:
+                    description: 'Mutual TLS between the nodes, and from the operator
+                      to the nodes. Disabled: plaintext. Auto: TLS once every pod
+                      supports it, without restarting pods. Required: restarts pods
+                      if necessary, and never falls back to plaintext. clientAuth
+                      Required implies Required. Defaults to the Helm value security.defaultPeerTls.'
+                    enum:
+                    - Auto
+                    - Disabled
+                    - Required
+                    type: string
+                  tls:
+                    description: Your own server certificate for the client ports,
+                      for example from cert-manager. If omitted, the nodes present
+                      a certificate of the cluster's CA.
+                    properties:
+                      secretName:
+                        description: Name of a Secret in the cluster's namespace,
+                          with the keys tls.crt and tls.key, and optionally ca.crt.
+                          Changes to the Secret take effect without a restart.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                      serverName:
+                        description: A DNS name in the certificate. The ConfigMap
+                          NAME-trust gives it to clients as the name to verify.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                    required:
+                    - secretName
+                    - serverName
+                    type: object
+                type: object
+                x-kubernetes-validations:
+                - fieldPath: .clientAuth
+                  message: spec.security.clientAuth must be set together with spec.security.access;
+                    use Required to enforce the rules, or Permissive to try them
+                  reason: FieldValueInvalid
+                  rule: '!has(self.access) || size(self.access) == 0 || has(self.clientAuth)'
+                - fieldPath: .peerTls
+                  message: spec.security.peerTls cannot be Disabled when spec.security.clientAuth
+                    is Required, because the peer port bypasses authorization
+                  reason: FieldValueInvalid
+                  rule: '!has(self.clientAuth) || self.clientAuth != ''Required''
+                    || !has(self.peerTls) || self.peerTls != ''Disabled'''
               stopped:
                 default: false
                 description: If true, all storage pods are stopped. The volumes and
@@ -1032,8 +1217,8 @@ spec:
                 type: array
               conditions:
                 description: 'Standard Kubernetes conditions: Ready, Available, Progressing,
-                  Degraded and Warning; Recoverable with spec.backup; Restored with
-                  spec.bootstrap.restore; Linked with a link.'
+                  Degraded, Warning and Secured; Recoverable with spec.backup; Restored
+                  with spec.bootstrap.restore; Linked with a link.'
                 items:
                   properties:
                     lastTransitionTime:
@@ -1289,6 +1474,50 @@ spec:
                   underReplicatedPartitions:
                     description: Number of partitions with fewer live replicas than
                       the replication factor.
+                    type: integer
+                type: object
+              security:
+                description: The published security settings and the expiry of the
+                  certificates.
+                properties:
+                  caExpiry:
+                    description: Time when the CA certificate expires, in RFC 3339
+                      format.
+                    type: string
+                  caRotation:
+                    description: The current step of a CA rotation. Omitted if none
+                      is in progress.
+                    type: string
+                  certificateExpiry:
+                    description: Time when the node certificate expires, in RFC 3339
+                      format.
+                    type: string
+                  clientAuth:
+                    description: 'The published client authentication mode: Disabled,
+                      Permissive or Required. Required is published only once peerTls
+                      is Strict.'
+                    enum:
+                    - Disabled
+                    - Permissive
+                    - Required
+                    type: string
+                  peerTls:
+                    description: 'The stage of peer TLS. Off: the cluster has no certificates.
+                      Accept: nodes accept TLS and connect with plaintext. Connect:
+                      nodes connect with TLS and still accept plaintext. Strict: nodes
+                      accept only TLS.'
+                    enum:
+                    - Accept
+                    - Connect
+                    - "Off"
+                    - Strict
+                    type: string
+                  revision:
+                    description: Revision of the Secret NAME-node. It increases with
+                      every change of settings, rules or certificates.
+                    type: integer
+                  updatedPods:
+                    description: Number of pods that have loaded this revision.
                     type: integer
                 type: object
               selector:

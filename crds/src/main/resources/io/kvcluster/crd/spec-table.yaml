@@ -660,3 +660,131 @@ cases:
   spec: {durability: Periodic, fsyncIntervalMillis: 10, link: {role: Primary, address: "west:50051", multiWriterPrefixes: [carts/]}}
   verdict: refused
   message: ["spec.durability must be Fsync on a primary with spec.link.multiWriterPrefixes"]
+- title: "an empty security section"
+  spec: {security: {}}
+  verdict: accepted
+- title: "every security field"
+  spec: {security: {clientAuth: Required, peerTls: Auto, tls: {secretName: demo-tls, serverName: kv.example.com}, clientCa: partners, access: [{serviceAccount: orders/api, allow: [Read, Write], prefixes: [orders/]}, {serviceAccount: "orders/*", allow: [Read]}, {user: importer, tokenSha256: [aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa, bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb], allow: [Write, Replicate]}, {certificate: "Edge proxy", allow: [Admin]}]}}
+  verdict: accepted
+- title: "switching to Disabled keeps the rules"
+  before: {security: {clientAuth: Required, access: [{certificate: edge, allow: [Read]}]}}
+  spec: {security: {clientAuth: Disabled, access: [{certificate: edge, allow: [Read]}]}}
+  verdict: accepted
+- title: "Permissive without peer TLS"
+  spec: {security: {clientAuth: Permissive, peerTls: Disabled}}
+  verdict: accepted
+- title: "a link with credentials"
+  spec: {link: {role: Primary, address: "west:50051", credentialsSecret: west.link}}
+  verdict: accepted
+- title: "link credentials in another namespace"
+  spec: {link: {role: Primary, address: "west:50051", credentialsSecret: other/west}}
+  verdict: refused
+  message: ["spec.link.credentialsSecret", "other/west", "should match"]
+- title: "an unknown clientAuth"
+  spec: {security: {clientAuth: required}}
+  verdict: refused
+  message: ["spec.security.clientAuth", "required"]
+- title: "an unknown peerTls"
+  spec: {security: {peerTls: Strict}}
+  verdict: refused
+  message: ["spec.security.peerTls", "Strict"]
+- title: "rules without clientAuth"
+  spec: {security: {access: [{certificate: edge, allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.clientAuth must be set together with spec.security.access"]
+- title: "Required without peer TLS"
+  spec: {security: {clientAuth: Required, peerTls: Disabled}}
+  verdict: refused
+  message: ["spec.security.peerTls cannot be Disabled"]
+- title: "too many rules"
+  spec: {security: {clientAuth: Required, access: [{certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}, {certificate: a, allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.access", "at most 256"]
+- title: "a rule without an identity"
+  spec: {security: {clientAuth: Required, access: [{allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.access needs exactly one of"]
+- title: "a rule with two identities"
+  spec: {security: {clientAuth: Required, access: [{serviceAccount: a/b, certificate: edge, allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.access needs exactly one of"]
+- title: "a user without a hash"
+  spec: {security: {clientAuth: Required, access: [{user: a, allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.access.tokenSha256 is required with user"]
+- title: "a hash without a user"
+  spec: {security: {clientAuth: Required, access: [{certificate: a, tokenSha256: [aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa], allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.access.tokenSha256 is required with user, and not allowed otherwise"]
+- title: "an empty list of hashes"
+  spec: {security: {clientAuth: Required, access: [{user: a, tokenSha256: [], allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.access[0].tokenSha256", "at least 1"]
+- title: "three hashes"
+  spec: {security: {clientAuth: Required, access: [{user: a, tokenSha256: [aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa, aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa, aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa], allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.access[0].tokenSha256", "at most 2"]
+- title: "an upper-case hash"
+  spec: {security: {clientAuth: Required, access: [{user: a, tokenSha256: [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA], allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.access.tokenSha256 must list SHA-256 hashes"]
+- title: "the user admin"
+  spec: {security: {clientAuth: Required, access: [{user: admin, tokenSha256: [aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa], allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.access.user cannot be admin"]
+- title: "a user name with a space"
+  spec: {security: {clientAuth: Required, access: [{user: "a b", tokenSha256: [aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa], allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.access[0].user", "should match"]
+- title: "a ServiceAccount without its namespace"
+  spec: {security: {clientAuth: Required, access: [{serviceAccount: api, allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.access.serviceAccount must be NAMESPACE/NAME or NAMESPACE/*"]
+- title: "the ServiceAccounts of all namespaces"
+  spec: {security: {clientAuth: Required, access: [{serviceAccount: "*/*", allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.access.serviceAccount must be NAMESPACE/NAME or NAMESPACE/*"]
+- title: "an empty common name"
+  spec: {security: {clientAuth: Required, access: [{certificate: "", allow: [Read]}]}}
+  verdict: refused
+  message: ["spec.security.access[0].certificate", "at least 1"]
+- title: "a rule without permissions"
+  spec: {security: {clientAuth: Required, access: [{certificate: a, allow: []}]}}
+  verdict: refused
+  message: ["spec.security.access[0].allow", "at least 1"]
+- title: "an empty prefix"
+  spec: {security: {clientAuth: Required, access: [{certificate: a, allow: [Read], prefixes: [""]}]}}
+  verdict: refused
+  message: ["spec.security.access.prefixes must have 1 to 128 bytes each"]
+- title: "a prefix of 43 characters and 129 bytes"
+  spec: {security: {clientAuth: Required, access: [{certificate: a, allow: [Read], prefixes: ["€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€"]}]}}
+  verdict: refused
+  message: ["spec.security.access.prefixes must have 1 to 128 bytes each"]
+- title: "too many prefixes"
+  spec: {security: {clientAuth: Required, access: [{certificate: a, allow: [Read], prefixes: [p0, p1, p2, p3, p4, p5, p6, p7, p8, p9, p10, p11, p12, p13, p14, p15, p16]}]}}
+  verdict: refused
+  message: ["spec.security.access[0].prefixes", "at most 16"]
+- title: "prefixes with Admin"
+  spec: {security: {clientAuth: Required, access: [{certificate: a, allow: [Read, Admin], prefixes: [a/]}]}}
+  verdict: refused
+  message: ["spec.security.access.prefixes cannot be combined with Admin or Replicate"]
+- title: "prefixes with Replicate"
+  spec: {security: {clientAuth: Required, access: [{certificate: a, allow: [Read, Replicate], prefixes: [a/]}]}}
+  verdict: refused
+  message: ["spec.security.access.prefixes cannot be combined with Admin or Replicate"]
+- title: "an invalid certificate Secret"
+  spec: {security: {tls: {secretName: Demo, serverName: kv.example.com}}}
+  verdict: refused
+  message: ["spec.security.tls.secretName", "Demo", "should match"]
+- title: "a wildcard as the server name"
+  spec: {security: {tls: {secretName: demo-tls, serverName: "*.example.com"}}}
+  verdict: refused
+  message: ["spec.security.tls.serverName", "should match"]
+- title: "a certificate without a server name"
+  spec: {security: {tls: {secretName: demo-tls}}}
+  verdict: refused
+  message: ["spec.security.tls.serverName", "Required"]
+- title: "an invalid client CA"
+  spec: {security: {clientCa: a_b}}
+  verdict: refused
+  message: ["spec.security.clientCa", "a_b", "should match"]

@@ -53,6 +53,8 @@ final class GeneratedCrd {
                 .detailedGenerate();
         return Files.readString(scratch.resolve(HasMetadata.getFullResourceName(type) + "-v1.yml"))
                 .replaceFirst("# Generated.*", "# Generated from " + type.getName() + " by make crds. Do not edit.")
+                // Helm and kubectl read YAML 1.1, in which an unquoted Off is a boolean.
+                .replace("- Off\n", "- \"Off\"\n")
                 .replaceFirst(
                         "\nmetadata:\n", "\nmetadata:\n  annotations:\n    " + REVISION + "\"" + revision + "\"\n");
     }
@@ -126,6 +128,16 @@ final class GeneratedCrd {
                 .getItems()
                 .getSchema()
                 .setMaxLength((long) Link.MAX_PREFIX_BYTES);
+        // CEL rules check these strings. The cost estimate of a rule needs their maximum length.
+        Map<String, JSONSchemaProps> rule = spec.get("security")
+                .getProperties()
+                .get("access")
+                .getItems()
+                .getSchema()
+                .getProperties();
+        rule.get("prefixes").getItems().getSchema().setMaxLength((long) Access.MAX_PREFIX_BYTES);
+        rule.get("tokenSha256").getItems().getSchema().setMaxLength(128L);
+        rule.get("allow").getItems().getSchema().setMaxLength(16L);
     }
 
     /**
@@ -137,5 +149,8 @@ final class GeneratedCrd {
                     schema.getXKubernetesValidations().stream().distinct().toList());
         }
         schema.getProperties().values().forEach(GeneratedCrd::deduplicateRules);
+        if (schema.getItems() != null) {
+            deduplicateRules(schema.getItems().getSchema());
+        }
     }
 }

@@ -6,10 +6,13 @@ import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.resource.PatchType;
 import io.kvcluster.kubeapi.resource.WriteOptions;
 import io.kvcluster.local.PortTable.Pair;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each KvCluster its own pair of localhost ports. Pair <i>n</i>, counted from 0, has the configured HTTP port plus
- * <i>n</i> and the configured gRPC port plus 10<i>n</i>.
+ * <i>n</i> and the configured gRPC port plus 10<i>n</i>. A cluster that authenticates clients also gets the configured HTTPS port plus <i>n</i>, and its {@link AdminCredentials}.
  *
  * <p>The first pair moves to another ready cluster if its owner is deleted, as after a restore. The pair of a linked
  * cluster does not: the other cluster's link names it, and a failback recreates the owner. Use from one thread.
@@ -153,14 +156,35 @@ public final class ClusterPorts {
                 assign(name, isLinked(object));
             }
         });
+        Set<ClusterName> authenticating = new HashSet<>(existing.keySet());
+        authenticating.removeIf(name -> !authenticatesClients(Objects.requireNonNull(existing.get(name))));
+        AdminCredentials.refresh(cluster, authenticating);
         for (int i = 0; i < pairs.size(); i++) {
             listeners
                     .get(i)
                     .expose(Optional.ofNullable(pairs.get(i).owner())
                             .flatMap(this::clientService)
                             .orElse(null));
+            refreshHttps(i, authenticating.contains(pairs.get(i).owner()));
         }
         save();
+    }
+
+    private void refreshHttps(int index, boolean wanted) {
+        ExposedService listener = listeners.get(index);
+        if (wanted && listener.httpsPort() == 0) {
+            listener.openHttps(report);
+            ClusterName owner = Objects.requireNonNull(pairs.get(index).owner());
+            report.accept("Port " + listener.httpsPort() + " now serves HTTPS for " + owner.name()
+                    + ". Admin credentials: " + AdminCredentials.directory(config.stateDirectory(), owner));
+        } else if (!wanted) {
+            try {
+                listener.closeHttps();
+            } catch (IOException e) {
+                throw new LocalException("cannot close port " + pairs.get(index).https() + ": " + e, e);
+            }
+        }
+        pairs.set(index, pairs.get(index).withHttps(listener.httpsPort()));
     }
 
     private void assign(ClusterName name, boolean linked) {
@@ -188,7 +212,7 @@ public final class ClusterPorts {
 
     private void add(ExposedService listener, @Nullable ClusterName owner, boolean reserved) {
         listeners.add(listener);
-        pairs.add(new Pair(owner, reserved, listener.httpPort(), listener.grpcPort()));
+        pairs.add(new Pair(owner, reserved, listener.httpPort(), listener.grpcPort(), listener.httpsPort()));
     }
 
     private void save() {
@@ -208,6 +232,10 @@ public final class ClusterPorts {
 
     private List<ObjectNode> kvClusters() {
         return cluster.resources().list(cluster.kvClusterKind(), "");
+    }
+
+    private static boolean authenticatesClients(ObjectNode object) {
+        return Set.of("Permissive", "Required").contains(Json.text(object, "status", "security", "clientAuth"));
     }
 
     private static boolean isLinked(ObjectNode object) {

@@ -11,24 +11,29 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A pair of localhost ports that forward to the ready pods of a Service. The Service is cached and readiness comes
- * from the kubelet, so forwarding continues while the API server is down.
+ * from the kubelet, so forwarding continues while the API server is down. A third port serves HTTPS on demand.
  */
 final class ExposedService implements AutoCloseable {
     private static final int HTTP = 8080;
     private static final int GRPC = 50051;
+    private static final int HTTPS = 8443;
 
     private final Kubelet kubelet;
     private final Forwarder http;
     private final Forwarder grpc;
+    private final int preferredHttpsPort;
+    private volatile @Nullable Forwarder https;
     private volatile @Nullable ObjectNode service;
 
     /** @throws LocalException if a port is in use; neither is left open */
     ExposedService(Kubelet kubelet, LocalConfig.Ports ports) throws IOException {
         this.kubelet = kubelet;
+        this.preferredHttpsPort = ports.https();
         this.http = forwarder("HTTP", "--http-port", ports.http(), HTTP);
         try {
             this.grpc = forwarder("gRPC", "--grpc-port", ports.grpc(), GRPC);
@@ -54,6 +59,30 @@ final class ExposedService implements AutoCloseable {
         return grpc.port();
     }
 
+    /** Returns 0 if HTTPS is closed. */
+    int httpsPort() {
+        Forwarder open = https;
+        return open == null ? 0 : open.port();
+    }
+
+    /** Opens the HTTPS port, or a free port if it is in use: that must not stop a running cluster. */
+    void openHttps(Consumer<String> report) {
+        try {
+            https = forwarder("HTTPS", "--https-port", preferredHttpsPort, HTTPS);
+        } catch (LocalException e) {
+            report.accept("Using a free port instead: " + e.getMessage());
+            https = forwarder("HTTPS", "--https-port", 0, HTTPS);
+        }
+    }
+
+    void closeHttps() throws IOException {
+        Forwarder open = https;
+        https = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+
     /** @param newest null closes all new connections */
     void expose(@Nullable ObjectNode newest) {
         service = newest;
@@ -61,8 +90,9 @@ final class ExposedService implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (http) {
-            grpc.close();
+        try (http;
+                grpc) {
+            closeHttps();
         }
     }
 

@@ -24,10 +24,15 @@ public final class PortTable {
      * @param owner null if the pair is unused
      * @param reserved the owner has had a link, so the pair waits for it even if it is deleted
      * @param http the port that is open, or was open in the latest run
+     * @param https 0 unless the owner authenticates clients
      */
-    public record Pair(@Nullable ClusterName owner, boolean reserved, int http, int grpc) {
+    public record Pair(@Nullable ClusterName owner, boolean reserved, int http, int grpc, int https) {
         Pair ownedBy(@Nullable ClusterName cluster, boolean linked) {
-            return new Pair(cluster, linked, http, grpc);
+            return new Pair(cluster, linked, http, grpc, https);
+        }
+
+        Pair withHttps(int port) {
+            return new Pair(owner, reserved, http, grpc, port);
         }
     }
 
@@ -43,7 +48,8 @@ public final class PortTable {
                                     : null,
                             pair.path("reserved").asBoolean(),
                             pair.path("http").asInt(),
-                            pair.path("grpc").asInt()))
+                            pair.path("grpc").asInt(),
+                            pair.path("https").asInt()))
                     .toList();
         } catch (NoSuchFileException _) {
             return List.of();
@@ -56,7 +62,10 @@ public final class PortTable {
     static void write(Path stateDirectory, List<Pair> pairs) {
         ArrayNode json = Json.array();
         for (Pair pair : pairs) {
-            ObjectNode entry = json.addObject().put("http", pair.http()).put("grpc", pair.grpc());
+            ObjectNode entry = json.addObject()
+                    .put("http", pair.http())
+                    .put("grpc", pair.grpc())
+                    .put("https", pair.https());
             if (pair.owner() instanceof ClusterName(String namespace, String name)) {
                 entry.put("namespace", namespace).put("name", name).put("reserved", pair.reserved());
             }

@@ -9,6 +9,8 @@ import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.resource.DeleteOptions;
 import io.kvcluster.local.PortTable.Pair;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -115,10 +117,57 @@ class ClusterPortsTest {
     }
 
     @Test
+    void httpsAndCredentialsFollowTheClientAuthMode() throws Exception {
+        try (TinyCluster tiny = TinyCluster.start(folder)) {
+            ClusterPorts ports = ClusterPorts.open(tiny.cluster, List.of(EAST), messages::add);
+            Path credentials = AdminCredentials.directory(folder, EAST);
+            create(tiny, "east", "{}");
+            serve(tiny, "east");
+            tiny.create(BuiltInKinds.SECRET, "{metadata: {name: east-admin}, stringData: {token: first}}");
+            ports.refresh();
+            assertThat(ports.portsOf(EAST).orElseThrow().https()).isZero();
+            assertThat(credentials).doesNotExist();
+
+            reportClientAuth(tiny, "Required");
+            ports.refresh();
+            String https =
+                    "http://localhost:" + PortTable.read(folder).getFirst().https() + "/name";
+            assertThat(TinyCluster.get(https)).isEqualTo("east-0");
+            assertThat(credentials.resolve("token")).hasContent("first");
+
+            tiny.cluster.resources().delete(BuiltInKinds.SECRET, "default", "east-admin", DeleteOptions.DEFAULT);
+            tiny.create(BuiltInKinds.SECRET, "{metadata: {name: east-admin}, stringData: {token: second}}");
+            ports.refresh();
+            assertThat(credentials.resolve("token")).hasContent("second");
+
+            reportClientAuth(tiny, "Disabled");
+            ports.refresh();
+            assertThat(PortTable.read(folder).getFirst().https()).isZero();
+            assertThatThrownBy(() -> TinyCluster.get(https)).isInstanceOf(IOException.class);
+            assertThat(credentials).doesNotExist();
+        }
+    }
+
+    @Test
+    void aBusyHttpsPortIsReplacedByAFreeOne() throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+                LocalCluster cluster = LocalCluster.start(LocalConfig.of(
+                        folder,
+                        new LocalConfig.Ports(0, 0, 0, taken.getLocalPort()),
+                        List.of(),
+                        OperatorLauncher.NONE))) {
+            ExposedService ports = cluster.openPorts(0);
+            ports.openHttps(messages::add);
+            assertThat(ports.httpsPort()).isNotIn(0, taken.getLocalPort());
+            assertThat(messages).singleElement().asString().contains("port " + taken.getLocalPort(), "--https-port");
+        }
+    }
+
+    @Test
     void furtherPairsFollowThePortOptions() {
-        assertThat(LocalConfig.Ports.DEFAULT.pair(1)).isEqualTo(new LocalConfig.Ports(16443, 8081, 50061));
-        assertThat(new LocalConfig.Ports(1, 0, 6000).pair(2)).isEqualTo(new LocalConfig.Ports(1, 0, 6020));
-        assertThatThrownBy(() -> new LocalConfig.Ports(0, 0, 65530).pair(1)).hasMessageContaining("grpc port 65540");
+        assertThat(LocalConfig.Ports.DEFAULT.pair(1)).isEqualTo(new LocalConfig.Ports(16443, 8081, 50061, 8444));
+        assertThat(new LocalConfig.Ports(1, 0, 6000, 0).pair(2)).isEqualTo(new LocalConfig.Ports(1, 0, 6020, 0));
+        assertThatThrownBy(() -> new LocalConfig.Ports(0, 0, 65530, 0).pair(1)).hasMessageContaining("grpc port 65540");
     }
 
     private static String link(String role, Pair other) {
@@ -136,7 +185,7 @@ class ClusterPortsTest {
         tiny.createStatefulSet(name, 1, "Parallel");
         tiny.create(BuiltInKinds.SERVICE, """
                 metadata: {name: %1$s, labels: {kvcluster.io/cluster: %1$s}}
-                spec: {selector: {app: %1$s}, ports: [{name: http, port: 8080}]}
+                spec: {selector: {app: %1$s}, ports: [{name: http, port: 8080}, {name: https, port: 8443, targetPort: 8080}]}
                 """.formatted(name));
         tiny.awaitReady(name + "-0");
     }
@@ -151,6 +200,18 @@ class ClusterPortsTest {
                         "status",
                         TinyCluster.AS_TEST,
                         object -> Json.child(object, "status").put("phase", "Ready"));
+    }
+
+    private static void reportClientAuth(TinyCluster tiny, String mode) {
+        tiny.cluster
+                .resources()
+                .edit(
+                        tiny.cluster.kvClusterKind(),
+                        "default",
+                        "east",
+                        "status",
+                        TinyCluster.AS_TEST,
+                        object -> object.withObject("/status/security").put("clientAuth", mode));
     }
 
     private static void delete(TinyCluster tiny, String name) {

@@ -1,10 +1,13 @@
 package io.kvcluster.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.crd.KvCluster;
+import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.SpecTable;
 import io.kvcluster.kubeapi.TestApi;
 import io.kvcluster.kubeapi.builtin.BuiltInKinds;
@@ -14,13 +17,20 @@ import io.kvcluster.kubeapi.kind.ResourceKind;
 import io.kvcluster.kubeapi.resource.DeleteOptions;
 import io.kvcluster.kubeapi.resource.Resources;
 import io.kvcluster.kubeapi.resource.WriteOptions;
+import io.kvcluster.operator.observation.SpecRules;
+import io.kvcluster.security.Token;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -92,6 +102,48 @@ class SpecTableTest {
             row.defaulted()
                     .forEach((path, value) ->
                             assertThat(Json.text(spec, path.split("\\."))).isEqualTo(String.valueOf(value)));
+        }
+    }
+
+    @Test
+    void doesNotQuoteATokenThatWasPastedInsteadOfItsHash() throws Exception {
+        String token = Token.generate().reveal();
+        ObjectNode object = Json.parseYamlDocuments(
+                        "{metadata: {name: pasted}, spec: {security: {clientAuth: Required, access: [{user: a, allow: [Read], tokenSha256: ["
+                                + token + "]}]}}}")
+                .getFirst();
+        assertThatThrownBy(() -> api.resources().create(kind, "default", object, STRICT))
+                .hasMessageContaining("not tokens")
+                .hasMessageNotContaining(token);
+    }
+
+    @ParameterizedTest
+    @MethodSource("examples")
+    void acceptsTheClustersOfEachExample(Path example) throws Exception {
+        assertThat(Json.parseYamlDocuments(Files.readString(example)))
+                .isNotEmpty()
+                .filteredOn(object -> Json.text(object, "kind").equals("KvCluster"))
+                .allSatisfy(object -> {
+                    Json.metadata(object).put("name", "example").remove("namespace");
+                    api.resources()
+                            .create(
+                                    kind,
+                                    "default",
+                                    object,
+                                    new WriteOptions(true, "test", false, WriteOptions.UnknownFields.STRICT));
+                    assertThat(SpecRules.problems(
+                                    "example",
+                                    Serialization.unmarshal(object.path("spec").toString(), KvClusterSpec.class),
+                                    null))
+                            .isEmpty();
+                });
+    }
+
+    static List<Path> examples() throws IOException {
+        try (Stream<Path> files = Files.list(Path.of("../examples"))) {
+            return files.filter(file -> file.toString().endsWith(".yaml"))
+                    .sorted()
+                    .toList();
         }
     }
 

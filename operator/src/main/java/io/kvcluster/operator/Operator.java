@@ -19,6 +19,7 @@ import io.kvcluster.operator.nodeadmin.NodeAdmin;
 import io.kvcluster.operator.observation.ApiServerLookup;
 import io.kvcluster.operator.observation.LatestReconciliations;
 import io.kvcluster.operator.resources.PodSettings;
+import io.kvcluster.operator.security.SecurityController;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -105,6 +106,7 @@ public final class Operator implements AutoCloseable {
                         lastPasses,
                         new OperatorMetrics(registry),
                         backups,
+                        new SecurityController(client, nodes, config.security(), clock, leads),
                         clock,
                         leads,
                         informers::haveSynced),

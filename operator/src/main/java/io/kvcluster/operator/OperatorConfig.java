@@ -1,6 +1,7 @@
 package io.kvcluster.operator;
 
 import io.kvcluster.crd.ImagePullPolicy;
+import io.kvcluster.operator.security.SecurityDefaults;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +37,8 @@ public record OperatorConfig(
         boolean consoleAnywhere,
         String operatorNamespace,
         boolean privilegedPods,
-        ImagePullPolicy nodeImagePullPolicy) {
+        ImagePullPolicy nodeImagePullPolicy,
+        SecurityDefaults security) {
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
 
     /**
@@ -80,7 +82,8 @@ public record OperatorConfig(
                 true,
                 "",
                 true,
-                ImagePullPolicy.IF_NOT_PRESENT);
+                ImagePullPolicy.IF_NOT_PRESENT,
+                SecurityDefaults.PLAINTEXT);
     }
 
     /**
@@ -88,9 +91,11 @@ public record OperatorConfig(
      * (comma-separated; empty for all), KV_NODE_IMAGE, KV_NODE_IMAGE_PULL_POLICY (IfNotPresent),
      * KV_NODE_IMAGE_PULL_SECRETS (comma-separated), KV_LEADER_ELECTION (true), KV_LEASE_NAME, KV_OPERATOR_NAMESPACE,
      * KV_OPERATOR_POD, KV_HTTP_ADDRESS, KV_HTTP_PORT (8080), KV_CONSOLE (true), KV_CONSOLE_ANYWHERE (true),
-     * KV_PRIVILEGED_PODS (true).
+     * KV_PRIVILEGED_PODS (true), KV_DEFAULT_PEER_TLS (Auto),
+     * KV_DEFAULT_CLIENT_AUTH (Disabled), KV_CA_ROTATION_CLIENT_WAIT (10m).
      *
-     * <p>The chart sets the last two to false. They default to true so that installations with older manifests keep
+     * <p>The chart sets KV_CONSOLE_ANYWHERE and KV_PRIVILEGED_PODS to false.
+     * They default to true so that installations with older manifests keep
      * their behaviour.
      *
      * @throws IllegalArgumentException if a value is invalid; the message names the variable, the value and the rule
@@ -118,7 +123,8 @@ public record OperatorConfig(
                 flag(environment, "KV_CONSOLE_ANYWHERE"),
                 environment.getOrDefault("KV_OPERATOR_NAMESPACE", ""),
                 flag(environment, "KV_PRIVILEGED_PODS"),
-                pullPolicy(environment.getOrDefault("KV_NODE_IMAGE_PULL_POLICY", "IfNotPresent")));
+                pullPolicy(environment.getOrDefault("KV_NODE_IMAGE_PULL_POLICY", "IfNotPresent")),
+                SecurityDefaults.fromEnvironment(environment));
     }
 
     /** Parses a KV_WATCH_NAMESPACES value. An empty result means all namespaces. */

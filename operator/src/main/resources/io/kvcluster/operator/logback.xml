@@ -10,5 +10,6 @@
   <!-- Warns about every beta API version, including that of KvCluster. -->
   <logger name="io.fabric8.kubernetes.client.dsl.internal.VersionUsageUtils" level="ERROR"/>
   <logger name="Default ConfigurationService implementation" level="WARN"/>
-  <logger name="io.javaoperatorsdk" level="${KV_LOG_LEVEL:-WARN}"/>
+  <!-- Independent of KV_LOG_LEVEL: its debug messages quote KvClusters, which contain token hashes. -->
+  <logger name="io.javaoperatorsdk" level="WARN"/>
 </configuration>

@@ -41,6 +41,8 @@ class ArchitectureTest {
                 .definedBy(ROOT + ".restore")
                 .layer("link")
                 .definedBy(ROOT + ".link")
+                .layer("security")
+                .definedBy(ROOT + ".security")
                 .layer("volumes")
                 .definedBy(ROOT + ".volumes")
                 .layer("observation")
@@ -69,13 +71,24 @@ class ArchitectureTest {
                 .mayOnlyBeAccessedByLayers("cluster", "status")
                 .whereLayer("link")
                 .mayOnlyBeAccessedByLayers("cluster", "moves")
+                .whereLayer("security")
+                .mayOnlyBeAccessedByLayers("cluster", "status", "root")
                 .whereLayer("volumes")
                 .mayOnlyBeAccessedByLayers("cluster", "moves")
                 .whereLayer("definition")
                 .mayOnlyBeAccessedByLayers("backup", "cluster", "root")
                 .whereLayer("observation")
                 .mayOnlyBeAccessedByLayers(
-                        "backup", "cluster", "console", "status", "rollout", "moves", "volumes", "restore", "link",
+                        "backup",
+                        "cluster",
+                        "console",
+                        "status",
+                        "rollout",
+                        "moves",
+                        "volumes",
+                        "restore",
+                        "link",
+                        "security",
                         "root")
                 .whereLayer("nodeadmin")
                 .mayOnlyBeAccessedByLayers(
@@ -88,6 +101,7 @@ class ArchitectureTest {
                         "observation",
                         "restore",
                         "link",
+                        "security",
                         "root")
                 .check(CLASSES);
     }

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvcluster.crd.ImagePullPolicy;
+import io.kvcluster.crd.Security;
 import io.kvcluster.operator.OperatorConfig.Lease;
+import io.kvcluster.operator.security.SecurityDefaults;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +31,9 @@ class OperatorConfigTest {
                         true,
                         "",
                         true,
-                        ImagePullPolicy.IF_NOT_PRESENT));
+                        ImagePullPolicy.IF_NOT_PRESENT,
+                        new SecurityDefaults(
+                                Security.PeerTls.AUTO, Security.ClientAuth.DISABLED, Duration.ofMinutes(10))));
     }
 
     @Test
@@ -41,6 +46,9 @@ class OperatorConfigTest {
                         Map.entry("KV_HTTP_ADDRESS", "127.0.0.1"),
                         Map.entry("KV_HTTP_PORT", "0"),
                         Map.entry("KV_CONSOLE", "false"),
+                        Map.entry("KV_DEFAULT_PEER_TLS", "Disabled"),
+                        Map.entry("KV_DEFAULT_CLIENT_AUTH", "Permissive"),
+                        Map.entry("KV_CA_ROTATION_CLIENT_WAIT", "30s"),
                         Map.entry("KV_CONSOLE_ANYWHERE", "false"),
                         Map.entry("KV_OPERATOR_NAMESPACE", "system"),
                         Map.entry("KV_PRIVILEGED_PODS", "false"),
@@ -56,7 +64,9 @@ class OperatorConfigTest {
                         false,
                         "system",
                         false,
-                        ImagePullPolicy.NEVER));
+                        ImagePullPolicy.NEVER,
+                        new SecurityDefaults(
+                                Security.PeerTls.DISABLED, Security.ClientAuth.PERMISSIVE, Duration.ofSeconds(30))));
     }
 
     @ParameterizedTest
@@ -65,6 +75,9 @@ class OperatorConfigTest {
         "KV_HTTP_PORT,65536,KV_HTTP_PORT is 65536 but must be from 0 to 65535",
         "KV_HTTP_PORT,-1,KV_HTTP_PORT is -1 but must be a port",
         "KV_LEADER_ELECTION,yes,KV_LEADER_ELECTION is yes but must be true or false",
+        "KV_DEFAULT_PEER_TLS,Strict,KV_DEFAULT_PEER_TLS is Strict but must be Disabled",
+        "KV_DEFAULT_CLIENT_AUTH,required,KV_DEFAULT_CLIENT_AUTH is required but must be Disabled",
+        "KV_CA_ROTATION_CLIENT_WAIT,10,KV_CA_ROTATION_CLIENT_WAIT is 10 but must be a positive duration",
         "KV_CONSOLE,on,KV_CONSOLE is on but must be true or false",
         "KV_NODE_IMAGE_PULL_POLICY,never,KV_NODE_IMAGE_PULL_POLICY is never but must be Always",
         "KV_WATCH_NAMESPACES,A_b,KV_WATCH_NAMESPACES contains A_b but a namespace must be a DNS label",

@@ -27,6 +27,7 @@ import io.kvcluster.node.rpc.http.HttpOrigins;
 import io.kvcluster.node.rpc.http.HttpServer;
 import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.SystemEnvironment;
+import io.kvcluster.node.storage.ClientAuthMarker;
 import io.kvcluster.node.storage.RecoveryProgress;
 import io.kvcluster.node.storage.StoreConfig;
 import io.kvcluster.node.storage.StoreListener;
@@ -100,6 +101,11 @@ final class Node {
         // 1. probes and metrics
         NodeSeams seams = NodeSeams.of(config);
         environment = seams.environment();
+        if (config.securityDir() == null && ClientAuthMarker.isSet(environment.disk())) {
+            throw new IOException(
+                    "the store in " + config.dataDir()
+                            + " is protected by clientAuth Required, but KV_SECURITY_DIR is not set, so the node would serve it to anyone; restore the pod's security volume");
+        }
         long startedMillis = environment.clock().wallMillis();
         int partitions = StoredPartitions.of(environment.disk()).orElse(config.partitions());
         if (partitions != config.partitions()) {
@@ -115,10 +121,21 @@ final class Node {
         ClientAccess access = new ClientAccess();
         RpcLimits rpcLimits = RpcLimits.of(heap, EventLoops.directMemoryBytes());
         Tracing tracing = new Tracing(GlobalOpenTelemetry.get(), info.name());
+        RpcBackend httpBackend = new RpcBackend(
+                info, access, access, access, access, access, health::forClients, page, tracing.requests());
+        ListenAddresses httpAddresses = listenAddresses(config.httpPort(), config.leaderHttpPort());
+        SecurityComponents security = SecurityComponents.load(
+                config.securityDir(),
+                environment,
+                metrics.security(),
+                health,
+                () -> HttpServer.startProbesOnly(httpAddresses.main(), httpBackend, environment.clock(), rpcLimits)
+                        ::close);
         http = HttpServer.start(
-                listenAddresses(config.httpPort(), config.leaderHttpPort()),
-                new RpcBackend(
-                        info, access, access, access, access, access, health::forClients, page, tracing.requests()),
+                httpAddresses,
+                listenAddresses(config.httpsPort(), config.leaderHttpsPort()),
+                security.clients(),
+                httpBackend,
                 environment.clock(),
                 rpcLimits,
                 new HttpOrigins(config.allowedOrigins()));
@@ -127,12 +144,12 @@ final class Node {
         OperationTelemetry operations = new OperationTelemetry(metrics, tracing);
         EventLoops eventLoops = environment.network(config.loops());
         transport = new GrpcTransport(
-                new GrpcTransport.Config(config.bindAddress(), config.peerPort(), config.peerPort()), eventLoops);
+                new GrpcTransport.Config(config.bindAddress(), config.peerPort(), config.peerPort()), eventLoops, security.volume(), environment.clock());
         Optional<Archiver.Target> backup = config.backup().map(settings -> settings.target(heap, metrics.archive()));
         LinkSettings link = LinkSettings.forHeap(heap);
         // The change feed and synchronous writes each have the link's budget, which one large record may exceed.
         remoteCluster = new GrpcRemoteCluster(
-                eventLoops, environment.clock(), 2 * link.memoryBytes() + Limits.PEER_MESSAGE_BYTES);
+                eventLoops, environment.clock(), 2 * link.memoryBytes() + Limits.PEER_MESSAGE_BYTES, security.volume());
         core = new NodeCore(
                 new NodeCore.Dependencies(
                         environment,
@@ -169,6 +186,7 @@ final class Node {
                 "event=recovered store={} {}",
                 core.store().identity(),
                 core.store().recovery());
+        ClientAuthMarkerWriter.follow(security.volume(), core.store(), core.ringLoop());
         access.open(core);
         RepairService repairs = new RepairService(info.name(), core.store(), core.repair(), metrics.repair());
         clients = GrpcApiServer.start(
@@ -187,7 +205,8 @@ final class Node {
                 repairs,
                 Optional.of(core.links()),
                 environment.clock(),
-                rpcLimits);
+                rpcLimits,
+                security.clients());
 
         // 3. start serving peers and the operator
         metrics.registerGauges(new ComponentGauges(
@@ -216,7 +235,8 @@ final class Node {
                         repairs,
                         core.moves(),
                         core.backups(),
-                        core.links()));
+                        core.links(),
+                        () -> security.status(transport)));
         transport.start(List.of(
                 new NodeAdminService(
                         core.keeper(),
@@ -225,8 +245,9 @@ final class Node {
                         status,
                         core.moves()::progress,
                         repairs::startRepair),
-                new BackupService(core.backups())));
+                new BackupService(core.backups())), security.peerPortAudit());
         mounted.ifPresent(MountedRing::start);
+        security.follow();
         core.peerLoop().post(this::awaitClockComparison);
         LOG.info("event=started httpPort={} clientPort={} peerPort={}", http.port(), clients.port(), transport.port());
     }

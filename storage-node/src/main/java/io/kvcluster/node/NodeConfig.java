@@ -13,11 +13,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address the host name by which the ring and peers know this node
  * @param ringFile the mounted ring.json, a fallback for PushRing; null for none
+ * @param securityDir the mounted security volume; null for plaintext without access control
  * @param resolverDir directory of conflict resolver jars; need not exist
  * @param durability when a write is acknowledged
  * @param loops number of core loops; partition p belongs to loop p mod loops
  * @param leaderGrpcPort port on which writes are forwarded to the single leader; 0 for none
  * @param leaderHttpPort the same for HTTP
+ * @param httpsPort open only while clientAuth is Permissive or Required
+ * @param leaderHttpsPort the same for the single leader; 0 for none
  * @param allowedOrigins additional browser origins that may use the HTTP port, in lower case
  * @param experimentFile fault injection file for tests; null disables fault injection
  * @param backup where and how the node archives its partitions
@@ -31,6 +34,7 @@ record NodeConfig(
         String bindAddress,
         Path dataDir,
         @Nullable Path ringFile,
+        @Nullable Path securityDir,
         @Nullable Path experimentFile,
         Path resolverDir,
         Durability durability,
@@ -44,6 +48,8 @@ record NodeConfig(
         int httpPort,
         int leaderGrpcPort,
         int leaderHttpPort,
+        int httpsPort,
+        int leaderHttpsPort,
         Set<String> allowedOrigins,
         Optional<BackupConfig> backup,
         Optional<ArchiveLocation> restore) {
@@ -65,6 +71,7 @@ record NodeConfig(
                 read.text("KV_BIND_ADDRESS", "0.0.0.0"),
                 Path.of(read.text("KV_DATA_DIR", "/data")),
                 read.path("KV_RING_FILE"),
+                read.path("KV_SECURITY_DIR"),
                 read.path("KV_EXPERIMENT_FILE"),
                 Path.of(read.text("KV_RESOLVER_DIR", "/resolvers")),
                 read.durability(),
@@ -78,6 +85,8 @@ record NodeConfig(
                 read.number("KV_HTTP_PORT", 8080, 0, 65_535),
                 read.number("KV_LEADER_GRPC_PORT", 0, 0, 65_535),
                 read.number("KV_LEADER_HTTP_PORT", 0, 0, 65_535),
+                read.number("KV_HTTPS_PORT", 8443, 0, 65_535),
+                read.number("KV_LEADER_HTTPS_PORT", 0, 0, 65_535),
                 read.origins(),
                 BackupConfig.read(read),
                 ArchiveLocation.read(read, "KV_RESTORE"));

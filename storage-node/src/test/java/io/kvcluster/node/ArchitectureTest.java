@@ -42,7 +42,7 @@ class ArchitectureTest {
 
     /**
      * The project packages that each package may import, in addition to itself and seams. An entry includes its
-     * subpackages, so "peer" covers peer.clock and "storage" covers storage.index. "ring", "proto", "raft" and "spi"
+     * subpackages, so "peer" covers peer.clock and "storage" covers storage.index. "ring", "proto", "raft", "spi" and "formats"
      * are other modules, and "node" is the root package.
      */
     private static final Map<String, Set<String>> MAY_IMPORT = new TreeMap<>(Map.ofEntries(
@@ -52,7 +52,9 @@ class ArchitectureTest {
             Map.entry("storage", Set.of("command", "version")),
             Map.entry("wire", Set.of("command", "proto")),
             Map.entry("replica", Set.of("storage", "version", "command", "ring")),
-            Map.entry("peer", Set.of("command", "version", "ring", "proto")),
+            Map.entry("security", Set.of("formats", "proto")),
+            Map.entry("access", Set.of("security", "command", "formats", "proto")),
+            Map.entry("peer", Set.of("security", "formats", "command", "version", "ring", "proto")),
             Map.entry("resolver", Set.of("command", "spi")),
             Map.entry(
                     "coordinator",
@@ -67,7 +69,9 @@ class ArchitectureTest {
                     Set.of("feed", "coordinator", "repair", "replica", "peer", "version", "command", "ring", "proto")),
             Map.entry("backup", Set.of("feed", "coordinator", "peer", "version", "command", "ring", "proto")),
             Map.entry("membership", Set.of("ring", "peer", "proto")),
-            Map.entry("rpc", Set.of("link", "coordinator", "command", "wire", "ring", "proto")),
+            Map.entry(
+                    "rpc",
+                    Set.of("access", "security", "formats", "link", "coordinator", "command", "wire", "ring", "proto")),
             Map.entry(
                     "admin",
                     Set.of(
@@ -83,8 +87,10 @@ class ArchitectureTest {
                             "telemetry",
                             "ring",
                             "proto")),
-            Map.entry("telemetry", Set.of("command", "resolver", "coordinator", "replica", "repair", "backup")),
-            Map.entry("training", Set.of("node", "telemetry", "ring", "proto"))));
+            Map.entry(
+                    "telemetry",
+                    Set.of("formats", "proto", "command", "resolver", "coordinator", "replica", "repair", "backup")),
+            Map.entry("training", Set.of("node", "formats", "telemetry", "ring", "proto"))));
 
     static List<String> packages() {
         return new ArrayList<>(MAY_IMPORT.keySet());
@@ -114,6 +120,7 @@ class ArchitectureTest {
             case "ring" -> "io.kvcluster.ring..";
             case "proto" -> "io.kvcluster.proto..";
             case "raft" -> "io.kvcluster.raft..";
+            case "formats" -> "io.kvcluster.security..";
             case "spi" -> "io.kvcluster.resolver..";
             case "node" -> ROOT;
             default -> ROOT + "." + name + "..";
@@ -192,7 +199,8 @@ class ArchitectureTest {
 
     @Test
     void onlyNetworkPackagesImportGrpc() {
-        onlyIn("io.grpc..", "peer", "admin", "rpc", "seams", "training").check(NODE);
+        onlyIn("io.grpc..", "security", "peer", "admin", "rpc", "seams", "training")
+                .check(NODE);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.kvcluster.client.bulk;
 
 import com.google.protobuf.ByteString;
+import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.records.Entry;
@@ -130,9 +131,10 @@ public final class Importer {
         });
     }
 
-    /** LINK_DOWN is final if the cluster has no link at all. */
+    /** LINK_DOWN is final if the cluster has no link at all. FORBIDDEN may concern only one prefix. */
     private static boolean concernsAllWrites(WriteOutcome.NotApplied refused) {
         return refused.reason().equals(Reason.READ_ONLY.name())
+                || (AccessErrors.includes(refused.reason()) && !refused.reason().equals(Reason.FORBIDDEN.name()))
                 || (refused.reason().equals(Reason.LINK_DOWN.name()) && !refused.retryable());
     }
 

@@ -6,6 +6,7 @@ import io.kvcluster.client.KvClient.Answer;
 import io.kvcluster.client.ReplicaListings;
 import io.kvcluster.proto.kv.ListKeysRequest;
 import io.kvcluster.proto.kv.ListKeysResponse;
+import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.ListingQuorum;
 import io.kvcluster.ring.Ring;
@@ -82,6 +83,9 @@ final class PartitionKeys {
                         failing.remove(replica.getStoreId());
                     }
                     case Answer.Failed<ListKeysResponse>(String reason, String message) -> {
+                        if (reason.equals(Reason.FORBIDDEN.name()) || reason.equals(Reason.UNAUTHENTICATED.name())) {
+                            throw new IOException("the keys cannot be listed: " + message + " [" + reason + "]");
+                        }
                         failures.add(replica.getName() + ": " + reason + " (" + message + ")");
                         failing.add(replica.getStoreId());
                     }

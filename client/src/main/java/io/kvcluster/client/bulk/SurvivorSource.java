@@ -6,6 +6,7 @@ import io.kvcluster.client.KvClient.Answer;
 import io.kvcluster.client.records.Entry;
 import io.kvcluster.proto.kv.ListKeysRequest;
 import io.kvcluster.proto.kv.ListKeysResponse;
+import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.kv.StoredRecord;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
@@ -95,13 +96,19 @@ final class SurvivorSource implements ExportSource {
         return pages;
     }
 
-    private Map<Member, ListKeysResponse> fetchPages(List<Member> members, ListKeysRequest request) {
+    private Map<Member, ListKeysResponse> fetchPages(List<Member> members, ListKeysRequest request) throws IOException {
         List<CompletableFuture<Answer<ListKeysResponse>>> responses =
                 members.stream().map(member -> reader(member).page(request)).toList();
         Map<Member, ListKeysResponse> pages = new LinkedHashMap<>();
         for (int i = 0; i < members.size(); i++) {
-            if (responses.get(i).join() instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page)) {
-                pages.put(members.get(i), page);
+            switch (responses.get(i).join()) {
+                case Answer.Got<ListKeysResponse>(ListKeysResponse page) -> pages.put(members.get(i), page);
+                case Answer.Failed<ListKeysResponse>(String reason, String message) -> {
+                    // The replica exists, so the export must not report its data as lost.
+                    if (reason.equals(Reason.FORBIDDEN.name()) || reason.equals(Reason.UNAUTHENTICATED.name())) {
+                        throw new IOException("the keys cannot be listed: " + message + " [" + reason + "]");
+                    }
+                }
             }
         }
         return pages;

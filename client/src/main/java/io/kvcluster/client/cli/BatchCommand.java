@@ -19,10 +19,10 @@ import io.kvcluster.client.cli.common.Table;
 import io.kvcluster.client.records.Operations;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,7 +74,7 @@ final class BatchCommand implements Callable<Integer> {
             List<BatchOutcome> outcomes =
                     client.conditionalBatch(items, replication.applyTo(connection.options(consistency.level())));
             print(items, outcomes);
-            explainLinkErrors(outcomes);
+            explainErrors(outcomes);
             if (items.stream().anyMatch(BatchItem.Delete.class::isInstance)) {
                 warnAboutSiblings(client.ring());
             }
@@ -92,16 +92,20 @@ final class BatchCommand implements Callable<Integer> {
     }
 
     /** The table has only the reason codes. */
-    private void explainLinkErrors(List<BatchOutcome> outcomes) {
-        Set<String> explained = new HashSet<>();
+    private void explainErrors(List<BatchOutcome> outcomes) {
+        Map<String, String> messages = new LinkedHashMap<>();
         for (BatchOutcome each : outcomes) {
-            if (each.outcome() instanceof WriteOutcome.NotApplied(String reason, String message, boolean retryable)
-                    && Remedies.concernsLink(reason)
-                    && output.isHumanReadable()
-                    && explained.add(reason)) {
-                output.error(message + " [" + reason + "]" + Remedies.of(reason, retryable));
+            switch (each.outcome()) {
+                case WriteOutcome.NotApplied refused -> messages.putIfAbsent(refused.reason(), refused.message());
+                case GetOutcome.Failed failed -> messages.putIfAbsent(failed.reason(), failed.message());
+                default -> {}
             }
         }
+        messages.forEach((reason, message) -> {
+            if (Remedies.exist(reason) && output.isHumanReadable()) {
+                output.error(Remedies.explain(message, reason));
+            }
+        });
     }
 
     private void warnAboutSiblings(Optional<Ring> ring) {

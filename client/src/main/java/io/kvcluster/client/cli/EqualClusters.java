@@ -2,9 +2,11 @@ package io.kvcluster.client.cli;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.Address;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.KvClientConfig;
+import io.kvcluster.client.PrefixReadException;
 import io.kvcluster.client.bulk.ClusterComparison;
 import io.kvcluster.client.bulk.ClusterComparison.Difference;
 import io.kvcluster.client.bulk.ClusterComparison.Value;
@@ -43,13 +45,31 @@ final class EqualClusters {
      * @param limit how long a key may differ before it is reported
      * @return the exit code
      */
-    int call(List<Address> against, Duration limit) throws IOException, InterruptedException {
-        KvClientConfig config = KvClientConfig.of(against.toArray(Address[]::new));
-        String address = against.stream().map(Address::toString).collect(Collectors.joining(","));
-        Ring ring = servingRing(client, "--server " + connection.serversText());
+    int call(KvClientConfig against, Duration limit) throws InterruptedException {
+        try {
+            return compare(against, limit);
+        } catch (IOException e) {
+            throw new Errors.CommandFailure(
+                    ExitCode.UNKNOWN, "the comparison is incomplete: " + e.getMessage() + remedy(e));
+        }
+    }
+
+    private String remedy(IOException error) {
+        if (!(error.getCause() instanceof PrefixReadException read)) {
+            return "";
+        }
+        return AccessErrors.includes(read.reason())
+                ? "\nThe comparison needs the permission Read on all keys of both clusters"
+                : "\nEach page of keys must be read within --timeout (" + Units.duration(connection.timeout())
+                        + "). Check kv status for that cluster, or increase --timeout";
+    }
+
+    private int compare(KvClientConfig config, Duration limit) throws IOException, InterruptedException {
+        String address = config.seeds().stream().map(Address::toString).collect(Collectors.joining(","));
+        Ring ring = servingRing(client, "--server " + connection.serversText(), "--credentials");
         Ring otherRing;
         try (KvClient probe = KvClient.connect(config)) {
-            otherRing = servingRing(probe, "--against " + address);
+            otherRing = servingRing(probe, "--against " + address, "--against-credentials");
         }
         if (ring.clusterId().equals(otherRing.clusterId())) {
             throw new IllegalArgumentException(
@@ -72,14 +92,22 @@ final class EqualClusters {
                 result = comparison.run();
             }
             report(result, name, otherName, Duration.ofNanos(System.nanoTime() - begin));
-            return result.differences().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+            if (result.differences().isEmpty()) {
+                return ExitCode.OK;
+            }
+            return result.differences().stream().anyMatch(each -> each.failure().isEmpty())
+                    ? ExitCode.FAILED
+                    : ExitCode.UNKNOWN;
         }
     }
 
-    private Ring servingRing(KvClient of, String option) throws IOException {
+    private Ring servingRing(KvClient of, String option, String credentialsOption) throws IOException {
         Ring ring = of.awaitRing(connection.timeout())
-                .orElseThrow(() -> new IOException(
-                        "no ring received from " + option + ": check that the cluster is running and has a ring"));
+                .orElseThrow(() -> new IOException(of.accessError()
+                        .map(error -> "no access to " + option + ": " + error.message() + " [" + error.reason()
+                                + "]\nCheck " + credentialsOption)
+                        .orElse("no ring received from " + option + " within " + Units.duration(connection.timeout())
+                                + ": check that the cluster is running and has a ring, or increase --timeout")));
         if (ring.isLoading()) {
             throw new IOException(ring.cluster() + " (" + option + ") is still loading its "
                     + (ring.link().isSecondary() ? "initial copy" : "restore") + " and serves no reads yet");

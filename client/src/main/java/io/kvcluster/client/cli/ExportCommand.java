@@ -66,7 +66,7 @@ final class ExportCommand implements Callable<Integer> {
         try (ExportFile lines = open();
                 KvClient client = level == Level.LOCAL ? SurvivorConnection.open(connection) : connection.open()) {
             if (client.awaitRing(connection.timeout()).isEmpty()) {
-                throw new IOException(connection.unreachable("no ring", "NO_RING"));
+                throw new IOException(connection.noRing(client));
             }
             Ring ring = client.ring().orElseThrow();
             Exporter exporter = new Exporter(client, connection.options(level), lines);

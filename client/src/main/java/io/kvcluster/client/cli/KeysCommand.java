@@ -9,6 +9,7 @@ import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.Remedies;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -91,7 +92,7 @@ final class KeysCommand implements Callable<Integer> {
                 KeyPage page = switch (client.keys(start, from, pageSize, connection.timeout())) {
                     case KvClient.Answer.Got<KeyPage>(KeyPage got) -> got;
                     case KvClient.Answer.Failed<KeyPage>(String reason, String message) ->
-                        throw new IOException("failed to list keys: " + message + " [" + reason + "]");
+                        throw new IOException("failed to list keys: " + Remedies.explain(message, reason));
                 };
                 page.keys().forEach(each);
                 left -= page.keys().size();

@@ -8,6 +8,8 @@ import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.link.PromoteCommand;
 import io.kvcluster.client.cli.link.UnlinkCommand;
 import io.kvcluster.client.cli.lock.LockCommand;
+import io.kvcluster.client.cli.security.LoginCommand;
+import io.kvcluster.client.cli.security.TokenCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -33,6 +35,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "The server address is taken from --server, then $KV_SERVER, then defaults to localhost:50051.",
+            "A protected cluster also needs --credentials or $KV_CREDENTIALS; see kv login.",
             "A FILE of - means standard input or output. KEY and VALUE are taken literally, even if they start with @.",
             "A TIME or DURATION is an integer with a unit: ms, s, m, h or d.",
             "Exit codes: 0 success, 1 failure, 2 usage error, 3 unknown outcome (a write may have been applied).",
@@ -65,6 +68,8 @@ public final class KvMain implements Runnable, BinaryOutput {
         COMMANDS.put("plan", PlanCommand.class);
         COMMANDS.put("repair", RepairCommand.class);
         COMMANDS.put("bench", BenchCommand.class);
+        COMMANDS.put("login", LoginCommand.class);
+        COMMANDS.put("token", TokenCommand.class);
         COMMANDS.put("local", LocalCommand.class);
         COMMANDS.put("help", CommandLine.HelpCommand.class);
     }

@@ -10,6 +10,7 @@ import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.Remedies;
 import io.kvcluster.client.cli.common.Units;
 import java.io.IOException;
 import java.util.Base64;
@@ -108,8 +109,8 @@ final class PrefixDelete {
         return switch (client.keys(prefix, after, PAGE, options.timeout())) {
             case KvClient.Answer.Got<KeyPage>(KeyPage page) -> page;
             case KvClient.Answer.Failed<KeyPage>(String reason, String message) ->
-                throw new IOException("failed to list keys: " + message + " [" + reason + "]\n" + Units.count(deleted)
-                        + " keys were deleted");
+                throw new IOException("failed to list keys: " + Remedies.explain(message, reason) + "\n"
+                        + Units.count(deleted) + " keys were deleted");
         };
     }
 }

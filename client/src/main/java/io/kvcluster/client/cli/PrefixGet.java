@@ -9,6 +9,7 @@ import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.ListOutput;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.Remedies;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -54,7 +55,7 @@ record PrefixGet(KvClient client, Duration timeout, Output output, ByteString pr
             case KvClient.Answer.Got<ValuePage>(ValuePage page) -> page;
             case KvClient.Answer.Failed<ValuePage>(String reason, String message) ->
                 throw new IOException("failed to read the keys with prefix '" + KeyText.abbreviated(prefix) + "': "
-                        + message + " [" + reason + "]");
+                        + Remedies.explain(message, reason));
         };
     }
 }

@@ -1,7 +1,10 @@
 package io.kvcluster.client.cli;
 
+import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Repairs;
+import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.common.Remedies;
 import io.kvcluster.proto.kv.NodeView;
 import io.kvcluster.proto.repair.PartitionRepair;
 import io.kvcluster.proto.repair.RepairRequest;
@@ -65,7 +68,17 @@ final class RepairRun {
     static Map<String, KvClient.Answer<RepairResponse>> sendToLiveNodes(
             KvClient client, List<NodeView> nodes, Duration timeout, RepairRequest request) {
         Repairs repairs = new Repairs(client, timeout);
-        return ClusterQueries.queryLiveNodes(nodes, storeId -> repairs.start(storeId, request));
+        Map<String, KvClient.Answer<RepairResponse>> responses =
+                ClusterQueries.queryLiveNodes(nodes, storeId -> repairs.start(storeId, request));
+        boolean accepted = responses.values().stream().anyMatch(response -> response instanceof KvClient.Answer.Got<?>);
+        for (KvClient.Answer<RepairResponse> response : responses.values()) {
+            if (!accepted
+                    && response instanceof KvClient.Answer.Failed<RepairResponse>(String reason, String message)
+                    && AccessErrors.includes(reason)) {
+                throw new Errors.CommandFailure(ExitCode.FAILED, Remedies.explain(message, reason));
+            }
+        }
+        return responses;
     }
 
     void refresh() {

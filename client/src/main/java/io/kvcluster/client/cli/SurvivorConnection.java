@@ -20,7 +20,9 @@ final class SurvivorConnection {
         long deadline = System.nanoTime() + connection.timeout().toNanos();
         while (true) {
             KvClient client = KvClient.connect(connection.config());
-            if (!findsNoRing(client, connection.timeout()) || System.nanoTime() - deadline > 0) {
+            if (!findsNoRing(client, connection.timeout())
+                    || client.accessError().isPresent()
+                    || System.nanoTime() - deadline > 0) {
                 connection.warnAboutUnknownForwards(client);
                 return client;
             }

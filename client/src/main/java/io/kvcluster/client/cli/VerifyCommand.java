@@ -7,11 +7,13 @@ import io.kvcluster.client.Address;
 import io.kvcluster.client.ClientReason;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
+import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.bulk.AckFile;
 import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.bulk.Verifier;
 import io.kvcluster.client.cli.common.ConnectionOptions;
+import io.kvcluster.client.cli.common.CredentialDirectory;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.ProgressLine;
@@ -43,7 +45,7 @@ import picocli.CommandLine.Option;
             "With --acked, the command reads every key that kv import logged and reports missing or different values. A value logged in FILE.unknown is also accepted, because that write may have been applied later.",
             "With --equal, it compares the replicas of all partitions.",
             "With --against, it compares the keys, versions and values of two clusters at quorum. It reads a key that differs again until --limit has passed, so writes in transit are not reported. It stops after 10,000 differences.",
-            "The exit code is 1 if a key is wrong or unreadable, or if the replicas or clusters do not become equal within --limit."
+            "The exit code is 1 if a key is wrong or unreadable, or if the replicas or clusters do not become equal within --limit. With --against, it is 3 if no difference was found but a cluster could not be read."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class VerifyCommand implements Callable<Integer> {
@@ -74,6 +76,13 @@ final class VerifyCommand implements Callable<Integer> {
             paramLabel = "HOST:PORT",
             description = "Compare with the cluster at these comma-separated addresses of nodes or of a Service.")
     private List<Address> against = new ArrayList<>();
+
+    @Option(
+            names = "--against-credentials",
+            paramLabel = "DIR",
+            description =
+                    "The credentials directory for the cluster in --against. Default: none, for a plaintext connection.")
+    private String againstCredentials = "";
 
     @Option(
             names = "--limit",
@@ -109,9 +118,12 @@ final class VerifyCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "--against reads at quorum and cannot be combined with --replicas or another --consistency");
         }
+        if (against.isEmpty() && !againstCredentials.isEmpty()) {
+            throw new IllegalArgumentException("--against-credentials requires --against");
+        }
         try (KvClient client = connection.open()) {
             if (!against.isEmpty()) {
-                return new EqualClusters(client, connection, output).call(against, limit);
+                return new EqualClusters(client, connection, output).call(otherCluster(), limit);
             }
             return acknowledged == null
                     ? new EqualReplicas(client, connection, output).call(limit, replicas)
@@ -119,8 +131,18 @@ final class VerifyCommand implements Callable<Integer> {
         }
     }
 
+    private KvClientConfig otherCluster() {
+        KvClientConfig config = KvClientConfig.of(against.toArray(Address[]::new));
+        return againstCredentials.isEmpty()
+                ? config
+                : config.withCredentials(CredentialDirectory.path("--against-credentials", againstCredentials));
+    }
+
     private int verify(KvClient client, AckFile file) throws IOException, InterruptedException {
         if (client.awaitRing(connection.timeout()).isEmpty()) {
+            if (client.accessError().isPresent()) {
+                throw new IOException(connection.noRing(client));
+            }
             throw new IOException("no ring received from " + connection.serversText()
                     + ": check that the cluster is running and has a ring. See: kv status");
         }

@@ -11,6 +11,7 @@ import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.Remedies;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -110,8 +111,8 @@ final class WatchCommand implements Callable<Integer> {
     }
 
     private Errors.CommandFailure failure(ByteString target, WatchException e) {
-        String message =
-                "cannot watch '" + KeyText.abbreviated(target) + "': " + e.getMessage() + " [" + e.reason() + "]";
+        String message = "cannot watch '" + KeyText.abbreviated(target) + "': "
+                + Remedies.explain(String.valueOf(e.getMessage()), e.reason());
         if (e instanceof WatchException.HistoryGone) {
             message += "\nAdd --list to start again from the current values.";
         } else if (e.reason().equals(ClientReason.NODE_UNREACHABLE.name())) {

@@ -2,15 +2,19 @@ package io.kvcluster.client.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.client.FakeAccess;
 import io.kvcluster.client.FakeCluster;
 import io.kvcluster.client.FakeNode;
+import io.kvcluster.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +30,9 @@ class KubectlPluginTest {
     @TempDir
     private Path directory;
 
-    private final FakeCluster cluster = FakeCluster.onLoopback(2);
+    private final FakeAccess access = new FakeAccess();
+    private final Map<String, String> environment = new HashMap<>();
+    private FakeCluster cluster = FakeCluster.onLoopback(2);
 
     @BeforeEach
     void install() throws IOException {
@@ -34,6 +40,7 @@ class KubectlPluginTest {
         cluster.nodes().forEach(node -> node.advertiseAddress("127.24.9.9:1"));
         Files.copy(PLUGIN, script("kubectl-kv", ""), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
         script("kv", """
+                { echo "$*"; env; } >> "$(dirname "$0")/kv-input"
                 exec '%s' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' %s "$@"
                 """.formatted(
                         Path.of(System.getProperty("java.home"), "bin", "java"),
@@ -55,7 +62,10 @@ class KubectlPluginTest {
                 *" get kvclusters "*) echo shop ;;
                 *" get pods "*=nope,* | *" get pods "*=idle,* | *" get kvcluster nope "*) ;;
                 *" get pods "*) echo %2$s ;;
-                *" get kvcluster "*) echo "shop Ready" ;;
+                **"{.status.security.clientAuth}"*) cat "%1$s/mode" 2>/dev/null || true ;;
+                    " get secret shop-admin "*) cat "%1$s/secret" 2>/dev/null || { echo Forbidden >&2; exit 1; } ;;
+                    " config view "*) echo team ;;
+                    " get kvcluster "*) echo "shop Ready" ;;
                 *" patch "*) echo patched ;;
                 *" port-forward "*)
                     case " $* " in
@@ -118,6 +128,42 @@ class KubectlPluginTest {
     }
 
     @Test
+    void passesTheAdminSecretOnlyThroughAPipe() throws Exception {
+        protect();
+        Credentials admin = access.newUser();
+        Files.writeString(directory.resolve("secret"), CredentialCommandsTest.secret(admin));
+        environment.put("secret", "exported by the caller");
+
+        Run status = run("status", "--timeout=60s");
+        assertThat(status.code()).as(status.text()).isZero();
+        assertThat(status.text()).contains("2 of 2 up");
+        assertThat(directory.resolve("kv-input"))
+                .content()
+                .contains("--server")
+                .doesNotContain(admin.token().orElseThrow().reveal(), "\"data\"");
+    }
+
+    @Test
+    void usesOwnCredentialsIfTheSecretIsUnreadableAndNoneIfTheClusterIsOpen() throws Exception {
+        String own =
+                FakeAccess.write(directory.resolve("own"), access.newUser()).toString();
+        environment.put("KV_CREDENTIALS", own);
+        assertThat(run("ring", "--timeout=60s").code()).isZero();
+
+        protect();
+        assertThat(run("ring", "--timeout=60s").code()).isZero();
+        environment.clear();
+        assertThat(run("ring").text()).contains("Secret shop-admin cannot be read: Forbidden", "--credentials DIR");
+    }
+
+    private void protect() throws IOException {
+        cluster.close();
+        cluster = FakeCluster.protectedBy(access, 2);
+        install();
+        Files.writeString(directory.resolve("mode"), "Required");
+    }
+
+    @Test
     void restartPatchesPodTemplate() throws Exception {
         Run restart = run("restart");
         assertThat(restart.code()).as(restart.text()).isZero();
@@ -132,7 +178,7 @@ class KubectlPluginTest {
     void distinguishesMissingClusterFromClusterWithoutPods() throws Exception {
         Run missing = run("status", "nope");
         assertThat(missing.code()).isEqualTo(1);
-        assertThat(missing.text()).contains("KvCluster nope was not found");
+        assertThat(missing.text()).contains("KvCluster nope was not found in namespace team");
         assertThat(run("status", "idle").text()).contains("cluster idle has no running pod");
     }
 
@@ -146,6 +192,7 @@ class KubectlPluginTest {
         ProcessBuilder plugin =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(out.toFile());
         plugin.environment().merge("PATH", directory.toString(), (path, mine) -> mine + ":" + path);
+        plugin.environment().putAll(environment);
         int code = plugin.start().waitFor();
         return new Run(code, Files.readString(out));
     }

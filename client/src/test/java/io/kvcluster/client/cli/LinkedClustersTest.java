@@ -104,13 +104,21 @@ class LinkedClustersTest {
         AtomicInteger pages = new AtomicInteger(3);
         west.node(0).setBehaviour(() -> pages.getAndDecrement() > 0 ? FakeNode.SERVE : refuse);
         Kv recheck = verify("--limit=1ms", "-o", "json");
-        assertThat(recheck.code()).isEqualTo(1);
+        assertThat(recheck.code()).isEqualTo(3);
         assertThat(recheck.json().at("/findings/0/finding").asText()).isEqualTo("unreadable");
 
         west.node(0).always(refuse);
         Kv listing = verify();
-        assertThat(listing.code()).isEqualTo(1);
+        assertThat(listing.code()).isEqualTo(3);
         assertThat(listing.err()).contains("cannot read the keys of west");
+    }
+
+    @Test
+    void aTimeoutIsNotADifference() {
+        west.node(0).always(new FakeNode.Behaviour.Refuse(Status.Code.UNAVAILABLE, Reason.TIMEOUT));
+        Kv verify = verify("--timeout=2s");
+        assertThat(verify.code()).isEqualTo(3);
+        assertThat(verify.err()).contains("the comparison is incomplete", "increase --timeout");
     }
 
     @Test

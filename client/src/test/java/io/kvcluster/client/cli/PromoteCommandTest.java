@@ -88,7 +88,7 @@ class PromoteCommandTest {
 
     @Test
     void refusalsChangeNothing() throws IOException {
-        assertRefused("KvCluster west was not found", "promote", "west", "--confirm");
+        assertRefused("KvCluster west was not found in namespace default", "promote", "west", "--confirm");
         api.put(KEY, "{spec: {}}");
         assertRefused("has no link", "promote", "--confirm");
         api.put(KEY, "{spec: {link: {role: Secondary}}}");

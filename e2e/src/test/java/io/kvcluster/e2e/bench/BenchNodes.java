@@ -25,7 +25,7 @@ public final class BenchNodes {
 
     private BenchNodes() {}
 
-    /** Three members with the default partition count, the optimizing compiler and 512 MiB each. */
+    /** Three members with the default partition count, the optimizing compiler, 512 MiB each, and no TLS. */
     public static Spec spec(String cluster) {
         Map<String, Object> container = Map.of(
                 "name", Cluster.CONTAINER,
@@ -33,10 +33,11 @@ public final class BenchNodes {
                 "env", List.of(Map.of("name", "JAVA_OPTS", "value", MARKER + cluster)));
         return new Spec(Map.of(
                 "storage", Map.of("size", "10Gi", "reclaim", "Delete"),
+"security", Map.of("peerTls", "Disabled"),
                 "podTemplate", Map.of("spec", Map.of("containers", List.of(container)))));
     }
 
-    private static List<ProcessHandle> processes(Cluster cluster) {
+    public static List<ProcessHandle> processes(Cluster cluster) {
         List<ProcessHandle> nodes = ProcessHandle.current()
                 .descendants()
                 .filter(process -> arguments(process).contains(MARKER + cluster.name()))

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.kvcluster.e2e.testbed.PodAddress;
+import io.kvcluster.security.Credentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -17,15 +18,31 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** The HTTP API of one node, at its own address. */
-public record NodeClient(String name, PodAddress address) {
+/**
+ * The HTTP API of one node, at its own address.
+ *
+ * @param credentials if present, requests use HTTPS
+ */
+public record NodeClient(String name, PodAddress address, Optional<Credentials> credentials) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final HttpClient HTTP =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
 
-    /** An HTTP response. */
+    private static final Map<Credentials, HttpClient> HTTPS = new ConcurrentHashMap<>();
+
+public NodeClient(String name, PodAddress address) { this(name, address, Optional.empty()); }
+
+/** Returns a client of the same node that uses HTTPS with these credentials. */
+public NodeClient as(Credentials other) { return new NodeClient(name, address, Optional.of(other)); }
+
+/** Returns a client of the same node that uses plaintext. */
+public NodeClient plaintext() { return new NodeClient(name, address); }
+
+/** An HTTP response. */
     public record Response(int status, byte[] body, java.net.http.HttpHeaders headers) {
         public JsonNode json() {
             try {
@@ -156,13 +173,18 @@ public record NodeClient(String name, PodAddress address) {
                 .build();
     }
 
-    private static String kv(String key, String parameters) {
+    private static HttpClient httpsClient(Credentials credentials) {
+ return HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).sslContext(ClientTls.context(credentials)).sslParameters(ClientTls.parameters(credentials)).build();
+}
+
+private static String kv(String key, String parameters) {
         String encoded = URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20");
         return "/kv/" + encoded + (parameters.isEmpty() ? "" : "?" + parameters);
     }
 
     private Response send(String method, String path, byte[] body, Map<String, String> headers) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address.http() + path))
+        URI base = credentials.isPresent() ? address.https() : address.http();
+HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path))
                 .timeout(LIMIT)
                 .method(
                         method,
@@ -170,8 +192,10 @@ public record NodeClient(String name, PodAddress address) {
                                 ? BodyPublishers.noBody()
                                 : BodyPublishers.ofByteArray(body));
         headers.forEach(request::header);
+credentials.flatMap(Credentials::token).ifPresent(token -> request.header("Authorization", "Bearer " + token.reveal()));
+HttpClient client = credentials.map(present -> HTTPS.computeIfAbsent(present, NodeClient::httpsClient)).orElse(HTTP);
         try {
-            HttpResponse<byte[]> response = HTTP.send(request.build(), BodyHandlers.ofByteArray());
+            HttpResponse<byte[]> response = client.send(request.build(), BodyHandlers.ofByteArray());
             return new Response(response.statusCode(), response.body(), response.headers());
         } catch (IOException e) {
             throw new UncheckedIOException(method + " " + path + " at " + name + " (" + address + ")", e);

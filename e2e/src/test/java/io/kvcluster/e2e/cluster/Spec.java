@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.e2e.testbed.Target;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** A spec as a user writes it: the API server fills in the missing fields. Immutable. */
@@ -44,7 +45,12 @@ public record Spec(Map<String, Object> fields) {
         return with("podTemplate", template);
     }
 
-    public Spec without(String field) {
+    /** Requires client authentication, with these access rules. */
+public Spec requiringAuthentication(List<Map<String, Object>> access) {
+ return with("security", Map.of("clientAuth", "Required", "access", access));
+}
+
+public Spec without(String field) {
         Map<String, Object> less = new LinkedHashMap<>(fields);
         less.remove(field);
         return new Spec(less);

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -215,10 +216,12 @@ final class DashboardsCheck {
         return all;
     }
 
-    /** Creates two linked clusters and adds the primary's node, because nodes without a link export no link metrics. */
+    /** Creates two linked clusters and adds the primary's node, because nodes without a link export no link metrics. It also uses TLS, for the certificate metrics. */
     private List<Prometheus.ScrapeTarget> scrapedWithLink(Cluster cluster, Regions regions) {
         regions.create(
-                Spec.single(target).with("partitions", 8), Spec.single(target).with("partitions", 8), List.of());
+                Spec.single(target).with("partitions", 8).with("security", Map.of("peerTls", "Required")),
+                Spec.single(target).with("partitions", 8),
+                List.of());
         List<Prometheus.ScrapeTarget> all = scraped(cluster);
         all.addAll(nodesOf(regions.east()));
         return all;

@@ -9,6 +9,7 @@ import io.kvcluster.node.command.KeyLister;
 import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.rpc.ClientSecurity;
 import io.kvcluster.node.rpc.ClusterView;
 import io.kvcluster.node.rpc.HealthView;
 import io.kvcluster.node.rpc.ListenAddresses;
@@ -82,8 +83,10 @@ final class StoppingNode implements AutoCloseable {
                         () -> new HealthView.Health(NodeStatus.Phase.SERVING, ""),
                         _ -> new MetricsView.Page("text/plain", new byte[0])),
                 new NoRepair(),
+                Optional.empty(),
                 new SystemClock(),
-                RpcLimits.forHeap(256L << 20));
+                RpcLimits.forHeap(256L << 20),
+                ClientSecurity.none());
     }
 
     private void handle(Command command, Consumer<Outcome> done) {

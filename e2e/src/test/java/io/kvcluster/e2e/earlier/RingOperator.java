@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.kvcluster.e2e.testbed.PodAddress;
 import io.kvcluster.proto.admin.AddressHint;
 import io.kvcluster.proto.admin.NodeAdminServiceGrpc;
 import io.kvcluster.proto.admin.NodeStatus;
@@ -39,7 +40,7 @@ import java.util.stream.Collectors;
 final class RingOperator {
     static final int PARTITIONS = 8;
 
-    private static final int PEER_PORT = 50052;
+    
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Members members;
@@ -178,7 +179,7 @@ final class RingOperator {
 
     private <T> T callAdmin(int member, Function<NodeAdminServiceGrpc.NodeAdminServiceBlockingStub, T> question) {
         ManagedChannel channel = NettyChannelBuilder.forAddress(
-                        members.node(member).address().host(), PEER_PORT)
+                        members.node(member).address().host(), PodAddress.PEER_PORT)
                 .usePlaintext()
                 .build();
         try {

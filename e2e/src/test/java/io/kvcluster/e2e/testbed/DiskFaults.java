@@ -1,5 +1,6 @@
 package io.kvcluster.e2e.testbed;
 
+import java.nio.file.Path;
 import java.util.List;
 
 /** Faults that remove data from a pod's volume. */
@@ -16,4 +17,7 @@ public interface DiskFaults {
      * @return the number of occurrences
      */
     int damageLog(String pod, String text);
+
+/** Returns the data directory of a pod whose machine is stopped. */
+Path dataDirectory(String pod);
 }

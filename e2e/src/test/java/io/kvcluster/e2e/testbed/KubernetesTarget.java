@@ -42,11 +42,11 @@ class KubernetesTarget implements Target {
     private final NodeHooks hooks;
 
     KubernetesTarget(String name, String kubeconfig) {
-        this(name, kubeconfig, "");
+        this(name, kubeconfig, "", Installation.current());
     }
 
     /** @param suffix distinguishes the namespace and the Helm release from those of other targets */
-    private KubernetesTarget(String name, String kubeconfig, String suffix) {
+    private KubernetesTarget(String name, String kubeconfig, String suffix, Installation installation) {
         this.name = name;
         this.namespace = Settings.namespace() + suffix;
         this.kubeconfig = kubeconfig;
@@ -66,7 +66,7 @@ class KubernetesTarget implements Target {
                 .serverSideApply();
         this.operator = new OperatorRelease(client, kubeconfig, namespace, suffix);
         if (Settings.installOperator()) {
-            operator.install();
+            operator.install(installation);
         }
     }
 
@@ -90,7 +90,10 @@ class KubernetesTarget implements Target {
         if (Settings.installOperator()) {
             abilities.add(Ability.STOP_OPERATOR);
             abilities.add(Ability.KILL_OPERATOR);
-        }
+abilities.add(Ability.HELM);
+}
+if (Settings.text("earlierTag").isPresent()) { abilities.add(Ability.EARLIER_IMAGES); }
+if (Settings.text("curlImage").isPresent()) { abilities.add(Ability.CURL_POD); }
         if (hook("apiDown").isPresent()
                 && hook("apiUp").isPresent()
                 && hook("kill9").isPresent()) {
@@ -131,9 +134,13 @@ class KubernetesTarget implements Target {
     @Override
     public Optional<Target> openSecondNamespace() {
         return Settings.installOperator()
-                ? Optional.of(new KubernetesTarget(name, kubeconfig, "-second"))
-                : Optional.empty();
-    }
+                ? Optional.of(openNamespace("-second", Installation.current())) : Optional.empty(); }
+
+@Override
+public Target openNamespace(String suffix, Installation installation) { return new KubernetesTarget(name, kubeconfig, suffix, installation); }
+
+@Override
+public void upgradeOperator(Installation installation) { operator.install(installation); }
 
     @Override
     public Optional<String> serviceHost(String service) {
@@ -275,7 +282,10 @@ class KubernetesTarget implements Target {
     }
 
     @Override
-    public Optional<String> otherNodeImage() {
+    public List<Pod> operatorPods() { return operator.readyPods(); }
+
+@Override
+public Optional<String> otherNodeImage() {
         return Settings.text("otherNodeImage");
     }
 

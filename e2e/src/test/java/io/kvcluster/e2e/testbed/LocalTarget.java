@@ -11,6 +11,7 @@ import io.kvcluster.local.kubelet.ImageCommand;
 import io.kvcluster.local.kubelet.RunningPod;
 import io.kvcluster.operator.Operator;
 import io.kvcluster.operator.OperatorConfig;
+import io.kvcluster.operator.security.SecurityDefaults;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -78,9 +79,16 @@ final class LocalTarget implements Target {
                     FOLDER.resolve("operator.log").toAbsolutePath());
             return program;
         }
-        operator = Operator.start(OperatorConfig.inProcess(StorageNodes.IMAGE), access);
-        return operator;
-    }
+        operator = Operator.start(operatorConfig(), access);
+return operator;
+}
+
+/** Unlike {@code kv local}, the scenarios use the chart's default of peer TLS. */
+private static OperatorConfig operatorConfig() {
+ OperatorConfig local = OperatorConfig.inProcess(StorageNodes.IMAGE);
+ return new OperatorConfig(local.namespaces(), local.nodeImage(), local.pullSecrets(), local.leaderElection(), local.httpAddress(), local.httpPort(), local.console(), local.consoleAnywhere(), local.operatorNamespace(), local.privilegedPods(), local.nodeImagePullPolicy(),
+   new SecurityDefaults(SecurityDefaults.STANDARD.peerTls(), SecurityDefaults.STANDARD.clientAuth(), CA_ROTATION_CLIENT_WAIT));
+}
 
     private static boolean isOperatorSeparateProcess() {
         return switch (Settings.text("local.operator").orElse("inside")) {
@@ -141,6 +149,12 @@ final class LocalTarget implements Target {
     public Optional<Target> openSecondNamespace() {
         return Optional.empty();
     }
+
+@Override
+public Target openNamespace(String suffix, Installation installation) { throw new UnsupportedOperationException("local mode does not use Helm"); }
+
+@Override
+public void upgradeOperator(Installation installation) { throw new UnsupportedOperationException("local mode does not use Helm"); }
 
     @Override
     public Optional<String> serviceHost(String service) {
@@ -293,6 +307,9 @@ final class LocalTarget implements Target {
         public int damageLog(String pod, String text) {
             return DataDirectory.of(client, namespace(), pod).damageLog(text);
         }
+
+@Override
+public Path dataDirectory(String pod) { return DataDirectory.of(client, namespace(), pod).path(); }
     }
 
     @Override
@@ -314,7 +331,10 @@ final class LocalTarget implements Target {
     }
 
     @Override
-    public Optional<String> otherNodeImage() {
+    public List<Pod> operatorPods() { return List.of(); }
+
+@Override
+public Optional<String> otherNodeImage() {
         return Optional.of(StorageNodes.IMAGE + "-other");
     }
 

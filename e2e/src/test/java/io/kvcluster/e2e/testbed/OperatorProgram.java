@@ -54,6 +54,7 @@ final class OperatorProgram implements AutoCloseable {
                         nodeImage,
                         "KV_LEADER_ELECTION",
                         "false",
+"KV_CA_ROTATION_CLIENT_WAIT", Target.CA_ROTATION_CLIENT_WAIT.toSeconds() + "s",
                         "KV_HTTP_ADDRESS",
                         "127.0.0.1",
                         "KV_HTTP_PORT",

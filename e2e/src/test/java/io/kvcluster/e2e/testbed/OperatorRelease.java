@@ -45,12 +45,13 @@ final class OperatorRelease {
         }
     }
 
-    void install() {
+    void install(Installation installation) {
         List<String> command = new ArrayList<>(
-                List.of("upgrade", "--install", release, Settings.chart().toString()));
+                List.of("upgrade", "--install", release, installation.chart().toString()));
         command.addAll(List.of("--wait", "--timeout", START.toSeconds() + "s"));
-        command.addAll(image("image", Settings.operatorImage()));
-        command.addAll(image("nodeImage", Settings.nodeImage()));
+        command.addAll(image("image", installation.operatorImage()));
+        command.addAll(image("nodeImage", installation.nodeImage()));
+installation.values().forEach(value -> command.addAll(List.of("--set", value)));
         command.addAll(List.of("--set", "watchNamespaces={" + namespace + "}", "--set", "replicas=" + REPLICAS));
         Target.FAST_START_ENV.forEach(
                 (field, value) -> command.addAll(List.of("--set-string", "extraEnv[0]." + field + "=" + value)));
@@ -89,7 +90,9 @@ final class OperatorRelease {
                 .ifPresent(pod -> client.resource(pod).withGracePeriod(0).delete());
     }
 
-    boolean isReady() {
+    boolean isReady() { return !readyPods().isEmpty(); }
+
+List<Pod> readyPods() {
         return client
                 .pods()
                 .inNamespace(namespace)
@@ -97,10 +100,9 @@ final class OperatorRelease {
                 .list()
                 .getItems()
                 .stream()
-                .anyMatch(pod -> pod.getMetadata().getDeletionTimestamp() == null
-                        && pod.getStatus().getConditions().stream()
+                .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null && pod.getStatus().getConditions().stream()
                                 .anyMatch(condition -> condition.getType().equals("Ready")
-                                        && condition.getStatus().equals("True")));
+                                        && condition.getStatus().equals("True"))).toList();
     }
 
     void start() {

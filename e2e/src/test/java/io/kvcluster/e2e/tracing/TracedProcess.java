@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /** A JVM with the agent attached and none of its instrumentation or exporters disabled. */
 final class TracedProcess implements AutoCloseable {
-    private static final Path AGENT =
-            Path.of("target", "agent", "opentelemetry-javaagent.jar").toAbsolutePath();
+    static final Path AGENT = Path.of("target", "agent", "opentelemetry-javaagent.jar").toAbsolutePath();
+static final Path LOG_CONFIGURATION = Path.of("../storage-node/src/main/resources/logback.xml").toAbsolutePath();
 
     private final Process process;
     private final Path log;
@@ -28,8 +28,7 @@ final class TracedProcess implements AutoCloseable {
                         "-XX:TieredStopAtLevel=1",
                         "-javaagent:" + AGENT,
                         "-Dlogback.configurationFile="
-                                + Path.of("../storage-node/src/main/resources/logback.xml")
-                                        .toAbsolutePath(),
+                                + LOG_CONFIGURATION,
                         "-cp",
                         System.getProperty("java.class.path"),
                         main.getName()))

@@ -2,15 +2,14 @@ package io.kvcluster.comparison;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.kvcluster.client.Address;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
-import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
+import io.kvcluster.node.access.Caller;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 
 final class KvclusterPeer implements Peer {
@@ -21,9 +20,7 @@ final class KvclusterPeer implements Peer {
         options = RequestOptions.DEFAULT
                 .at(Level.valueOf(level.toUpperCase(Locale.ROOT)))
                 .within(Duration.ofSeconds(10));
-        client = KvClient.connect(KvClientConfig.of(Arrays.stream(nodes)
-                .map(node -> Address.parse(node, KvClientConfig.DEFAULT_PORT))
-                .toArray(Address[]::new)));
+        client = KvClient.connect(ClusterAccess.config(List.of(nodes)));
         if (!client.awaitConnected(Duration.ofSeconds(10))) {
             throw new IllegalStateException("failed to connect to " + client.unconnected());
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.kubeapi.error.ApiError;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 import io.kvcluster.kubeapi.table.Tables;
+import io.kvcluster.local.AdminCredentials;
 import io.kvcluster.local.ClusterName;
 import io.kvcluster.local.ClusterPorts;
 import io.kvcluster.local.LocalCluster;
@@ -62,6 +63,14 @@ final class UpCommand implements Callable<Integer> {
             description =
                     "Localhost port for the HTTP API; each further KvCluster adds 1. 0 selects a free port (default: ${DEFAULT-VALUE}).")
     private int httpPort;
+
+    @Option(
+            names = "--https-port",
+            paramLabel = "PORT",
+            defaultValue = "8443",
+            description =
+                    "Localhost port for HTTPS, open while spec.security.clientAuth is Permissive or Required; each further KvCluster adds 1. 0 selects a free port (default: ${DEFAULT-VALUE}).")
+    private int httpsPort;
 
     @Option(
             names = "--grpc-port",
@@ -136,7 +145,7 @@ final class UpCommand implements Callable<Integer> {
 
     private LocalConfig.Ports ports() {
         try {
-            return new LocalConfig.Ports(apiPort, httpPort, grpcPort);
+            return new LocalConfig.Ports(apiPort, httpPort, grpcPort, httpsPort);
         } catch (IllegalArgumentException e) {
             throw new LocalException(String.valueOf(e.getMessage()), e);
         }
@@ -179,12 +188,11 @@ final class UpCommand implements Callable<Integer> {
         out.println("  kubectl get pods -o wide; kubectl describe kvc "
                 + first.map(PortTable.Pair::owner).map(ClusterName::name).orElse(""));
         if (first.isPresent()) {
-            String http = "http://localhost:" + first.get().http();
+
             String server = first.get().grpc() == 50051
                     ? ""
                     : " --server localhost:" + first.get().grpc();
-            out.println("  curl -X PUT '" + http + "/kv/key1?consistency=quorum' -d '{\"value\":\"value1\"}'");
-            out.println("  curl '" + http + "/kv/key1?consistency=quorum'");
+            printCurlCommands(first.get(), out);
             String kv = ShellWord.quote(System.getProperty("kvcluster.command", "bin/kv"));
             out.println("  " + kv + " put key2 value2" + server + "; " + kv + " get key2" + server + "; " + kv
                     + " status" + server);
@@ -193,6 +201,20 @@ final class UpCommand implements Callable<Integer> {
         out.println("Web console: " + consoleUrl);
         out.println("Ctrl-C stops everything. Data is kept for the next start.");
         out.flush();
+    }
+
+    private void printCurlCommands(PortTable.Pair ports, PrintWriter out) {
+        String curl = "curl";
+        String url = "http://localhost:" + ports.http();
+        if (ports.https() != 0 && ports.owner() instanceof ClusterName owner) {
+            out.println("  export KV_CREDENTIALS=" + ShellWord.quote(AdminCredentials.directory(folder.path(), owner)));
+            // Other users can read the arguments of a process, so the token goes through standard input.
+            out.println("  auth() { sed 's/^/Authorization: Bearer /' \"$KV_CREDENTIALS/token\"; }");
+            curl = "auth | curl -H @- --cacert \"$KV_CREDENTIALS/ca.crt\"";
+            url = "https://localhost:" + ports.https();
+        }
+        out.println("  " + curl + " -X PUT '" + url + "/kv/key1?consistency=quorum' -d '{\"value\":\"value1\"}'");
+        out.println("  " + curl + " '" + url + "/kv/key1?consistency=quorum'");
     }
 
     private void stop(LocalCluster cluster, PrintWriter out, CountDownLatch closed) {

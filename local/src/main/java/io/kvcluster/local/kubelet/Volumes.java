@@ -7,18 +7,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Provides a directory for each volume of a pod. Mounting requires privileges, so mount paths in the pod's environment
@@ -105,18 +99,7 @@ final class Volumes {
         }
         Map<String, byte[]> files = new HashMap<>();
         object.ifPresent(found -> collect(found, secret, source.path("items"), files));
-        Set<String> stale = new HashSet<>();
-        Files.createDirectories(path);
-        try (Stream<Path> present = Files.list(path)) {
-            present.forEach(file -> stale.add(String.valueOf(file.getFileName())));
-        }
-        for (Map.Entry<String, byte[]> file : files.entrySet()) {
-            stale.remove(file.getKey());
-            replace(path.resolve(file.getKey()), file.getValue());
-        }
-        for (String gone : stale) {
-            Files.deleteIfExists(path.resolve(gone));
-        }
+        AtomicDirectory.write(path, files);
     }
 
     private static void collect(ObjectNode object, boolean secret, JsonNode items, Map<String, byte[]> files) {
@@ -142,27 +125,9 @@ final class Volumes {
         }
     }
 
-    /** Replaces the file atomically, so that readers never see partial content. */
-    private static void replace(Path file, byte[] content) throws IOException {
-        if (Files.exists(file) && Arrays.equals(Files.readAllBytes(file), content)) {
-            return;
-        }
-        Path fresh = file.resolveSibling("." + file.getFileName() + ".new");
-        Files.write(fresh, content);
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    }
-
     /** Deletes the pod's ephemeral volumes. */
     void remove() throws IOException {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(folder)) {
-            List<Path> deepestFirst = all.sorted(Comparator.reverseOrder()).toList();
-            for (Path path : deepestFirst) {
-                Files.deleteIfExists(path);
-            }
-        }
+        AtomicDirectory.delete(folder);
     }
 
     /** Replaces a leading mount path in the value with its directory. The longest matching mount path wins. */

@@ -11,6 +11,7 @@ import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.kvcluster.crd.KvCluster;
+import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.operator.backup.BackupController;
 import io.kvcluster.operator.backup.BackupReport;
@@ -27,14 +28,19 @@ import io.kvcluster.operator.observation.SpecRules;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.PodSettings;
+import io.kvcluster.operator.resources.SecuritySetup;
+import io.kvcluster.operator.security.SecurityController;
+import io.kvcluster.operator.security.SecurityResult;
 import io.kvcluster.operator.status.ConditionEvents;
 import io.kvcluster.operator.status.OperationStatus;
+import io.kvcluster.operator.status.SecuredCondition;
 import io.kvcluster.operator.status.StatusCalculator;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -59,6 +65,7 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
     private final LatestReconciliations latestResults;
     private final OperatorMetrics metrics;
     private final BackupController backups;
+    private final SecurityController security;
     private final InstantSource clock;
     private final BooleanSupplier holdsLease;
 
@@ -78,6 +85,7 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
             LatestReconciliations latestResults,
             OperatorMetrics metrics,
             BackupController backups,
+            SecurityController security,
             InstantSource clock,
             BooleanSupplier holdsLease,
             Predicate<String> cachesSynced) {
@@ -85,6 +93,7 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
         this.latestResults = latestResults;
         this.metrics = metrics;
         this.backups = backups;
+        this.security = security;
         this.clock = clock;
         this.holdsLease = holdsLease;
         this.cachesSynced = cachesSynced;
@@ -110,22 +119,25 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
         }
         Instant started = clock.instant();
         EffectiveSpec effectiveSpec = effectiveSpec(cluster, context);
+        SecurityResult secured = secure(cluster, effectiveSpec.spec(), context);
         if (effectiveSpec.spec().isEmpty()) {
-            KvClusterStatus invalid = StatusCalculator.invalid(cluster, effectiveSpec, started);
+            KvClusterStatus invalid = SecuredCondition.addTo(
+                    StatusCalculator.invalid(cluster, effectiveSpec, started), cluster, secured, started);
             latestResults.reported(ClusterKey.of(cluster), invalid, started);
             metrics.cluster(ClusterKey.of(cluster), invalid, false);
             return holdsLease.getAsBoolean()
                     ? writeStatus(cluster, invalid, context, SETTLED_INTERVAL)
                     : skipWithoutLease();
         }
-        Observation observation = observer.observe(cluster, effectiveSpec, caches(context));
+        Observation observation = observer.observe(cluster, effectiveSpec, secured.setup(), caches(context));
         latestResults.observed(observation);
         Plan plan = planner.plan(observation);
         if (!plan.steps().isEmpty() && !holdsLease.getAsBoolean()) {
             return skipWithoutLease();
         }
-        List<Wait> failures = runner.run(cluster, plan.steps(), () -> recheck(context));
-        List<Wait> waits = new ArrayList<>(plan.waits());
+        List<Wait> failures = runner.run(cluster, plan.steps(), () -> recheck(context, secured.setup()));
+        List<Wait> waits = new ArrayList<>(secured.waits());
+        waits.addAll(plan.waits());
         waits.addAll(failures);
         statuses.outdatedCrdWarning().ifPresent(waits::add);
         privileges.retainedWarning(observation.spec()).ifPresent(waits::add);
@@ -134,6 +146,7 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
         KvClusterStatus status = StatusCalculator.of(
                         observation, waits, plan.steps().stream().anyMatch(Step::isProgress), plan.progress())
                 .withBackup(backup.status());
+        status = SecuredCondition.addTo(status, cluster, secured, observation.now());
         latestResults.reported(observation.key(), status, observation.now());
         if (plan.steps().isEmpty() && !statuses.isCurrent(cluster, status) && !holdsLease.getAsBoolean()) {
             return skipWithoutLease();
@@ -151,12 +164,32 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
             return DeleteControl.noFinalizerRemoval().rescheduleAfter(BUSY_INTERVAL.toMillis());
         }
         ClusterKey key = ClusterKey.of(cluster);
-        nodes.forget(key);
-        latestResults.forget(key);
-        metrics.forget(key);
-        return deletion.proceed(cluster)
+        boolean deleted = false;
+        try {
+            deleted = deletion.proceed(cluster);
+        } finally {
+            if (deleted) {
+                security.forget(key);
+            } else if (cachesSynced.test(key.namespace())) {
+                // Pods keep running while the deletion is blocked.
+                secure(cluster, Optional.empty(), context);
+            }
+            nodes.forget(key);
+            latestResults.forget(key);
+            metrics.forget(key);
+        }
+        return deleted
                 ? DeleteControl.defaultDelete()
                 : DeleteControl.noFinalizerRemoval().rescheduleAfter(BUSY_INTERVAL.toMillis());
+    }
+
+    private SecurityResult secure(KvCluster cluster, Optional<KvClusterSpec> spec, Context<KvCluster> context) {
+        SecurityResult result = security.reconcile(cluster, spec, caches(context));
+        result.events()
+                .forEach(event -> decisions.transition(
+                        cluster, new ConditionEvents.Transition(event.warning(), event.reason(), event.message())));
+        metrics.security(ClusterKey.of(cluster), result);
+        return result;
     }
 
     /**
@@ -181,7 +214,7 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
         return UpdateControl.<KvCluster>noUpdate().rescheduleAfter(BUSY_INTERVAL);
     }
 
-    private StepRunner.Recheck recheck(Context<KvCluster> context) {
+    private StepRunner.Recheck recheck(Context<KvCluster> context, SecuritySetup setup) {
         ClusterKey key = ClusterKey.of(context.getPrimaryResource());
         KvCluster cluster = context.getClient()
                 .resources(KvCluster.class)
@@ -190,7 +223,7 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
                 .require();
         EffectiveSpec effectiveSpec = effectiveSpec(cluster, context);
         Observation observation =
-                observer.observe(cluster, effectiveSpec, ResourceReader.live(context.getClient(), key));
+                observer.observe(cluster, effectiveSpec, setup, ResourceReader.live(context.getClient(), key));
         boolean deleting = cluster.getMetadata().getDeletionTimestamp() != null;
         boolean mayAct = !deleting && holdsLease.getAsBoolean();
         return new StepRunner.Recheck(observation, mayAct ? planner.plan(observation) : Plan.NOTHING);

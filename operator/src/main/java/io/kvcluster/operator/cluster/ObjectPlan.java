@@ -39,13 +39,14 @@ final class ObjectPlan {
     static void plan(
             Observation observation, PodSettings podDefaults, boolean pods, List<Step> steps, List<Wait> waits) {
         KvCluster cluster = observation.cluster();
+        boolean https = observation.security().https();
         for (HasMetadata desired : List.of(
                 NodeServiceAccount.desired(
                         cluster, new Archives(observation).mounted().serviceAccountAnnotations()),
-                NodesService.desired(cluster),
-                ClientService.desired(cluster),
+                NodesService.desired(cluster, https),
+                ClientService.desired(cluster, https),
                 budget(observation),
-                NodeNetworkPolicy.desired(cluster, podDefaults.operatorNamespace()))) {
+                NodeNetworkPolicy.desired(cluster, podDefaults.operatorNamespace(), https))) {
             createOrUpdate(
                     cluster,
                     find(observation.supportingObjects(), desired),
@@ -55,7 +56,7 @@ final class ObjectPlan {
                     waits);
         }
         // Once created, the leader Service outlives a change of mode, because clients use its address.
-        HasMetadata leader = ObjectDiff.withHash(ClientService.leader(cluster));
+        HasMetadata leader = ObjectDiff.withHash(ClientService.leader(cluster, https));
         Optional<HasMetadata> existingLeader = find(observation.supportingObjects(), leader);
         if (observation.spec().mode() == Mode.SINGLE_LEADER || existingLeader.isPresent()) {
             createOrUpdate(cluster, existingLeader, leader, 0, steps, waits);

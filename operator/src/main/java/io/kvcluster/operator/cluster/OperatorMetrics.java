@@ -3,13 +3,16 @@ package io.kvcluster.operator.cluster;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.LinkState;
 import io.kvcluster.operator.resources.ClusterKey;
+import io.kvcluster.operator.security.SecurityResult;
 import io.kvcluster.operator.status.StatusCalculator;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /** The operator's Prometheus metrics. Thread-safe. */
 public final class OperatorMetrics {
@@ -23,6 +26,8 @@ public final class OperatorMetrics {
     private final Gauge available;
     private final Gauge awaitingCopy;
     private final Gauge linkCopying;
+    private final Gauge certificateExpiry;
+    private final Gauge renewalOverdue;
 
     public OperatorMetrics(PrometheusRegistry registry) {
         reconciliation = Histogram.builder()
@@ -72,6 +77,16 @@ public final class OperatorMetrics {
                         "1 if the cluster is a secondary that is unavailable only because of its initial copy, otherwise 0.")
                 .labelNames("namespace", "cluster")
                 .register(registry);
+        certificateExpiry = Gauge.builder()
+                .name("kvcluster_operator_certificate_expiry_timestamp_seconds")
+                .help("Time when the published node, CA or user-provided server certificate expires.")
+                .labelNames("namespace", "cluster", "certificate")
+                .register(registry);
+        renewalOverdue = Gauge.builder()
+                .name("kvcluster_operator_certificate_renewal_overdue")
+                .help("1 if the renewal of the node certificate or the rotation of the CA is overdue, otherwise 0.")
+                .labelNames("namespace", "cluster")
+                .register(registry);
         linkCopying = Gauge.builder()
                 .name("kvcluster_operator_link_copying")
                 .help("1 if the Linked condition has the reason InitialCopy, otherwise 0.")
@@ -111,8 +126,27 @@ public final class OperatorMetrics {
                         type.equals(condition.getType()) && LinkState.INITIAL_COPY.equals(condition.getReason()));
     }
 
+    void security(ClusterKey cluster, SecurityResult result) {
+        publishExpiries(cluster, result.expiries());
+        renewalOverdue.labelValues(cluster.namespace(), cluster.name()).set(result.overdue() ? 1 : 0);
+    }
+
+    private void publishExpiries(ClusterKey cluster, Map<String, Instant> expiries) {
+        for (String certificate : List.of("node", "ca", "server")) {
+            Instant expiry = expiries.get(certificate);
+            if (expiry == null) {
+                certificateExpiry.remove(cluster.namespace(), cluster.name(), certificate);
+            } else {
+                certificateExpiry
+                        .labelValues(cluster.namespace(), cluster.name(), certificate)
+                        .set((double) expiry.getEpochSecond());
+            }
+        }
+    }
+
     void forget(ClusterKey cluster) {
-        List.of(members, membersLive, underReplicated, stopped, available, awaitingCopy, linkCopying)
+        publishExpiries(cluster, Map.of());
+        List.of(members, membersLive, underReplicated, stopped, available, awaitingCopy, linkCopying, renewalOverdue)
                 .forEach(gauge -> gauge.remove(cluster.namespace(), cluster.name()));
     }
 }

@@ -41,7 +41,10 @@ final class Planner {
         archives.restoreVolumeProblem().ifPresent(waits::add);
         archives.backupVolumeProblem().ifPresent(waits::add);
         RestoreWaits.skipped(observation).ifPresent(waits::add);
-        ObjectPlan.plan(observation, podDefaults, quarantine.isEmpty() && !archives.delaysFirstPods(), steps, waits);
+        boolean pods = quarantine.isEmpty()
+                && !archives.delaysFirstPods()
+                && !observation.security().delaysFirstPods();
+        ObjectPlan.plan(observation, podDefaults, pods, steps, waits);
         Pvcs.unprotected(observation)
                 .forEach(claim -> steps.add(new Step.ProtectClaim(claim.claim(), claim.annotations())));
         if (observation.spec().stopped()) {

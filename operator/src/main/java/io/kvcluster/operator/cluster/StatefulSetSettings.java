@@ -31,6 +31,7 @@ final class StatefulSetSettings {
                         && pods.stream().anyMatch(PodView::isReady);
         return podDefaults
                 .withArchives(new Archives(observation).mounted())
+                .withSecurity(observation.security())
                 .withUserIds(observation.environment().assignsUserIds() && !keepsUser)
                 .withPartitions(observation
                         .ring()

@@ -61,6 +61,7 @@ final class PlanRequest {
                 now.backup(),
                 now.bootstrap(),
                 now.link(),
+                now.security(),
                 now.readOnly(),
                 now.paused(),
                 now.stopped());

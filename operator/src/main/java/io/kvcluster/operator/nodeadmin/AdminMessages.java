@@ -28,7 +28,7 @@ final class AdminMessages {
 
     private AdminMessages() {}
 
-    static NodeReport report(NodeStatus status) {
+    static NodeReport report(NodeStatus status, boolean overTls) {
         return new NodeReport(
                 status.getName(),
                 status.getStoreId(),
@@ -73,7 +73,8 @@ final class AdminMessages {
                 status.hasRestore() ? Optional.of(status.getRestore()) : Optional.empty(),
                 new LinkReport(
                         status.getProtocolMax() >= RingLink.PROTOCOL,
-                        status.hasLink() ? Optional.of(status.getLink()) : Optional.empty()));
+                        status.hasLink() ? Optional.of(status.getLink()) : Optional.empty()),
+                new SecurityReport(status.getSecurity(), overTls));
     }
 
     private static Optional<PartitionHealth> health(NodeStatus status) {

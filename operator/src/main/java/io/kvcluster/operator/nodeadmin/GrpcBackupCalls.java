@@ -15,6 +15,7 @@ import io.kvcluster.proto.backup.RenewSnapshotsRequest;
 import io.kvcluster.proto.backup.RenewSnapshotsResponse;
 import io.kvcluster.proto.backup.RestorePartitionsRequest;
 import io.kvcluster.proto.backup.RestorePartitionsResponse;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -23,9 +24,9 @@ import java.util.function.Supplier;
 final class GrpcBackupCalls implements BackupCalls {
     private static final long DEADLINE_SECONDS = 5;
 
-    private final Supplier<ManagedChannel> channels;
+    private final Supplier<Optional<ManagedChannel>> channels;
 
-    GrpcBackupCalls(Supplier<ManagedChannel> channels) {
+    GrpcBackupCalls(Supplier<Optional<ManagedChannel>> channels) {
         this.channels = channels;
     }
 
@@ -55,7 +56,10 @@ final class GrpcBackupCalls implements BackupCalls {
     }
 
     private <T> CallResult<T> call(Function<BackupServiceBlockingStub, T> method) {
-        ManagedChannel channel = channels.get();
+        ManagedChannel channel = channels.get().orElse(null);
+        if (channel == null) {
+            return new CallResult.Failed<>(Route.UNAVAILABLE);
+        }
         try {
             return new CallResult.Responded<>(method.apply(
                     BackupServiceGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)));

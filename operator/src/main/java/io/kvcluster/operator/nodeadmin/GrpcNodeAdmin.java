@@ -1,7 +1,10 @@
 package io.kvcluster.operator.nodeadmin;
 
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.kvcluster.operator.resources.ClusterKey;
@@ -11,6 +14,8 @@ import io.kvcluster.proto.admin.FetchRingResponse;
 import io.kvcluster.proto.admin.NodeAdminServiceGrpc;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
+import io.kvcluster.security.TlsManagers;
+import io.kvcluster.security.TlsNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -24,7 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,19 +46,20 @@ public final class GrpcNodeAdmin implements NodeAdmin {
 
     private final ScheduledExecutorService timer;
     private final Executor loop;
-    private final Function<NodeTarget, ManagedChannel> channels;
+    private final BiFunction<NodeTarget, Optional<OperatorTls>, ManagedChannel> opener;
+    private final Map<ClusterKey, Map<String, Route>> routes = new ConcurrentHashMap<>();
     private final InstantSource clock;
     private final Map<ClusterKey, Map<NodeTarget, NodeWatch>> watches = new ConcurrentHashMap<>();
     private final Map<ClusterKey, Instant> watchedSince = new ConcurrentHashMap<>();
     private volatile Listener listener = cluster -> {};
 
     public GrpcNodeAdmin(InstantSource clock) {
-        this(clock, GrpcNodeAdmin::channel);
+        this(clock, (target, tls) -> channel(target.address(), Ports.PEER, tls));
     }
 
-    GrpcNodeAdmin(InstantSource clock, Function<NodeTarget, ManagedChannel> channels) {
+    GrpcNodeAdmin(InstantSource clock, BiFunction<NodeTarget, Optional<OperatorTls>, ManagedChannel> opener) {
         this.clock = clock;
-        this.channels = channels;
+        this.opener = opener;
         this.timer = Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().name("node-admin").daemon().factory());
         this.loop = task -> {
@@ -72,6 +78,11 @@ public final class GrpcNodeAdmin implements NodeAdmin {
     }
 
     @Override
+    public void route(ClusterKey cluster, Map<String, Route> byUid) {
+        routes.put(cluster, Map.copyOf(byUid));
+    }
+
+    @Override
     public void watch(ClusterKey cluster, Set<NodeTarget> nodes, Duration downAfter) {
         Set<NodeTarget> wanted = Set.copyOf(nodes);
         watchedSince.computeIfAbsent(cluster, _ -> clock.instant());
@@ -87,7 +98,7 @@ public final class GrpcNodeAdmin implements NodeAdmin {
                 NodeWatch watch = current.computeIfAbsent(
                         target,
                         _ -> new NodeWatch(
-                                channels.apply(target), clock, loop, downAfter, () -> listener.changed(cluster)));
+                                channels(cluster, target), clock, loop, downAfter, () -> listener.changed(cluster)));
                 watch.downAfter(downAfter);
                 watch.tick();
             }
@@ -97,6 +108,7 @@ public final class GrpcNodeAdmin implements NodeAdmin {
     @Override
     public void forget(ClusterKey cluster) {
         watchedSince.remove(cluster);
+        routes.remove(cluster);
         loop.execute(() -> {
             Map<NodeTarget, NodeWatch> ended = watches.remove(cluster);
             if (ended != null) {
@@ -119,16 +131,19 @@ public final class GrpcNodeAdmin implements NodeAdmin {
 
     @Override
     public Optional<RingCheck> fetchRing(NodeTarget node) {
-        ManagedChannel channel = channels.apply(node);
+        Optional<ManagedChannel> channel = open(node);
+        if (channel.isEmpty()) {
+            return Optional.empty();
+        }
         try {
-            FetchRingResponse response = NodeAdminServiceGrpc.newBlockingStub(channel)
+            FetchRingResponse response = NodeAdminServiceGrpc.newBlockingStub(channel.get())
                     .withDeadlineAfter(FETCH_DEADLINE_SECONDS, TimeUnit.SECONDS)
                     .fetchRing(FetchRingRequest.getDefaultInstance());
             return response.hasRing() ? Optional.of(Ring.of(response.getRing())) : Optional.empty();
         } catch (StatusRuntimeException _) {
             return Optional.empty();
         } finally {
-            channel.shutdownNow();
+            channel.get().shutdownNow();
         }
     }
 
@@ -138,10 +153,15 @@ public final class GrpcNodeAdmin implements NodeAdmin {
         if (watch == null) {
             return new PushOutcome.Failed("the pod is no longer watched");
         }
+        Optional<NodeChannels.Channel> channel = watch.channels().forCalls();
+        if (channel.isEmpty()) {
+            return new PushOutcome.Failed(Route.UNAVAILABLE);
+        }
         try {
-            PushOutcome outcome = AdminMessages.outcome(NodeAdminServiceGrpc.newBlockingStub(watch.channel())
-                    .withDeadlineAfter(PUSH_DEADLINE_SECONDS, TimeUnit.SECONDS)
-                    .pushRing(AdminMessages.request(publication)));
+            PushOutcome outcome = AdminMessages.outcome(
+                    NodeAdminServiceGrpc.newBlockingStub(channel.get().grpc())
+                            .withDeadlineAfter(PUSH_DEADLINE_SECONDS, TimeUnit.SECONDS)
+                            .pushRing(AdminMessages.request(publication)));
             if (outcome instanceof PushOutcome.Acknowledged) {
                 loop.execute(() -> watch.acknowledged(publication));
             }
@@ -153,7 +173,7 @@ public final class GrpcNodeAdmin implements NodeAdmin {
 
     @Override
     public BackupCalls backupService(NodeTarget node) {
-        return new GrpcBackupCalls(() -> channels.apply(node));
+        return new GrpcBackupCalls(() -> open(node));
     }
 
     @Override
@@ -171,10 +191,33 @@ public final class GrpcNodeAdmin implements NodeAdmin {
         }
     }
 
-    private static ManagedChannel channel(NodeTarget target) {
-        return NettyChannelBuilder.forAddress(target.address(), Ports.PEER)
-                .usePlaintext()
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+    private NodeChannels channels(ClusterKey cluster, NodeTarget node) {
+        return new NodeChannels(
+                () -> routes.getOrDefault(cluster, Map.of()).getOrDefault(node.uid(), Route.NONE),
+                tls -> opener.apply(node, tls));
+    }
+
+    /** Opens a channel that the caller must close, or returns empty if the pod's route allows none. */
+    private Optional<ManagedChannel> open(NodeTarget node) {
+        return routes.entrySet().stream()
+                .filter(cluster -> cluster.getValue().containsKey(node.uid()))
+                .findFirst()
+                .flatMap(cluster -> channels(cluster.getKey(), node).forCalls())
+                .map(NodeChannels.Channel::grpc);
+    }
+
+    /** With TLS, verifies the nodes' fixed name instead of the address, which changes. */
+    static ManagedChannel channel(String address, int port, Optional<OperatorTls> tls) {
+        ChannelCredentials credentials = tls.map(present -> TlsChannelCredentials.newBuilder()
+                        .keyManager(TlsManagers.keyManager(present.certificate()))
+                        .trustManager(TlsManagers.trustManager(present.trust()))
+                        .build())
+                .orElseGet(InsecureChannelCredentials::create);
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address, port, credentials);
+        if (tls.isPresent()) {
+            builder.overrideAuthority(TlsNames.NODE);
+        }
+        return builder.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .disableRetry()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .build();

@@ -19,6 +19,9 @@ public interface NodeAdmin extends AutoCloseable {
 
     void listen(Listener listener);
 
+    /** Sets how to connect to the cluster's pods, by pod UID. No call reaches a pod without a route. */
+    void route(ClusterKey cluster, Map<String, Route> routes);
+
     /**
      * Sets the nodes of a cluster to watch and returns immediately. A node is down after {@code downAfter} without a
      * report.

@@ -51,7 +51,8 @@ public record NodeReport(
         Optional<PartitionHealth> health,
         Optional<ArchiveStatus> archive,
         Optional<RestoreStatus> restore,
-        LinkReport link) {
+        LinkReport link,
+        SecurityReport security) {
     public NodeReport {
         peers = Map.copyOf(peers);
     }
@@ -239,7 +240,8 @@ public record NodeReport(
                 health,
                 archive.map(NodeReport::withoutDetails),
                 restore.map(NodeReport::withoutDetails),
-                link.withoutLoad());
+                link.withoutLoad(),
+                security);
     }
 
     /** The message of a problem can name a different object after each attempt. */

@@ -1,11 +1,13 @@
 package io.kvcluster.operator.nodeadmin;
 
-import io.grpc.ManagedChannel;
+import com.google.common.base.Throwables;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.kvcluster.proto.admin.NodeAdminServiceGrpc;
 import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.admin.WatchStatusRequest;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -25,7 +27,7 @@ final class NodeWatch {
     /** Time allowed for a liveness change to reach the KvCluster status. */
     static final Duration STATUS_UPDATE_MARGIN = Duration.ofMillis(500);
 
-    private final ManagedChannel channel;
+    private final NodeChannels channels;
     private final InstantSource clock;
     private final Executor loop;
     private final Runnable changed;
@@ -39,8 +41,8 @@ final class NodeWatch {
     private @Nullable Stream stream;
     private volatile WatchState state;
 
-    NodeWatch(ManagedChannel channel, InstantSource clock, Executor loop, Duration downAfter, Runnable changed) {
-        this.channel = channel;
+    NodeWatch(NodeChannels channels, InstantSource clock, Executor loop, Duration downAfter, Runnable changed) {
+        this.channels = channels;
         this.clock = clock;
         this.loop = loop;
         this.downAfter = downAfter;
@@ -56,8 +58,8 @@ final class NodeWatch {
         return state;
     }
 
-    ManagedChannel channel() {
-        return channel;
+    NodeChannels channels() {
+        return channels;
     }
 
     void downAfter(Duration duration) {
@@ -67,11 +69,15 @@ final class NodeWatch {
     /** Called several times per second. */
     void tick() {
         Instant now = clock.instant();
+        channels.closeObsolete();
+        if (stream != null && stream.channel.grpc().isShutdown()) {
+            redial(now);
+        }
         if (!now.isBefore(silentSince.plus(downAfter).minus(STATUS_UPDATE_MARGIN))) {
             updateLiveness(Liveness.DOWN, now);
             if (stream != null && !now.isBefore(dialAt.plus(downAfter))) {
                 // The stream is open but silent. Reconnect, because a half-open connection never recovers.
-                channel.enterIdle();
+                stream.channel.grpc().enterIdle();
                 redial(now);
             }
         }
@@ -92,15 +98,20 @@ final class NodeWatch {
     }
 
     void close() {
-        channel.shutdownNow();
+        redial(clock.instant());
+        channels.close();
     }
 
     private void dial() {
-        Stream opened = new Stream();
+        channels.forCalls().or(channels::forPlaintextStatus).ifPresentOrElse(this::dial, this::onStreamClosed);
+    }
+
+    private void dial(NodeChannels.Channel channel) {
+        Stream opened = new Stream(channel);
         stream = opened;
         dialAt = clock.instant();
-        channel.resetConnectBackoff();
-        NodeAdminServiceGrpc.newStub(channel).watchStatus(WatchStatusRequest.getDefaultInstance(), opened);
+        channel.grpc().resetConnectBackoff();
+        NodeAdminServiceGrpc.newStub(channel.grpc()).watchStatus(WatchStatusRequest.getDefaultInstance(), opened);
     }
 
     private void redial(Instant now) {
@@ -113,6 +124,11 @@ final class NodeWatch {
 
     private void onReport(NodeReport report) {
         Instant now = clock.instant();
+        if (!channels.accepts(report.security())) {
+            redial(now);
+            onStreamClosed();
+            return;
+        }
         silentSince = now;
         failures = 0;
         boolean differs = state.report()
@@ -152,7 +168,13 @@ final class NodeWatch {
 
     /** Forwards messages from gRPC threads to the watcher thread, and ignores them once the stream is abandoned. */
     private final class Stream implements ClientResponseObserver<WatchStatusRequest, NodeStatus> {
+        private final NodeChannels.Channel channel;
         private volatile @Nullable ClientCallStreamObserver<WatchStatusRequest> call;
+        private volatile boolean responded;
+
+        Stream(NodeChannels.Channel channel) {
+            this.channel = channel;
+        }
 
         @Override
         public void beforeStart(ClientCallStreamObserver<WatchStatusRequest> requests) {
@@ -161,7 +183,8 @@ final class NodeWatch {
 
         @Override
         public void onNext(NodeStatus status) {
-            NodeReport report = AdminMessages.report(status);
+            responded = true;
+            NodeReport report = AdminMessages.report(status, channel.tls().isPresent());
             loop.execute(() -> {
                 if (stream == this) {
                     onReport(report);
@@ -171,18 +194,23 @@ final class NodeWatch {
 
         @Override
         public void onError(Throwable error) {
-            ended();
+            boolean connected = Throwables.getCausalChain(error).stream()
+                    .noneMatch(cause -> cause instanceof ConnectException || cause instanceof NoRouteToHostException);
+            ended(connected && !responded && channel.tls().isPresent());
         }
 
         @Override
         public void onCompleted() {
-            ended();
+            ended(false);
         }
 
-        private void ended() {
+        /** @param tlsFailed whether the node may lack TLS support */
+        private void ended(boolean tlsFailed) {
             loop.execute(() -> {
                 if (stream == this) {
-                    onStreamClosed();
+                    Optional<NodeChannels.Channel> plaintext =
+                            tlsFailed ? channels.forPlaintextStatus() : Optional.empty();
+                    plaintext.ifPresentOrElse(NodeWatch.this::dial, NodeWatch.this::onStreamClosed);
                 }
             });
         }

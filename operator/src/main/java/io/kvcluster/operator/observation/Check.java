@@ -63,6 +63,7 @@ public enum Check {
     RING_UNKNOWN,
     RING_UNREADABLE,
     SECONDARY_NOT_EMPTY,
+    SECRETS_UNAVAILABLE,
     /** The API server rejected a step. Reported as the step's name followed by "Failed". */
     STEP_FAILED,
     STOPPED(Effect.NONE),

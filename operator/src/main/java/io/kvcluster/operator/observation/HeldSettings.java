@@ -63,6 +63,7 @@ public final class HeldSettings {
                 spec.backup(),
                 spec.bootstrap(),
                 spec.link(),
+                spec.security(),
                 spec.readOnly(),
                 spec.paused(),
                 spec.stopped());

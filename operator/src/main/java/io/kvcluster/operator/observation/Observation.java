@@ -9,6 +9,7 @@ import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Names;
+import io.kvcluster.operator.resources.SecuritySetup;
 import io.kvcluster.proto.link.LinkStatus;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
  * @param memberRing the newest ring that a member uses; fetched only if it is newer than the ConfigMap's
  * @param supportingObjects the Services, ServiceAccount, PodDisruptionBudget and NetworkPolicy
  * @param pods storage pods by name
+ * @param security the effect of the security state on the cluster's objects
  * @param watchedSince when this process started watching the nodes
  */
 public record Observation(
@@ -45,6 +47,7 @@ public record Observation(
         Map<String, PodView> pods,
         List<PersistentVolumeClaim> claims,
         KubernetesEnvironment environment,
+        SecuritySetup security,
         Optional<Instant> watchedSince,
         Instant now) {
     public Observation {
@@ -70,6 +73,7 @@ public record Observation(
                 pods,
                 claims,
                 environment,
+                security,
                 watchedSince,
                 now);
     }

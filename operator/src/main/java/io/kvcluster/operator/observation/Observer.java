@@ -22,6 +22,7 @@ import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Durations;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
+import io.kvcluster.operator.resources.SecuritySetup;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import java.time.Duration;
@@ -52,7 +53,8 @@ public final class Observer {
     }
 
     /** @param effectiveSpec must contain a spec */
-    public Observation observe(KvCluster cluster, EffectiveSpec effectiveSpec, ResourceReader resources) {
+    public Observation observe(
+            KvCluster cluster, EffectiveSpec effectiveSpec, SecuritySetup security, ResourceReader resources) {
         KvClusterSpec spec = effectiveSpec.spec().orElseThrow();
         ClusterKey key = ClusterKey.of(cluster);
         List<Pod> pods = resources.all(Pod.class).stream()
@@ -80,6 +82,7 @@ public final class Observer {
                 views,
                 claims,
                 surroundings(key, spec, sets, views, archiveClaims(key, spec, record)),
+                security,
                 nodes.watchedSince(key),
                 clock.instant());
     }

@@ -98,6 +98,7 @@ public final class SpecRules {
         rules.timing(spec);
         new ArchiveRules(rules).check(spec);
         new LinkSpecRules(rules).check(spec);
+        new SecuritySpecRules(rules).check(spec);
         rules.require(
                 spec.faultInjection() == null || spec.ledByOne(),
                 "spec.faultInjection requires spec.mode SingleLeader, because it delays replication from the leader");

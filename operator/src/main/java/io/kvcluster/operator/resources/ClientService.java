@@ -3,22 +3,46 @@ package io.kvcluster.operator.resources;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.ServicePort;
+import io.fabric8.kubernetes.api.model.ServicePortBuilder;
 import io.kvcluster.crd.KvCluster;
 
 /** The Services for clients. They select ready pods and do not include the peer port. */
 public final class ClientService {
     private ClientService() {}
 
-    public static Service desired(KvCluster cluster) {
-        return service(cluster, Names.clientService(cluster.getMetadata().getName()), "");
+    /** @param https whether the nodes open their HTTPS ports */
+    public static Service desired(KvCluster cluster, boolean https) {
+        Service service =
+                service(cluster, Names.clientService(cluster.getMetadata().getName()), "");
+        return https ? withTls(service, Ports.HTTPS) : service;
     }
 
     /**
      * Accepts every write in single-leader mode. It selects all pods, on ports that forward to the leader, so a failover needs neither the
      * operator nor the API server. Pods of earlier releases lack these named ports and receive no traffic.
      */
-    public static Service leader(KvCluster cluster) {
-        return service(cluster, Names.leaderService(cluster.getMetadata().getName()), "leader-");
+    public static Service leader(KvCluster cluster, boolean https) {
+        Service service =
+                service(cluster, Names.leaderService(cluster.getMetadata().getName()), "leader-");
+        return https ? withTls(service, Ports.LEADER_HTTPS) : service;
+    }
+
+    /** Adds the HTTPS port, and declares the gRPC port as TCP so that a service mesh passes TLS through. */
+    private static Service withTls(Service service, int httpsTargetPort) {
+        service.getSpec().getPorts().getFirst().setAppProtocol("tcp");
+        service.getSpec().getPorts().add(httpsPort(httpsTargetPort));
+        return service;
+    }
+
+    static ServicePort httpsPort(int targetPort) {
+        return new ServicePortBuilder()
+                .withName("https")
+                .withPort(Ports.HTTPS)
+                .withTargetPort(new IntOrString(targetPort))
+                .withProtocol("TCP")
+                .withAppProtocol("tcp")
+                .build();
     }
 
     private static Service service(KvCluster cluster, String serviceName, String portPrefix) {

@@ -9,7 +9,7 @@ import io.kvcluster.crd.KvCluster;
 import java.util.Map;
 
 /** Builds metadata with an owner reference, so that objects are garbage-collected with their cluster. */
-final class Metadata {
+public final class Metadata {
     private Metadata() {}
 
     static ObjectMeta owned(KvCluster cluster, String name, Map<String, String> labels) {
@@ -21,7 +21,7 @@ final class Metadata {
                 .build();
     }
 
-    static ObjectMeta owned(KvCluster cluster, String name) {
+    public static ObjectMeta owned(KvCluster cluster, String name) {
         return owned(cluster, name, Labels.of(cluster.getMetadata().getName()));
     }
 

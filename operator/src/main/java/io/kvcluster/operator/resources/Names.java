@@ -56,7 +56,7 @@ public final class Names {
         return cluster;
     }
 
-    static String leaderService(String cluster) {
+    public static String leaderService(String cluster) {
         return cluster + "-leader";
     }
 
@@ -66,6 +66,22 @@ public final class Names {
 
     public static String restoreConfigMap(String cluster) {
         return cluster + "-restore";
+    }
+
+    public static String caSecret(String cluster) {
+        return cluster + "-ca";
+    }
+
+    public static String nodeSecret(String cluster) {
+        return cluster + "-node";
+    }
+
+    public static String adminSecret(String cluster) {
+        return cluster + "-admin";
+    }
+
+    public static String trustConfigMap(String cluster) {
+        return cluster + "-trust";
     }
 
     public static String serviceAccount(String cluster) {

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeerBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPortBuilder;
 import io.kvcluster.crd.KvCluster;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -22,8 +23,11 @@ public final class NodeNetworkPolicy {
 
     private NodeNetworkPolicy() {}
 
-    /** @param operatorNamespace the operator's namespace; empty to admit operator pods from any namespace */
-    public static NetworkPolicy desired(KvCluster cluster, String operatorNamespace) {
+    /**
+     * @param operatorNamespace the operator's namespace; empty to admit operator pods from any namespace
+     * @param https whether the nodes open their HTTPS ports
+     */
+    public static NetworkPolicy desired(KvCluster cluster, String operatorNamespace, boolean https) {
         String name = cluster.getMetadata().getName();
         return new NetworkPolicyBuilder()
                 .withMetadata(Metadata.owned(cluster, Names.nodesService(name)))
@@ -34,6 +38,7 @@ public final class NodeNetworkPolicy {
                 .withPolicyTypes("Ingress")
                 .addNewIngress()
                 .withPorts(port(Ports.CLIENT), port(Ports.HTTP), port(Ports.LEADER_GRPC), port(Ports.LEADER_HTTP))
+                .addAllToPorts(https ? List.of(port(Ports.HTTPS), port(Ports.LEADER_HTTPS)) : List.of())
                 .endIngress()
                 .addNewIngress()
                 .withFrom(samePods(name), operatorPods(operatorNamespace))

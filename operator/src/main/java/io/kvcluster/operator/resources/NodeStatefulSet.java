@@ -60,6 +60,9 @@ public final class NodeStatefulSet {
         String statefulSet = Names.statefulSet(name, zone);
         return new StatefulSetBuilder()
                 .withMetadata(Metadata.owned(cluster, statefulSet, Labels.of(name, zone)))
+                .editMetadata()
+                .addToAnnotations(settings.security().annotations())
+                .endMetadata()
                 .withNewSpec()
                 .withReplicas(replicas)
                 .withServiceName(Names.nodesService(name))
@@ -98,7 +101,8 @@ public final class NodeStatefulSet {
 
     /** Returns the validation errors of spec.podTemplate. */
     public static List<String> overlayProblems(KvClusterSpec spec) {
-        return PodOverlay.problems(spec.podTemplate());
+        List<String> problems = PodOverlay.problems(spec.podTemplate());
+        return problems.isEmpty() ? PodSecurity.overlayProblems(spec) : problems;
     }
 
     private static PodTemplateSpec template(KvCluster cluster, KvClusterSpec spec, String zone, PodSettings settings) {
@@ -165,6 +169,9 @@ public final class NodeStatefulSet {
                     NodeSettings.pin(container);
                     fitDrain(container, merged.getSpec().getTerminationGracePeriodSeconds());
                 });
+        if (settings.security().mounted()) {
+            PodSecurity.addTo(merged.getSpec(), name);
+        }
         return merged;
     }
 

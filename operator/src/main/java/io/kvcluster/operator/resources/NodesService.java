@@ -12,9 +12,10 @@ import io.kvcluster.crd.KvCluster;
 public final class NodesService {
     private NodesService() {}
 
-    public static Service desired(KvCluster cluster) {
+    /** @param https whether the nodes open their HTTPS ports */
+    public static Service desired(KvCluster cluster, boolean https) {
         String name = cluster.getMetadata().getName();
-        return new ServiceBuilder()
+        Service service = new ServiceBuilder()
                 .withMetadata(Metadata.owned(cluster, Names.nodesService(name)))
                 .withNewSpec()
                 .withClusterIP("None")
@@ -40,5 +41,9 @@ public final class NodesService {
                 .endPort()
                 .endSpec()
                 .build();
+        if (https) {
+            service.getSpec().getPorts().add(ClientService.httpsPort(Ports.HTTPS));
+        }
+        return service;
     }
 }

@@ -23,7 +23,8 @@ public record PodSettings(
         int partitions,
         ImagePullPolicy pullPolicy,
         String operatorNamespace,
-        PodArchives archives) {
+        PodArchives archives,
+        SecuritySetup security) {
     public PodSettings {
         pullSecrets = List.copyOf(pullSecrets);
     }
@@ -31,33 +32,73 @@ public record PodSettings(
     /** Returns the default settings with this image. */
     public static PodSettings of(String defaultImage) {
         return new PodSettings(
-                defaultImage, List.of(), false, true, 0, ImagePullPolicy.IF_NOT_PRESENT, "", PodArchives.NONE);
+                defaultImage,
+                List.of(),
+                false,
+                true,
+                0,
+                ImagePullPolicy.IF_NOT_PRESENT,
+                "",
+                PodArchives.NONE,
+                SecuritySetup.NONE);
     }
 
     public PodSettings withPullSecrets(List<String> names) {
         return new PodSettings(
-                defaultImage, names, assignsUserIds, pinsZone, partitions, pullPolicy, operatorNamespace, archives);
+                defaultImage,
+                names,
+                assignsUserIds,
+                pinsZone,
+                partitions,
+                pullPolicy,
+                operatorNamespace,
+                archives,
+                security);
     }
 
     public PodSettings withUserIds(boolean given) {
         return new PodSettings(
-                defaultImage, pullSecrets, given, pinsZone, partitions, pullPolicy, operatorNamespace, archives);
+                defaultImage,
+                pullSecrets,
+                given,
+                pinsZone,
+                partitions,
+                pullPolicy,
+                operatorNamespace,
+                archives,
+                security);
     }
 
     public PodSettings withZonePinning(boolean holds) {
         return new PodSettings(
-                defaultImage, pullSecrets, assignsUserIds, holds, partitions, pullPolicy, operatorNamespace, archives);
+                defaultImage,
+                pullSecrets,
+                assignsUserIds,
+                holds,
+                partitions,
+                pullPolicy,
+                operatorNamespace,
+                archives,
+                security);
     }
 
     public PodSettings withPartitions(int count) {
         return new PodSettings(
-                defaultImage, pullSecrets, assignsUserIds, pinsZone, count, pullPolicy, operatorNamespace, archives);
+                defaultImage,
+                pullSecrets,
+                assignsUserIds,
+                pinsZone,
+                count,
+                pullPolicy,
+                operatorNamespace,
+                archives,
+                security);
     }
 
     /** Returns a copy with the pull policy and operator namespace of the installation. */
     public PodSettings withInstallation(ImagePullPolicy policy, String namespace) {
         return new PodSettings(
-                defaultImage, pullSecrets, assignsUserIds, pinsZone, partitions, policy, namespace, archives);
+                defaultImage, pullSecrets, assignsUserIds, pinsZone, partitions, policy, namespace, archives, security);
     }
 
     public PodSettings withArchives(PodArchives mounted) {
@@ -69,6 +110,20 @@ public record PodSettings(
                 partitions,
                 pullPolicy,
                 operatorNamespace,
-                mounted);
+                mounted,
+                security);
+    }
+
+    public PodSettings withSecurity(SecuritySetup setup) {
+        return new PodSettings(
+                defaultImage,
+                pullSecrets,
+                assignsUserIds,
+                pinsZone,
+                partitions,
+                pullPolicy,
+                operatorNamespace,
+                archives,
+                setup);
     }
 }

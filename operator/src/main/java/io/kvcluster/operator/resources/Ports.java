@@ -13,5 +13,10 @@ public final class Ports {
 
     static final int LEADER_HTTP = 50080;
 
+    /** Open only while clientAuth is Permissive or Required. */
+    static final int HTTPS = 8443;
+
+    static final int LEADER_HTTPS = 50443;
+
     private Ports() {}
 }

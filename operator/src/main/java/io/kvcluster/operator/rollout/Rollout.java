@@ -1,6 +1,7 @@
 package io.kvcluster.operator.rollout;
 
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.kvcluster.operator.nodeadmin.Liveness;
 import io.kvcluster.operator.observation.Archives;
@@ -12,6 +13,7 @@ import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.NodeStatefulSet;
+import io.kvcluster.operator.resources.PodSecurity;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.QuorumNeeds;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Decides which outdated pod restarts next. Pure. */
 public final class Rollout {
@@ -89,6 +92,9 @@ public final class Rollout {
         if (!hasArchives(pod.pod().getMetadata())) {
             return "its archive settings are outdated";
         }
+        if (lacksSecurityVolume(pod.pod().getSpec())) {
+            return "it lacks the security volume";
+        }
         return isRestartRequested(pod)
                 ? "a restart was requested"
                 : "its volume was resized, and the file system resize requires a restart";
@@ -97,8 +103,13 @@ public final class Rollout {
     private boolean isOutdated(PodView pod) {
         return !desiredPodHash.equals(pod.podHash())
                 || !hasArchives(pod.pod().getMetadata())
+                || lacksSecurityVolume(pod.pod().getSpec())
                 || isRestartRequested(pod)
                 || observation.needsRestartToResize(pod, ONLINE_RESIZE_TIMEOUT);
+    }
+
+    private boolean lacksSecurityVolume(@Nullable PodSpec pod) {
+        return observation.security().restartsPods() && !PodSecurity.isMountedIn(pod);
     }
 
     private boolean hasArchives(ObjectMeta metadata) {
@@ -167,6 +178,7 @@ public final class Rollout {
                                         Map.<String, String>of())
                                 .get(Labels.POD_HASH))
                         && hasArchives(set.getSpec().getTemplate().getMetadata())
+                        && !lacksSecurityVolume(set.getSpec().getTemplate().getSpec())
                         && set.getStatus() != null
                         && Objects.equals(
                                 set.getStatus().getObservedGeneration(),

@@ -100,6 +100,7 @@ public final class StatusCalculator {
                 restore.orElse(null),
                 before == null ? null : before.backup(),
                 link.state().orElse(null),
+                null,
                 members,
                 all,
                 blockers(before, waits, observation.now()));
@@ -128,6 +129,7 @@ public final class StatusCalculator {
                 null,
                 null,
                 before == null ? null : before.backup(),
+                null,
                 null,
                 List.of(),
                 List.of(

@@ -357,7 +357,7 @@ function recovery(cluster) {
 }
 
 function conditions(list, now) {
-  const fine = { Ready: 'True', Recoverable: 'True', Restored: 'True', Linked: 'True', Available: 'True', Progressing: 'False', Degraded: 'False', Warning: 'False' };
+  const fine = { Ready: 'True', Recoverable: 'True', Restored: 'True', Linked: 'True', Secured: 'True', Available: 'True', Progressing: 'False', Degraded: 'False', Warning: 'False' };
   $('conditions').replaceChildren(...list.map(each => make('li', '',
     make('b', fine[each.type] === each.status ? 'good' : each.type === 'Available' ? 'bad' : 'warn', each.type + ' ' + each.status),
     each.reason, make('div', 'quiet', each.message + (each.since ? ' · for ' + ago(each.since, now) : '')))));

@@ -126,6 +126,7 @@ final class BackupFixture {
                 null,
                 report.status(),
                 null,
+                null,
                 List.of(),
                 List.of(recoverable),
                 List.of());

@@ -43,7 +43,7 @@ class ObjectWriterTest {
 
     private final KvCluster cluster =
             FakeKubernetes.justApplied("{replicas: 3}").cluster();
-    private final Service wanted = ObjectDiff.withHash(ClientService.desired(cluster));
+    private final Service wanted = ObjectDiff.withHash(ClientService.desired(cluster, false));
     private KubernetesClient client;
     private KubernetesMockServer server;
     private ObjectWriter writer;

@@ -2,10 +2,14 @@ package io.kvcluster.operator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.crd.SecurityState;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.resources.ClusterKey;
+import io.kvcluster.operator.resources.SecuritySetup;
+import io.kvcluster.operator.security.SecurityResult;
 import io.kvcluster.operator.status.StatusCalculator;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -14,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,6 +39,7 @@ class OperatorMetricsTest {
         metrics.reconciled("done", Duration.ofMillis(1));
         metrics.step("MakeRing", "done");
         metrics.apiError(500);
+        metrics.security(ClusterKey.of(world.cluster()), security(Map.of("node", FakeKubernetes.NOW)));
         metrics.cluster(ClusterKey.of(world.cluster()), status, false);
         TreeSet<String> names = new TreeSet<>();
         registry.scrape().forEach(snapshot -> names.add(snapshot.getMetadata().getPrometheusName()));
@@ -49,6 +55,34 @@ class OperatorMetricsTest {
                 .containsEntry("kvcluster_operator_stopped", 1.0);
         metrics.forget(key);
         assertThat(gauges()).isEmpty();
+    }
+
+    @Test
+    void exportsOnlyTheCertificatesThatExist() {
+        ClusterKey key = ClusterKey.of(world.cluster());
+        String expiry = "kvcluster_operator_certificate_expiry_timestamp_seconds";
+        metrics.security(key, security(Map.of("server", FakeKubernetes.NOW)));
+        assertThat(gauges())
+                .containsEntry(expiry, (double) FakeKubernetes.NOW.getEpochSecond())
+                .containsEntry("kvcluster_operator_certificate_renewal_overdue", 1.0);
+        metrics.security(key, security(Map.of()));
+        assertThat(gauges()).doesNotContainKey(expiry);
+        metrics.security(key, security(Map.of("ca", FakeKubernetes.NOW)));
+        metrics.forget(key);
+        assertThat(gauges()).isEmpty();
+    }
+
+    private static SecurityResult security(Map<String, Instant> expiries) {
+        return new SecurityResult(
+                SecuritySetup.NONE,
+                Serialization.unmarshal("{}", SecurityState.class),
+                false,
+                "",
+                "",
+                List.of(),
+                List.of(),
+                expiries,
+                true);
     }
 
     @Test

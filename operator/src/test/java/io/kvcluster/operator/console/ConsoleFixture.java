@@ -112,6 +112,7 @@ final class ConsoleFixture implements AutoCloseable {
                         restore,
                         window,
                         s.link(),
+                        null,
                         s.members(),
                         conditions,
                         s.blockedBy()),

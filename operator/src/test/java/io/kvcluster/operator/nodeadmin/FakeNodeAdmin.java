@@ -30,6 +30,7 @@ public final class FakeNodeAdmin implements NodeAdmin {
     private Set<NodeTarget> watched = Set.of();
     private BiFunction<NodeTarget, Message, CallResult<? extends Message>> backupService =
             (_, _) -> new CallResult.Failed<>("the node is unreachable");
+    private Map<String, Route> routes = Map.of();
     private boolean watchesHidden;
     private Instant watchedSince = LONG_AGO;
 
@@ -95,6 +96,15 @@ public final class FakeNodeAdmin implements NodeAdmin {
 
     @Override
     public void listen(Listener listener) {}
+
+    @Override
+    public void route(ClusterKey cluster, Map<String, Route> byUid) {
+        routes = Map.copyOf(byUid);
+    }
+
+    public Route routeOf(String uid) {
+        return routes.getOrDefault(uid, Route.NONE);
+    }
 
     @Override
     public void watch(ClusterKey cluster, Set<NodeTarget> nodes, Duration downAfter) {

@@ -5,10 +5,8 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -74,7 +72,8 @@ class GrpcNodeAdminTest {
     @BeforeEach
     void start() throws IOException {
         node.start(0);
-        admin = new GrpcNodeAdmin(time, this::channel);
+        admin = new GrpcNodeAdmin(time, (target, tls) -> GrpcNodeAdmin.channel(target.address(), node.port, tls));
+        admin.route(CLUSTER, Map.of("uid-0", Route.PLAINTEXT, "uid-1", Route.PLAINTEXT, "uid-new", Route.PLAINTEXT));
         admin.listen(_ -> changes.incrementAndGet());
         admin.watch(CLUSTER, Set.of(TARGET), DOWN_AFTER);
     }
@@ -406,12 +405,6 @@ class GrpcNodeAdminTest {
 
     private void awaitLiveness(Liveness liveness) {
         await().until(() -> state().liveness() == liveness);
-    }
-
-    private ManagedChannel channel(NodeTarget target) {
-        return NettyChannelBuilder.forAddress(target.address(), node.port)
-                .usePlaintext()
-                .build();
     }
 
     private static NodeStatus.Builder report(long epoch) {

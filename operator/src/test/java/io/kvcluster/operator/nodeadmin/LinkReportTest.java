@@ -25,7 +25,7 @@ class LinkReportTest {
     void supportFollowsThePeerProtocol() {
         assertThat(List.of(RingLink.PROTOCOL - 1, RingLink.PROTOCOL))
                 .map(protocol -> AdminMessages.report(
-                                NodeStatus.newBuilder().setProtocolMax(protocol).build())
+                                NodeStatus.newBuilder().setProtocolMax(protocol).build(), false)
                         .link()
                         .supported())
                 .containsExactly(false, true);
@@ -60,7 +60,7 @@ class LinkReportTest {
     }
 
     private static NodeReport trigger(LinkStatus.Builder link) {
-        return AdminMessages.report(NodeStatus.newBuilder().setLink(link).build())
+        return AdminMessages.report(NodeStatus.newBuilder().setLink(link).build(), false)
                 .withoutLoad();
     }
 }

@@ -31,6 +31,7 @@ import io.kvcluster.operator.resources.ObjectDiff;
 import io.kvcluster.operator.resources.PodSettings;
 import io.kvcluster.operator.resources.PruneProtection;
 import io.kvcluster.operator.resources.RingConfigMap;
+import io.kvcluster.operator.resources.SecuritySetup;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
@@ -69,6 +70,7 @@ public final class FakeKubernetes implements ResourceReader {
     private final List<HasMetadata> objects = new ArrayList<>();
     private @Nullable ConfigMap ringMap;
     private Instant now = NOW;
+    private SecuritySetup security = SecuritySetup.NONE;
 
     private FakeKubernetes(String spec) {
         cluster.getMetadata().setName("demo");
@@ -113,12 +115,14 @@ public final class FakeKubernetes implements ResourceReader {
     }
 
     public Observation observe() {
-        return new Observer(nodes, lookup, () -> now).observe(cluster, SpecRules.effectiveSpec(cluster), this);
+        return new Observer(nodes, lookup, () -> now)
+                .observe(cluster, SpecRules.effectiveSpec(cluster), security, this);
     }
 
     /** Observes the cluster through the given caches. */
     public Observation observe(ResourceReader caches) {
-        return new Observer(nodes, lookup, () -> now).observe(cluster, SpecRules.effectiveSpec(cluster), caches);
+        return new Observer(nodes, lookup, () -> now)
+                .observe(cluster, SpecRules.effectiveSpec(cluster), security, caches);
     }
 
     @Override
@@ -204,6 +208,11 @@ public final class FakeKubernetes implements ResourceReader {
         return this;
     }
 
+    public FakeKubernetes security(SecuritySetup setup) {
+        security = setup;
+        return this;
+    }
+
     public FakeKubernetes setTime(Instant instant) {
         now = instant;
         return this;
@@ -213,8 +222,8 @@ public final class FakeKubernetes implements ResourceReader {
     public FakeKubernetes objectsAsDesired() {
         objects.clear();
         objects.add(ObjectDiff.withHash(NodeServiceAccount.desired(cluster, Map.of())));
-        objects.add(ObjectDiff.withHash(NodesService.desired(cluster)));
-        objects.add(ObjectDiff.withHash(ClientService.desired(cluster)));
+        objects.add(ObjectDiff.withHash(NodesService.desired(cluster, false)));
+        objects.add(ObjectDiff.withHash(ClientService.desired(cluster, false)));
         objects.add(ObjectDiff.withHash(NodeDisruptionBudget.desired(
                 cluster,
                 cluster.getSpec().replicas(),
@@ -222,7 +231,7 @@ public final class FakeKubernetes implements ResourceReader {
                         cluster.getSpec().replicationFactor(),
                         cluster.getSpec().readQuorum(),
                         cluster.getSpec().writeQuorum()))));
-        objects.add(ObjectDiff.withHash(NodeNetworkPolicy.desired(cluster, "")));
+        objects.add(ObjectDiff.withHash(NodeNetworkPolicy.desired(cluster, "", false)));
         if (ringMap == null) {
             ringMap = RingConfigMap.skeleton(cluster);
         }

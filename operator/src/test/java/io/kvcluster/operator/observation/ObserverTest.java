@@ -12,6 +12,7 @@ import io.kvcluster.operator.nodeadmin.FakeNodeAdmin;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Labels;
+import io.kvcluster.operator.resources.SecuritySetup;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingJson;
 import java.util.Map;
@@ -29,7 +30,11 @@ class ObserverTest {
 
     private Observation observe() {
         return new Observer(nodes, new FakeKubernetesLookup(), () -> FakeKubernetes.NOW)
-                .observe(world.cluster(), SpecRules.effectiveSpec(world.cluster()), ResourceReader.live(client, KEY));
+                .observe(
+                        world.cluster(),
+                        SpecRules.effectiveSpec(world.cluster()),
+                        SecuritySetup.NONE,
+                        ResourceReader.live(client, KEY));
     }
 
     private void create(Pod pod) {

@@ -6,6 +6,7 @@ import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.Moves;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
+import io.kvcluster.operator.nodeadmin.SecurityReport;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.RestoreStatus;
 import io.kvcluster.proto.link.LinkStatus;
@@ -48,7 +49,9 @@ public final class ReportBuilder {
     public boolean supportsLinks = true;
     public Optional<LinkStatus> link = Optional.empty();
 
-    ReportBuilder(String name, String storeId) {
+    public SecurityReport security = SecurityReport.NONE;
+
+    public ReportBuilder(String name, String storeId) {
         this.name = name;
         this.storeId = storeId;
     }
@@ -58,7 +61,7 @@ public final class ReportBuilder {
         drain = Optional.of(new DrainProof(storeId, incarnation, epoch, partitions, records, 0));
     }
 
-    NodeReport report() {
+    public NodeReport report() {
         return new NodeReport(
                 name,
                 storeId,
@@ -80,6 +83,7 @@ public final class ReportBuilder {
                 health,
                 archive,
                 restore,
-                new LinkReport(supportsLinks, link));
+                new LinkReport(supportsLinks, link),
+                security);
     }
 }

@@ -18,14 +18,14 @@ class PlainObjectsTest {
 
     @Test
     void peersAreFoundWhetherReadyOrNot() {
-        Service service = NodesService.desired(CLUSTER);
+        Service service = NodesService.desired(CLUSTER, false);
         assertThat(service.getSpec().getClusterIP()).isEqualTo("None");
         assertThat(service.getSpec().getPublishNotReadyAddresses()).isTrue();
     }
 
     @Test
     void clientsNeverSeeThePeersPort() {
-        Service service = ClientService.desired(CLUSTER);
+        Service service = ClientService.desired(CLUSTER, false);
         assertThat(service.getMetadata().getName()).isEqualTo("demo");
         assertThat(service.getSpec().getPorts())
                 .extracting(ServicePort::getPort)
@@ -34,7 +34,8 @@ class PlainObjectsTest {
 
     @Test
     void onlyClusterAndOperatorReachThePeersPort() {
-        var rules = NodeNetworkPolicy.desired(CLUSTER, "kv-system").getSpec().getIngress();
+        var rules =
+                NodeNetworkPolicy.desired(CLUSTER, "kv-system", false).getSpec().getIngress();
         assertThat(rules.getFirst().getFrom()).isEmpty();
         assertThat(rules.getFirst().getPorts())
                 .extracting(port -> port.getPort().getIntVal())
@@ -80,7 +81,7 @@ class PlainObjectsTest {
 
     @Test
     void diffComparesOnlyDesiredFields() {
-        Service wanted = ObjectDiff.withHash(ClientService.desired(CLUSTER));
+        Service wanted = ObjectDiff.withHash(ClientService.desired(CLUSTER, false));
         Service found = new ServiceBuilder(wanted)
                 .editMetadata()
                 .addToLabels("of", "somebody")
@@ -103,12 +104,12 @@ class PlainObjectsTest {
 
     @Test
     void aFieldThatIsNoLongerWantedShowsInTheHash() {
-        Service before = ObjectDiff.withHash(new ServiceBuilder(ClientService.desired(CLUSTER))
+        Service before = ObjectDiff.withHash(new ServiceBuilder(ClientService.desired(CLUSTER, false))
                 .editSpec()
                 .withSessionAffinity("ClientIP")
                 .endSpec()
                 .build());
-        assertThat(ObjectDiff.of(ObjectDiff.withHash(ClientService.desired(CLUSTER)), before))
+        assertThat(ObjectDiff.of(ObjectDiff.withHash(ClientService.desired(CLUSTER, false)), before))
                 .hasValueSatisfying(path -> assertThat(path).contains("desired-hash"));
     }
 

@@ -13,6 +13,7 @@ import io.kvcluster.node.storage.StorageReport;
 import io.kvcluster.node.storage.Store;
 import io.kvcluster.node.storage.log.LogReport;
 import io.kvcluster.proto.admin.NodeStatus;
+import io.kvcluster.proto.security.SecurityStatus;
 import io.kvcluster.ring.Ring;
 import java.util.function.Supplier;
 
@@ -28,7 +29,8 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
             RepairService repair,
             MoveReport moves,
             Backups backups,
-            Links links) {}
+            Links links,
+            Supplier<SecurityStatus> security) {}
 
     private final NodeInfo info;
     private final Clock clock;
@@ -74,6 +76,7 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
                 .setKeys(storage.keys())
                 .setHints(components.store().hints().report().hints())
                 .setFollowsMoves(true)
+                .setSecurity(components.security().get())
                 .setRepair(components.repair().status());
         if (ring == null) {
             status.setSuspectPartitions(storage.suspectPartitions());

@@ -12,7 +12,7 @@ public interface KeyWatcher {
      */
     record Query(KeyRange range, boolean list, String resume) {}
 
-    /** Receives the events of one watch. Calls are sequential, come from an event loop and must not block. */
+    /** Receives the events of one watch. Calls come from an event loop and must not block. They are sequential, except that a revocation calls {@link #fail} from any thread. */
     interface Sink {
         /**
          * Whether the client keeps up. After false, the watch starts no reads until {@link Subscription#resume}. It still

@@ -33,15 +33,26 @@ public sealed interface Outcome {
      * @param message a human-readable description
      * @param version for VERSION_MISMATCH, the current version, or 0 if the key has no value
      * @param leader set only for NOT_LEADER
+     * @param missing set only for FORBIDDEN
      */
     record NotApplied(
             Reason reason,
             boolean retryable,
             String message,
             long version,
-            @Nullable Leader leader) implements Outcome {
+            @Nullable Leader leader,
+            @Nullable MissingPermission missing)
+            implements Outcome {
+        public NotApplied(Reason reason, boolean retryable, String message, long version, @Nullable Leader leader) {
+            this(reason, retryable, message, version, leader, null);
+        }
+
         public NotApplied(Reason reason, boolean retryable, String message) {
             this(reason, retryable, message, 0, null);
+        }
+
+        public static NotApplied forbidden(String message, MissingPermission missing) {
+            return new NotApplied(Reason.FORBIDDEN, false, message, 0, null, missing);
         }
 
         /** Rejects a write on a follower in single-leader mode. */
@@ -74,6 +85,8 @@ public sealed interface Outcome {
      * @param address the leader's address as known to the rejecting node
      */
     record Leader(String name, String address) {}
+
+    record MissingPermission(String identity, String permission) {}
 
     /**
      * The write may have been applied, or may still be applied later. Also used for a read if too few replicas respond

@@ -10,12 +10,14 @@ import io.kvcluster.proto.peer.PeerFrame;
 /** The server side of a peer stream. */
 final class AcceptedLink extends GrpcLink {
     private final ServerCall<PeerFrame, PeerFrame> call;
+    private final PeerPortStreams.Entry stream;
     private final String remoteAddress;
     private boolean callEnded;
 
-    AcceptedLink(ServerCall<PeerFrame, PeerFrame> call, EventLoop eventLoop) {
+    AcceptedLink(ServerCall<PeerFrame, PeerFrame> call, PeerPortStreams.Entry stream, EventLoop eventLoop) {
         super(eventLoop);
         this.call = call;
+        this.stream = stream;
         this.remoteAddress = remoteHost(call.getAttributes(), "");
     }
 
@@ -44,7 +46,10 @@ final class AcceptedLink extends GrpcLink {
 
             @Override
             public void onCancel() {
-                onCallEnded("cancelled by the peer, or the connection was lost");
+                onCallEnded(
+                        stream.isDenied()
+                                ? "the TLS settings no longer permit the connection"
+                                : "cancelled by the peer, or the connection was lost");
             }
 
             @Override
@@ -86,6 +91,11 @@ final class AcceptedLink extends GrpcLink {
                 callClosed(reason);
             }
         });
+    }
+
+    @Override
+    public boolean isOutdated() {
+        return stream.isOutdated();
     }
 
     @Override

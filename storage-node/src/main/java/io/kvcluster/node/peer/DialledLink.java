@@ -8,11 +8,13 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
+import java.util.Optional;
 
 /** The client side of a peer stream. Owns its connection, which carries only this stream. */
 final class DialledLink extends GrpcLink {
     private final ManagedChannel channel;
     private final ClientCall<PeerFrame, PeerFrame> call;
+    private final PeerPortStreams.Entry stream;
     private final String address;
     private volatile String resolvedAddress;
     private boolean callEnded;
@@ -20,12 +22,14 @@ final class DialledLink extends GrpcLink {
     DialledLink(
             ManagedChannel channel,
             ClientCall<PeerFrame, PeerFrame> call,
+            PeerPortStreams.Entry stream,
             EventLoop eventLoop,
             String address,
             Transport.Listener<PeerFrame> owner) {
         super(eventLoop);
         this.channel = channel;
         this.call = call;
+        this.stream = stream;
         this.address = address;
         this.resolvedAddress = address;
         setListener(owner);
@@ -39,13 +43,15 @@ final class DialledLink extends GrpcLink {
                         if (!HostAndPort.fromString(address).hasPort()) {
                             resolvedAddress = remoteHost(call.getAttributes(), address);
                         }
-                        onEventLoop(DialledLink.this::callOpened);
+                        onEventLoop(DialledLink.this::onOpened);
                     }
 
                     @Override
                     public void onMessage(PeerFrame frame) {
                         onEventLoop(() -> {
-                            callReceived(frame);
+                            if (!stream.isDenied()) {
+                                callReceived(frame);
+                            }
                             call.request(1);
                         });
                     }
@@ -64,16 +70,29 @@ final class DialledLink extends GrpcLink {
         call.request(1);
     }
 
+    private void onOpened() {
+        if (stream.opened(
+                ConnectionIdentity.remoteChain(call.getAttributes()),
+                denial ->
+                        close("the TLS settings no longer permit the connection (" + denial.getDescription() + ")"))) {
+            callOpened();
+        }
+    }
+
     private String describe(Status status) {
         String description = status.getDescription();
         return switch (status.getCode()) {
             case ABORTED, CANCELLED -> description == null ? "closed" : description;
-            default -> address + ": " + status.getCode() + (description == null ? "" : ", " + description);
+            case FAILED_PRECONDITION, UNAUTHENTICATED, PERMISSION_DENIED -> "refused by the peer: " + description;
+            default ->
+                (stream.isTls() ? TlsFailures.describe(status) : Optional.<String>empty())
+                        .orElse(address + ": " + status.getCode() + (description == null ? "" : ", " + description));
         };
     }
 
     private void onCallEnded(String reason) {
         callEnded = true;
+        stream.remove();
         callClosed(reason);
         channel.shutdownNow();
     }
@@ -98,6 +117,11 @@ final class DialledLink extends GrpcLink {
                 onCallEnded(reason);
             }
         });
+    }
+
+    @Override
+    public boolean isOutdated() {
+        return stream.isOutdated();
     }
 
     @Override

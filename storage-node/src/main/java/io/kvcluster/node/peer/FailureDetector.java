@@ -54,6 +54,7 @@ final class FailureDetector {
             }
         }
         links.closeSilent(now);
+        links.renewals().renewOutdated(now);
         links.clockMonitor().compareClocks(peers.all());
         checks = (checks + 1) % CHECKS_PER_HEARTBEAT;
         if (checks == 0 || wiring.self().diskFull() != diskFull) {

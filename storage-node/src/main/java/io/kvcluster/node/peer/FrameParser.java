@@ -19,6 +19,7 @@ final class FrameParser extends AbstractParser<PeerFrame> {
 
     private static final int HLC = PeerFrame.HLC_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_FIXED64;
     private static final int HELLO = PeerFrame.HELLO_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    private static final int RENEWAL_STEP = PeerFrame.RENEWAL_STEP_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
     private static final int MESSAGE = PeerFrame.MESSAGES_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
     @Override
@@ -31,6 +32,7 @@ final class FrameParser extends AbstractParser<PeerFrame> {
                 switch (tag) {
                     case HLC -> frame.setHlc(in.readFixed64());
                     case HELLO -> in.readMessage(frame.getHelloBuilder(), extensions);
+                    case RENEWAL_STEP -> frame.setRenewalStepValue(in.readEnum());
                     case MESSAGE -> {
                         PeerMessage.Builder message = BUILDER.get().clear();
                         in.readMessage(message, extensions);

@@ -6,8 +6,6 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
 import java.net.InetSocketAddress;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,15 +18,15 @@ abstract sealed class GrpcLink implements Transport.Link<PeerFrame> permits Acce
      */
     private static final int FLUSH_DEFERRALS = 2;
 
-    private final EventLoop eventLoop;
+    private final OrderedTasks tasks;
     private final Runnable readyTask = this::callReady;
-    private final AtomicInteger queuedCallbacks = new AtomicInteger();
+
     private Transport.@Nullable Listener<PeerFrame> listener;
     private boolean opened;
     private boolean closed;
 
     GrpcLink(EventLoop eventLoop) {
-        this.eventLoop = eventLoop;
+        this.tasks = new OrderedTasks(eventLoop);
     }
 
     /** Sets the listener. Must be called before the first callback. */
@@ -95,22 +93,10 @@ abstract sealed class GrpcLink implements Transport.Link<PeerFrame> permits Acce
      * name resolver's thread; a later callback on the event loop must not overtake those.
      */
     void onEventLoop(Runnable callback) {
-        if (eventLoop.inEventLoop() && queuedCallbacks.get() == 0) {
-            callback.run();
-            return;
-        }
-        queuedCallbacks.incrementAndGet();
-        onEventLoopLater(() -> {
-            queuedCallbacks.decrementAndGet();
-            callback.run();
-        });
+        tasks.run(callback);
     }
 
     void onEventLoopLater(Runnable task) {
-        try {
-            eventLoop.execute(task);
-        } catch (RejectedExecutionException closing) {
-            // The transport has shut down, so the callback is no longer needed.
-        }
+        tasks.runLater(task);
     }
 }

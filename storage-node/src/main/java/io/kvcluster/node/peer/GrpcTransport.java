@@ -17,14 +17,20 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.StreamMarshaller;
 import io.kvcluster.node.seams.Transport;
+import io.kvcluster.node.security.NodeSecurity;
+import io.kvcluster.node.security.TlsDetection;
+import io.kvcluster.proto.link.Link;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerServiceGrpc;
+import io.kvcluster.security.TlsNames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -34,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * Implements links as bidirectional gRPC streams without a deadline, with one connection per dialled link. Listener
  * callbacks and frame serialization run directly on the link's event loop. Other services that share the peer port also
  * run on the event loops and must not block.
+ *
+ * <p>The security volume decides whether links are dialled with TLS, and which callers the port accepts; see {@link PeerTls}.
  */
 public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable {
     private static final MethodDescriptor<PeerFrame, PeerFrame> CONNECT =
@@ -56,6 +64,7 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
 
     private final Config config;
     private final EventLoops eventLoops;
+    private final PeerPortStreams streams;
     private volatile @Nullable Acceptor<PeerFrame> acceptor;
     private @Nullable Server server;
 
@@ -69,9 +78,29 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
     public record Config(String bindAddress, int port, int peerPort) {}
 
     /** @param eventLoops run all links; the caller closes them */
-    public GrpcTransport(Config config, EventLoops eventLoops) {
+    public GrpcTransport(Config config, EventLoops eventLoops, NodeSecurity security, Clock clock) {
         this.config = config;
         this.eventLoops = eventLoops;
+        this.streams = new PeerPortStreams(clock);
+        security.listen(streams::adopt);
+    }
+
+    
+
+    /**
+     * Returns the number of plaintext connections to and from other nodes. Thread-safe, and up to date with the volume
+     * that {@link NodeSecurity#current} returned before the call.
+     */
+    public int plaintextConnections() {
+        return streams.plaintextLinks();
+    }
+
+    /**
+     * Returns the number of TLS connections to and from other nodes that use this node's previous certificate, or a remote
+     * certificate that is no longer trusted. Thread-safe and up to date like {@link #plaintextConnections}.
+     */
+    public int outdatedConnections() {
+        return streams.outdatedLinks();
     }
 
     @Override
@@ -86,9 +115,11 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
      * @param otherServices services that share the port; they must not block
      * @throws IOException if the address cannot be bound
      */
-    public void start(List<BindableService> otherServices) throws IOException {
+    public void start(List<BindableService> otherServices, PeerPortListener listener) throws IOException {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
-                        new InetSocketAddress(config.bindAddress(), config.port()))
+                        new InetSocketAddress(config.bindAddress(), config.port()),
+                        TlsDetection.credentials(() -> streams.tls().map(PeerTls::server)))
+                .intercept(new PeerPortGuard(streams, eventLoops, listener))
                 .channelType(eventLoops.serverChannel())
                 .bossEventLoopGroup(eventLoops.group())
                 .workerEventLoopGroup(eventLoops.group())
@@ -107,6 +138,8 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
         server = builder.build().start();
     }
 
+    
+
     /** Returns the bound port. */
     public int port() {
         Server running = server;
@@ -124,7 +157,7 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
         }
         call.setOnReadyThreshold(READY_THRESHOLD_BYTES);
         call.sendHeaders(new Metadata());
-        AcceptedLink link = new AcceptedLink(call, eventLoops.current());
+        AcceptedLink link = new AcceptedLink(call, PeerPortGuard.STREAM.get(), eventLoops.current());
         return link.open(owner.accepted(link));
     }
 
@@ -147,7 +180,6 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
                 .eventLoopGroup(eventLoop)
                 .channelType(eventLoops.clientChannel(), InetSocketAddress.class)
                 .directExecutor()
-                .usePlaintext()
                 .proxyDetector(anywhere -> null)
                 .disableRetry()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
@@ -164,10 +196,20 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
                 }
             });
         }
+        Optional<PeerTls> tls = streams.tls();
+        tls.filter(PeerTls::dialsWithTls)
+                .ifPresentOrElse(
+                        rules -> builder.sslContext(rules.client()).overrideAuthority(TlsNames.NODE),
+                        builder::usePlaintext);
         ManagedChannel channel = builder.build();
+        Optional<PeerPortStreams.Entry> stream = streams.addDialled(tls);
+        if (stream.isEmpty()) {
+            channel.shutdownNow();
+            return dial(address, eventLoop, listener);
+        }
         ClientCall<PeerFrame, PeerFrame> call =
                 channel.newCall(CONNECT, CallOptions.DEFAULT.withOnReadyThreshold(READY_THRESHOLD_BYTES));
-        return new DialledLink(channel, call, eventLoop, address, listener);
+        return new DialledLink(channel, call, stream.get(), eventLoop, address, listener);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.kvcluster.proto.peer.Hello;
 import io.kvcluster.proto.peer.Lane;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.proto.peer.Renewal;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -26,18 +27,25 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
     final String expectedStoreId;
 
     final long startedNanos;
+    /** Set on a dialled session that only opens a new connection for an established one. */
+    final @Nullable Renewal renews;
+
+    final RenewableLink link;
+    /** Peer loop only. */
+    final LinkRenewals.State renewals = new LinkRenewals.State();
+
     private final PeerLinks links;
     private final FrameDispatcher dispatcher;
     private final Outbox outbox;
 
     private volatile @Nullable Lane lane;
-    private volatile Transport.@Nullable Link<PeerFrame> link;
+
     private volatile @Nullable Peer peer;
     private volatile int frameBytes;
     private volatile boolean legacyFormat;
     private volatile boolean helloDue;
     private volatile boolean closed;
-    private volatile @Nullable String closeReason;
+    private volatile boolean closeRequested;
 
     /** Peer loop only. */
     private long establishedNanos;
@@ -55,6 +63,7 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
             Outbox outbox,
             @Nullable Lane lane,
             String expectedStoreId,
+            @Nullable Renewal renews,
             long nowNanos) {
         this.links = links;
         this.dispatcher = dispatcher;
@@ -63,6 +72,10 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
         this.dialled = lane != null;
         this.expectedStoreId = expectedStoreId;
         this.startedNanos = nowNanos;
+        this.renews = renews;
+        this.link = new RenewableLink(this, dialled);
+        // A lane dials one link at a time, so the start time is unique. An accepted link gets its ID from the Hello.
+        renewals.linkId = dialled ? nowNanos : 0;
     }
 
     // --- any thread
@@ -79,6 +92,10 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
 
     boolean isClosed() {
         return closed;
+    }
+
+    boolean isClosing() {
+        return closed || closeRequested;
     }
 
     /** Converts a request to the legacy format if the peer requires it. */
@@ -116,11 +133,8 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
     }
 
     void close(String reason) {
-        closeReason = reason;
-        Transport.Link<PeerFrame> opened = link;
-        if (opened != null) {
-            opened.close(reason);
-        }
+        closeRequested = true;
+        link.close(reason);
     }
 
     int queued() {
@@ -129,20 +143,12 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
 
     private boolean wake() {
         if (outbox.tryMarkAwake()) {
-            Transport.Link<PeerFrame> opened = link;
-            if (opened != null) {
-                opened.wake();
-            }
+            link.wake();
         }
         return true;
     }
 
     // --- peer loop
-
-    /** @param connecting the link returned by {@link Transport#connect}, not yet open */
-    void connecting(Transport.Link<PeerFrame> connecting) {
-        link = connecting;
-    }
 
     /** Starts sending frames after the peer's Hello was accepted. On an accepted link, the first frame is our Hello. */
     void establish(Peer established, Lane peerLane, int bytes, long nowNanos) {
@@ -152,20 +158,13 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
         legacyFormat = established.protocol < Handshake.PROTOCOL_HEADER_FIELDS;
         helloDue = !dialled;
         peer = established;
-        wakeLink();
+        link.wake();
     }
 
     /** Sends a new Hello on an established link, because its content has changed. */
     void resendHello() {
         helloDue = true;
-        wakeLink();
-    }
-
-    private void wakeLink() {
-        Transport.Link<PeerFrame> opened = link;
-        if (opened != null) {
-            opened.wake();
-        }
+        link.wake();
     }
 
     /** Valid only after the link is established. */
@@ -179,25 +178,23 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
     }
 
     String resolvedAddress() {
-        Transport.Link<PeerFrame> opened = link;
-        return opened == null ? "" : opened.resolvedAddress();
+        return link.resolvedAddress();
     }
 
     String remoteAddress() {
-        Transport.Link<PeerFrame> opened = link;
-        return opened == null ? "" : opened.remoteAddress();
+        return link.remoteAddress();
     }
 
     // --- transport thread
 
     @Override
     public void opened(Transport.Link<PeerFrame> opened) {
-        link = opened;
-        String reason = closeReason;
-        if (reason != null) {
-            opened.close(reason);
-        } else if (dialled) {
-            opened.send(dispatcher.newFrame().setHello(links.hello(this)).build());
+        if (dialled) {
+            Hello.Builder hello = links.hello(this).toBuilder().setLinkId(renewals.linkId);
+            if (renews != null) {
+                hello.setRenews(renews);
+            }
+            link.send(dispatcher.newFrame().setHello(hello).build());
         }
     }
 
@@ -255,14 +252,11 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
     }
 
     private void flush() {
-        Transport.Link<PeerFrame> open = link;
-        if (open == null) {
-            return;
-        }
+
         do {
             while (true) {
                 // Leave the outbox awake: the transport calls ready() again.
-                if (!open.isReady()) {
+                if (!link.isReady()) {
                     return;
                 }
                 PeerFrame.Builder frame = PeerFrame.newBuilder();
@@ -273,7 +267,7 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
                 } else if (!outbox.drainTo(frame, frameBytes)) {
                     break;
                 }
-                open.send(dispatcher.finishFrame(frame).build());
+                link.send(dispatcher.finishFrame(frame).build());
             }
         } while (outbox.markIdleAndRecheck());
     }

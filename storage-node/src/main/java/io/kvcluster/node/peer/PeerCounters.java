@@ -26,6 +26,8 @@ public final class PeerCounters {
 
     public final LongAdder linksOpened = new LongAdder();
     public final LongAdder linksClosed = new LongAdder();
+    /** New connections that were accepted as the replacement for a link's connection. */
+    public final LongAdder linksRenewed = new LongAdder();
 
     PeerCounters() {}
 }

@@ -31,6 +31,7 @@ final class PeerLinks {
     private final DuplicateLinkResolver duplicates;
     private final LinkDrainer drainer;
     private final RingGossip ringGossip;
+    private final LinkRenewals renewals;
     private boolean stopped;
 
     PeerLinks(
@@ -50,6 +51,7 @@ final class PeerLinks {
         this.duplicates = new DuplicateLinkResolver(config, wiring);
         this.drainer = new LinkDrainer(wiring, peers, pendingByLoop);
         this.ringGossip = new RingGossip(wiring);
+        this.renewals = new LinkRenewals(config, wiring, peers, this, counters);
     }
 
     FrameDispatcher dispatcher() {
@@ -58,6 +60,10 @@ final class PeerLinks {
 
     RingGossip ringGossip() {
         return ringGossip;
+    }
+
+    LinkRenewals renewals() {
+        return renewals;
     }
 
     PendingLinks pending() {
@@ -168,6 +174,8 @@ final class PeerLinks {
                     recordLinkError(peer, reason);
                 }
             }
+            case Verdict.Accepted()
+            when session.renews != null || hello.hasRenews() -> renewals.onHello(session, hello, peer);
             case Verdict.Accepted() -> acceptHello(session, hello, peer);
         }
     }
@@ -189,6 +197,9 @@ final class PeerLinks {
         if (stopped || session.isClosed()) {
             session.close("shutting down");
             return;
+        }
+        if (!session.dialled) {
+            session.renewals.linkId = hello.getLinkId();
         }
         if (existing == null) {
             establish(peer, lane, session, hello);
@@ -353,6 +364,9 @@ final class PeerLinks {
 
     private void onLinkClosed(LinkSession session, String reason) {
         pending.remove(session);
+        if (session.renews != null) {
+            renewals.onLinkClosed(session, reason);
+        }
         if (session.isEstablished()) {
             counters.linksClosed.increment();
         }

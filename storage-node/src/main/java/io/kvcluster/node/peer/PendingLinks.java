@@ -4,6 +4,7 @@ import io.kvcluster.node.peer.Peer.LaneState;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.Lane;
 import io.kvcluster.proto.peer.PeerFrame;
+import io.kvcluster.proto.peer.Renewal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,10 +44,20 @@ final class PendingLinks {
             return;
         }
         String address = addresses.get(lane.backoff.attempts() % addresses.size());
-        LinkSession session = newSession(lane.lane, peer.storeId);
-        lane.dialling = session;
+        lane.dialling = open(address, newSession(lane.lane, peer.storeId, null));
+    }
+
+    /** Dials a new connection for an established link. Returns null if no handshake may start now. */
+    @Nullable LinkSession dialRenewal(LinkSession established, Renewal renewal) {
+        return stopped || opening.size() >= MAX_HANDSHAKES
+                ? null
+                : open(established.resolvedAddress(), newSession(established.lane(), established.storeId(), renewal));
+    }
+
+    private LinkSession open(String address, LinkSession session) {
         opening.add(session);
-        session.connecting(wiring.transport().connect(address, lane.lane == Lane.BULK, session));
+        session.link.dial(wiring.transport(), address, session.lane() == Lane.BULK);
+        return session;
     }
 
     void redialLater(Peer peer, LaneState lane) {
@@ -61,7 +72,7 @@ final class PendingLinks {
 
     /** Called on a transport thread. */
     Transport.Listener<PeerFrame> accepted(Transport.Link<PeerFrame> link) {
-        LinkSession session = newSession(null, "");
+        LinkSession session = newSession(null, "", null);
         wiring.loop().post(() -> {
             if (stopped || opening.size() >= MAX_HANDSHAKES) {
                 link.close(stopped ? "shutting down" : "too many handshakes in progress");
@@ -69,10 +80,10 @@ final class PendingLinks {
                 opening.add(session);
             }
         });
-        return session;
+        return session.link.firstConnection();
     }
 
-    private LinkSession newSession(@Nullable Lane lane, String expectedStoreId) {
+    private LinkSession newSession(@Nullable Lane lane, String expectedStoreId, @Nullable Renewal renews) {
         Outbox outbox = new Outbox(config.queueMessages(), config.queueBytes());
         return new LinkSession(
                 links,
@@ -80,6 +91,7 @@ final class PendingLinks {
                 outbox,
                 lane,
                 expectedStoreId,
+                renews,
                 wiring.clock().nanos());
     }
 

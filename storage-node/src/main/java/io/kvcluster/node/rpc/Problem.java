@@ -65,6 +65,11 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
             details.put("leader", leader.name());
             details.put(LEADER_ADDRESS, leader.address());
         }
+        Outcome.MissingPermission missing = refused.missing();
+        if (missing != null) {
+            details.put("identity", missing.identity());
+            details.put("permission", missing.permission());
+        }
         return new Problem(refused.reason(), Effect.NONE, refused.retryable(), refused.message(), details);
     }
 

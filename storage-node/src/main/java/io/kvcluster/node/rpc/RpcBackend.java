@@ -1,5 +1,7 @@
 package io.kvcluster.node.rpc;
 
+import io.kvcluster.node.access.Caller;
+import io.kvcluster.node.access.KeyAccess;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
@@ -32,6 +34,24 @@ public record RpcBackend(
             HealthView health,
             MetricsView metrics) {
         this(info, handler, keys, finder, watcher, cluster, health, metrics, RequestTracing.OFF);
+    }
+
+    /** Returns the backend for one request or stream, which checks the caller's permission for each key. */
+    public RpcBackend forCaller(Caller caller) {
+        if (caller.equals(Caller.UNCHECKED)) {
+            return this;
+        }
+        KeyAccess access = new KeyAccess(caller);
+        return new RpcBackend(
+                info,
+                access.guard(handler),
+                access.guard(keys),
+                access.guard(finder),
+                access.guard(watcher),
+                cluster,
+                health,
+                metrics,
+                tracing);
     }
 
     /** Returns the backend for the ports of the leader Service, which forwards writes to the leader. */

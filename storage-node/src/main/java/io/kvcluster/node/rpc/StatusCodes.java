@@ -35,13 +35,19 @@ final class StatusCodes {
                     UNSUPPORTED_MEDIA_TYPE,
                     INVALID_REQUEST_ID -> Status.Code.INVALID_ARGUMENT;
             case UNKNOWN_PATH, METHOD_NOT_ALLOWED, NOT_BUILT -> Status.Code.UNIMPLEMENTED;
-            case FOREIGN_ORIGIN -> Status.Code.PERMISSION_DENIED;
+            case UNAUTHENTICATED -> Status.Code.UNAUTHENTICATED;
+            case FOREIGN_ORIGIN, FORBIDDEN -> Status.Code.PERMISSION_DENIED;
             case NOT_FOUND -> Status.Code.NOT_FOUND;
             case HISTORY_GONE -> Status.Code.OUT_OF_RANGE;
             // A plain retry fails again. The client must first resolve the siblings, or contact a replica.
             case TOO_MANY_SIBLINGS -> Status.Code.ABORTED;
-            case NOT_A_REPLICA, VERSION_MISMATCH, NEEDS_LAST_WRITER_WINS, NOT_LEADER, MULTI_WRITER_KEY, READ_ONLY ->
-                Status.Code.FAILED_PRECONDITION;
+            case NOT_A_REPLICA,
+                    VERSION_MISMATCH,
+                    NEEDS_LAST_WRITER_WINS,
+                    NOT_LEADER,
+                    MULTI_WRITER_KEY,
+                    READ_ONLY,
+                    TLS_REQUIRED -> Status.Code.FAILED_PRECONDITION;
             case OVERLOADED, DISK_FULL -> Status.Code.RESOURCE_EXHAUSTED;
             case NO_RING,
                     LOADING,
@@ -81,7 +87,8 @@ final class StatusCodes {
                     INVALID_OPERATION,
                     INVALID_REQUEST_ID -> 400;
             case VALUE_TOO_LARGE, BATCH_TOO_LARGE, BODY_TOO_LARGE -> 413;
-            case FOREIGN_ORIGIN, NOT_LEADER, READ_ONLY -> 403;
+            case UNAUTHENTICATED -> 401;
+            case FOREIGN_ORIGIN, NOT_LEADER, READ_ONLY, FORBIDDEN, TLS_REQUIRED -> 403;
             case UNKNOWN_PATH, NOT_FOUND -> 404;
             case METHOD_NOT_ALLOWED -> 405;
             case NOT_ACCEPTABLE -> 406;

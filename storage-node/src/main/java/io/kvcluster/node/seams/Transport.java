@@ -57,6 +57,14 @@ public interface Transport<F> {
         default String resolvedAddress() {
             return remoteAddress();
         }
+
+        /**
+         * Returns true if the link should be replaced, because this node's TLS settings or certificate have changed
+         * since it was opened. Thread-safe.
+         */
+        default boolean isOutdated() {
+            return false;
+        }
     }
 
     interface Listener<F> {

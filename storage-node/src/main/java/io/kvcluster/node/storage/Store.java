@@ -61,6 +61,8 @@ public final class Store implements RecordStore, Scrub {
     private final RaftLogs raftLogs;
     private final long hlcFloor;
     private volatile StoreFile file;
+    /** A failed write may have replaced store.json, so its marker may differ from that of {@link #file}. */
+    private boolean markerUncertain;
 
     /**
      * Opens the store. Blocks during log recovery, which takes seconds after a crash.
@@ -368,6 +370,22 @@ public final class Store implements RecordStore, Scrub {
         }
     }
 
+    /**
+     * Durably sets or clears the {@link ClientAuthMarker}. Blocks for two fsyncs if it changes. Call on the thread that
+     * calls {@link #adoptCluster}.
+     *
+     * @throws IOException if the marker's state is unknown; call again
+     */
+    public void saveClientAuthMarker(boolean required) throws IOException {
+        if (markerUncertain || file.clientAuthRequired() != required) {
+            StoreFile changed = file.withClientAuthRequired(required);
+            markerUncertain = true;
+            SmallFile.write(environment.disk(), StoreFiles.STORE, changed);
+            file = changed;
+            markerUncertain = false;
+        }
+    }
+
     /** Returns the outcome of recovery at startup. */
     public RecoveryReport recovery() {
         return opened.report();
@@ -457,7 +475,7 @@ public final class Store implements RecordStore, Scrub {
     public static void retire(Disk disk) throws StoreException {
         try (AutoCloseable lock = disk.lock(StoreFiles.LOCK)) {
             Retirement.finishInterrupted(disk);
-            Optional<StoreFile> found = SmallFile.read(disk, StoreFiles.STORE, StoreFile.class);
+            Optional<StoreFile> found = StoreFiles.readStore(disk);
             if (found.isPresent()) {
                 Retirement.retire(disk, found.get().storeId());
             }

@@ -2,7 +2,10 @@ package io.kvcluster.node.storage;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.kvcluster.node.seams.Disk;
+import io.kvcluster.node.storage.log.SmallFile;
+import io.kvcluster.node.storage.log.StoreException;
 import java.io.IOException;
+import java.util.Optional;
 
 /** Names and contents of a store's metadata files. */
 final class StoreFiles {
@@ -13,7 +16,14 @@ final class StoreFiles {
     /** Exists if the fsync of already acknowledged writes failed. The next start marks all partitions as suspect. */
     static final String UNFORCED = "unforced";
 
+    /** The format version of a store.json that has the {@link ClientAuthMarker}. The fields are those of version 1. */
+    private static final int CLIENT_AUTH_FORMAT = 2;
+
     private StoreFiles() {}
+
+    static Optional<StoreFile> readStore(Disk disk) throws IOException, StoreException {
+        return SmallFile.read(disk, STORE, StoreFile.class, CLIENT_AUTH_FORMAT);
+    }
 
     /**
      * Creates the marker by renaming the session file, which works even on a full disk. The next start writes a new
@@ -39,6 +49,15 @@ final class StoreFiles {
             int partitions) {
         StoreFile withCluster(String cluster) {
             return new StoreFile(formatVersion, storeId, cluster, secret, partitions);
+        }
+
+        boolean clientAuthRequired() {
+            return formatVersion == CLIENT_AUTH_FORMAT;
+        }
+
+        StoreFile withClientAuthRequired(boolean required) {
+            return new StoreFile(
+                    required ? CLIENT_AUTH_FORMAT : SmallFile.FORMAT, storeId, clusterId, secret, partitions);
         }
     }
 

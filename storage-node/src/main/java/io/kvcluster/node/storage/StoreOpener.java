@@ -145,7 +145,7 @@ final class StoreOpener {
     }
 
     private StoreFile storeFile() throws IOException, StoreException {
-        Optional<StoreFile> found = SmallFile.read(disk, StoreFiles.STORE, StoreFile.class);
+        Optional<StoreFile> found = StoreFiles.readStore(disk);
         if (found.isEmpty()) {
             return newStore();
         }

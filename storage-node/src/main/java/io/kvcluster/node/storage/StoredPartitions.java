@@ -2,7 +2,6 @@ package io.kvcluster.node.storage;
 
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.storage.StoreFiles.StoreFile;
-import io.kvcluster.node.storage.log.SmallFile;
 import io.kvcluster.node.storage.log.StoreException;
 import java.io.IOException;
 import java.util.OptionalInt;
@@ -20,7 +19,7 @@ public final class StoredPartitions {
      */
     public static OptionalInt of(Disk disk) throws IOException {
         try {
-            return SmallFile.read(disk, StoreFiles.STORE, StoreFile.class).stream()
+            return StoreFiles.readStore(disk).stream()
                     .filter(file -> !file.clusterId().isEmpty())
                     .mapToInt(StoreFile::partitions)
                     .findFirst();

@@ -19,6 +19,7 @@ public final class NodeMetrics {
     private final RepairMetrics repair = new RepairMetrics(registry);
     private final LogMetrics log = new LogMetrics(registry);
     private final ArchiveMetrics archive = new ArchiveMetrics(registry);
+    private final SecurityMetrics security = new SecurityMetrics(registry);
 
     /** JVM and process metrics cover the whole process. */
     public NodeMetrics(String cluster, String node, String version) {
@@ -45,6 +46,10 @@ public final class NodeMetrics {
 
     public BackupEvents archive() {
         return archive;
+    }
+
+    public SecurityMetrics security() {
+        return security;
     }
 
     public LogMetrics log() {

@@ -26,7 +26,6 @@ import io.kvcluster.proto.repair.RepairRequest;
 import io.kvcluster.proto.repair.RepairServiceGrpc;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,7 +44,7 @@ final class TrainingClient {
     private static final int OPERATIONS_PER_ROUND = 16;
     private static final int CALLS = 100;
     private static final long TIMEOUT_SECONDS = 60;
-    /** Time limit after which the remaining rounds are skipped, so that a busy machine does not delay the build. */
+    /** Time limit after which a full workload skips its remaining rounds, so that a busy machine does not delay the build. */
     private static final long MAX_DURATION_SECONDS = 40;
 
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1024]);
@@ -62,24 +61,35 @@ final class TrainingClient {
 
     private final String name;
     private final ManagedChannel channel;
-    private final String http;
+    private final TrainingConnector connector;
+    private final String host;
+    private final int percent;
     private final Clock clock = SystemEnvironment.systemClock();
-    private final long deadlineNanos = clock.nanos() + TimeUnit.SECONDS.toNanos(MAX_DURATION_SECONDS);
+    private final long deadlineNanos;
     private long lastId;
 
-    /** @param http the node's base URL */
-    TrainingClient(String name, ManagedChannel channel, String http) {
+    /**
+     * @param name the prefix of all keys
+     * @param percent the share of the full workload, and of its time limit
+     */
+    TrainingClient(String name, ManagedChannel channel, TrainingConnector connector, String host, int percent) {
         this.name = name;
         this.channel = channel;
-        this.http = http;
+        this.connector = connector;
+        this.host = host;
+        this.percent = percent;
+        this.deadlineNanos = clock.nanos() + TimeUnit.SECONDS.toNanos(MAX_DURATION_SECONDS) * percent / 100;
     }
 
-    /** @throws IllegalStateException if an operation fails */
-    void run() throws InterruptedException, IOException {
+    void startRepair() {
         var repair = RepairServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .startRepair(RepairRequest.getDefaultInstance());
         check(repair.getRefused().isEmpty(), repair);
+    }
+
+    /** @throws IllegalStateException if an operation fails */
+    void run() throws InterruptedException, IOException {
         for (Phase part : PHASES) {
             runSession(part);
         }
@@ -92,7 +102,7 @@ final class TrainingClient {
         ResponseCollector responses = new ResponseCollector(part.level);
         StreamObserver<SessionRequests> requests =
                 KvServiceGrpc.newStub(channel).session(responses);
-        for (int round = 0; round < part.rounds && !isPastDeadline(); round++) {
+        for (int round = 0; continues(round, part.rounds); round++) {
             Map<Long, SessionRequest> open = new HashMap<>();
             for (int i = 0; i < OPERATIONS_PER_ROUND; i++) {
                 SessionRequest request = request(part.level, round, i);
@@ -108,8 +118,9 @@ final class TrainingClient {
         requests.onCompleted();
     }
 
-    private boolean isPastDeadline() {
-        return clock.nanos() - deadlineNanos > 0;
+    /** The first iteration of each loop runs even after the time limit, so that its classes are loaded. */
+    private boolean continues(int completed, int ofFullWorkload) {
+        return completed == 0 || (completed * 100 < ofFullWorkload * percent && clock.nanos() - deadlineNanos <= 0);
     }
 
     /** Even rounds write keys. The next round deletes one in sixteen and reads the others. */
@@ -151,7 +162,7 @@ final class TrainingClient {
     /** Sends unary and batch calls, like gRPC clients in other languages. */
     private void runUnaryCalls() {
         var calls = KvServiceGrpc.newBlockingStub(channel);
-        for (int i = 0; i == 0 || i < CALLS && !isPastDeadline(); i++) {
+        for (int i = 0; continues(i, CALLS); i++) {
             var soon = calls.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             ByteString key = key("call", i);
             Object _ = soon.put(put(key, Consistency.QUORUM));
@@ -181,25 +192,26 @@ final class TrainingClient {
     }
 
     private void runHttpRequests() throws IOException {
-        for (int i = 0; i == 0 || i < CALLS && !isPastDeadline(); i++) {
+        for (int i = 0; continues(i, CALLS); i++) {
             String key = "/kv/" + name + "-" + i + "?consistency=quorum";
             sendHttp(key, "PUT", "{\"value\":\"value\"}");
             sendHttp(key, "GET", "");
             if (i % OPERATIONS_PER_ROUND == 0) {
                 sendHttp(key, "DELETE", "");
                 sendHttp(
-                        "/batch", "POST", "{\"operations\":[{\"type\":\"PUT\",\"key\":\"page\",\"value\":\"value\"}]}");
+                        "/batch",
+                        "POST",
+                        "{\"operations\":[{\"type\":\"PUT\",\"key\":\"" + name + "\",\"value\":\"value\"}]}");
                 sendHttp("/health/ready", "GET", "");
             }
         }
-        for (String page : List.of("/metrics", "/nodes", "/ring", "/mapping?key=page")) {
+        for (String page : List.of("/metrics", "/nodes", "/ring", "/mapping?key=" + name)) {
             sendHttp(page, "GET", "");
         }
     }
 
     private void sendHttp(String path, String method, String body) throws IOException {
-        HttpURLConnection connection =
-                (HttpURLConnection) URI.create(http + path).toURL().openConnection();
+        HttpURLConnection connection = connector.http(host, path);
         connection.setRequestMethod(method);
         if (!body.isEmpty()) {
             connection.setDoOutput(true);

@@ -1,7 +1,6 @@
 package io.kvcluster.node.training;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.kvcluster.node.NodeMain;
 import io.kvcluster.node.telemetry.Logging;
 import io.kvcluster.proto.admin.AddressHint;
@@ -10,9 +9,11 @@ import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.admin.PushRingRequest;
 import io.kvcluster.proto.admin.WatchStatusRequest;
 import io.kvcluster.proto.ring.Defaults;
+import io.kvcluster.proto.security.ClientAuthMode;
 import io.kvcluster.ring.change.RingChange;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -21,6 +22,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * against them, and shuts them down. With {@code -XX:AOTCacheOutput}, the child saves its loaded and linked classes and
  * its method profiles (JEP 483 and 515), so later starts compile hot methods immediately and only once. The child runs
  * only a node, to keep client code out of the profiles.
+ *
+ * <p>The nodes use mutual TLS. They first require client authentication, and serve an API token and a ServiceAccount
+ * token. Then they reload their security volume and serve plaintext clients.
  *
  * <p>Arguments: an empty data directory, the first three octets of the loopback addresses (such as 127.1.1), and the
  * command that starts the node. The node is configured through environment variables. The exit code is 0 only if every
@@ -40,7 +46,8 @@ public final class TrainingRun implements AutoCloseable {
     private static final int NODES = 3;
     private static final int CLIENT_PORT = 50051;
     private static final int PEER_PORT = 50052;
-    private static final int HTTP_PORT = 8080;
+    /** The share of the client workload that each kind of token gets. Plaintext clients run the rest. */
+    private static final int TOKEN_PERCENT = 20;
     /** The JVM writes the AOT cache on exit, which takes longer than the node's shutdown. */
     private static final int EXIT_TIMEOUT_SECONDS = 150;
 
@@ -52,6 +59,8 @@ public final class TrainingRun implements AutoCloseable {
     private final List<Runnable> inProcessNodes = new ArrayList<>();
 
     private final Process trainedNode;
+    private final TrainingSecurity security;
+    private final List<NodeAdminServiceGrpc.NodeAdminServiceBlockingStub> admins = new ArrayList<>();
 
     /**
      * A node in the training cluster.
@@ -62,29 +71,27 @@ public final class TrainingRun implements AutoCloseable {
 
     private TrainingRun(Path folder, String addresses, List<String> command) throws Exception {
         ProcessBuilder program = new ProcessBuilder(command).inheritIO();
-        for (int i = 0; i < NODES; i++) {
-            String name = "training-" + i;
-            String host = addresses + "." + (i + 1);
+        List<String> hosts = IntStream.rangeClosed(1, NODES)
+                .mapToObj(i -> addresses + "." + i)
+                .toList();
+        security = new TrainingSecurity(folder.resolve("security"), hosts);
+        security.publish(ClientAuthMode.REQUIRED);
+        for (String host : hosts) {
+            String name = "training-" + members.size();
             members.add(new Member(
                     name,
                     host,
-                    Map.of(
-                            "KV_CLUSTER",
-                            "training",
-                            "KV_NODE_NAME",
-                            name,
-                            "KV_ADDRESS",
-                            name,
-                            "KV_BIND_ADDRESS",
-                            host,
-                            "KV_DATA_DIR",
-                            folder.resolve(name).toString(),
-                            "KV_CLIENT_PORT",
-                            Integer.toString(CLIENT_PORT),
-                            "KV_PEER_PORT",
-                            Integer.toString(PEER_PORT),
-                            "KV_HTTP_PORT",
-                            Integer.toString(HTTP_PORT))));
+                    Map.ofEntries(
+                            Map.entry("KV_CLUSTER", "training"),
+                            Map.entry("KV_NODE_NAME", name),
+                            Map.entry("KV_ADDRESS", name),
+                            Map.entry("KV_BIND_ADDRESS", host),
+                            Map.entry("KV_DATA_DIR", folder.resolve(name).toString()),
+                            Map.entry("KV_SECURITY_DIR", security.directory().toString()),
+                            Map.entry("KV_CLIENT_PORT", Integer.toString(CLIENT_PORT)),
+                            Map.entry("KV_PEER_PORT", Integer.toString(PEER_PORT)),
+                            Map.entry("KV_HTTP_PORT", Integer.toString(TrainingConnector.HTTP_PORT)),
+                            Map.entry("KV_HTTPS_PORT", Integer.toString(TrainingConnector.HTTPS_PORT)))));
         }
         program.environment().putAll(members.getFirst().environment());
         trainedNode = program.start();
@@ -109,12 +116,12 @@ public final class TrainingRun implements AutoCloseable {
     }
 
     /** Acts as the operator: pushes the first ring and waits until all nodes are serving. */
-    private void formCluster() throws InterruptedException, IOException {
-        List<NodeAdminServiceGrpc.NodeAdminServiceBlockingStub> admins = new ArrayList<>();
+    private void formCluster() throws InterruptedException, IOException, GeneralSecurityException {
+        TrainingConnector operator = new TrainingConnector.Tls(security.operator());
         List<RingChange.NewMember> stores = new ArrayList<>();
         PushRingRequest.Builder push = PushRingRequest.newBuilder();
         for (Member member : members) {
-            var admin = NodeAdminServiceGrpc.newBlockingStub(channel(member.host(), PEER_PORT));
+            var admin = NodeAdminServiceGrpc.newBlockingStub(channel(operator, member.host(), PEER_PORT));
             NodeStatus status = firstStatus(admin);
             admins.add(admin);
             stores.add(new RingChange.NewMember(
@@ -140,9 +147,13 @@ public final class TrainingRun implements AutoCloseable {
         for (var admin : admins) {
             Object _ = admin.withDeadlineAfter(START_SECONDS, TimeUnit.SECONDS).pushRing(push.build());
         }
+        awaitAll(TrainingRun::isJoined);
+    }
+
+    private void awaitAll(Predicate<NodeStatus> condition) {
         for (var admin : admins) {
             Iterator<NodeStatus> statuses = statuses(admin);
-            while (!isJoined(statuses.next())) {
+            while (!condition.test(statuses.next())) {
                 // next() blocks until the next status report
             }
         }
@@ -169,15 +180,30 @@ public final class TrainingRun implements AutoCloseable {
                 && status.getPeersList().stream().allMatch(peer -> peer.getUp());
     }
 
-    /** Runs clients against all nodes concurrently, so that the trained node acts as both coordinator and replica. */
     private void runClients() throws Exception {
+        runClients("admin", new TrainingConnector.Tls(security.admin()), TOKEN_PERCENT, true);
+        runClients("pod", new TrainingConnector.Tls(security.serviceAccount()), TOKEN_PERCENT, false);
+        long revision = security.publish(ClientAuthMode.DISABLED);
+        awaitAll(status -> status.getSecurity().getRevision() == revision);
+        runClients("anonymous", new TrainingConnector.Plaintext(), 100 - 2 * TOKEN_PERCENT, false);
+    }
+
+    /** Runs clients against all nodes concurrently, so that the trained node acts as both coordinator and replica. */
+    private void runClients(String caller, TrainingConnector connector, int percent, boolean repair) throws Exception {
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> all = new ArrayList<>();
             for (Member member : members) {
-                ManagedChannel channel = channel(member.host(), CLIENT_PORT);
-                String http = "http://" + member.host() + ":" + HTTP_PORT;
+                TrainingClient client = new TrainingClient(
+                        member.name() + "-" + caller,
+                        channel(connector, member.host(), CLIENT_PORT),
+                        connector,
+                        member.host(),
+                        percent);
                 all.add(clients.submit(() -> {
-                    new TrainingClient(member.name(), channel, http).run();
+                    if (repair) {
+                        client.startRepair();
+                    }
+                    client.run();
                     return true;
                 }));
             }
@@ -208,9 +234,8 @@ public final class TrainingRun implements AutoCloseable {
         inProcessNodes.clear();
     }
 
-    private ManagedChannel channel(String host, int port) {
-        ManagedChannel channel =
-                NettyChannelBuilder.forAddress(host, port).usePlaintext().build();
+    private ManagedChannel channel(TrainingConnector connector, String host, int port) {
+        ManagedChannel channel = connector.grpc(host, port);
         channels.add(channel);
         return channel;
     }

@@ -17,10 +17,12 @@ import io.kvcluster.node.membership.RingKeeper;
 import io.kvcluster.node.membership.TestIdentity;
 import io.kvcluster.node.membership.TestRings;
 import io.kvcluster.node.peer.GrpcTransport;
+import io.kvcluster.node.peer.PeerPortListener;
 import io.kvcluster.node.peer.PeerTarget;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SystemEnvironment;
+import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.proto.admin.AddressHint;
 import io.kvcluster.proto.admin.FetchRingRequest;
 import io.kvcluster.proto.admin.NodeAdminServiceGrpc;
@@ -80,8 +82,8 @@ class NodeAdminServiceIT {
                 request -> RepairResponse.newBuilder()
                         .setPartitions(request.getPartitionsCount())
                         .build());
-        transport = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), environment.network(1));
-        transport.start(List.of(service));
+        transport = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), environment.network(1), NodeSecurity.none(), environment.clock());
+        transport.start(List.of(service), PeerPortListener.NONE);
         channel = NettyChannelBuilder.forAddress("127.0.0.1", transport.port())
                 .usePlaintext()
                 .build();

@@ -9,9 +9,12 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.SystemClock;
 import io.kvcluster.node.seams.Transport;
+import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerServiceGrpc;
+import io.kvcluster.security.TlsNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +61,8 @@ class GrpcLinkTest {
     void aCallbackOnTheEventLoopDoesNotOvertakeOneFromAnotherThread() throws Exception {
         try (EventLoops loops = new EventLoops("link", 1, ended::completeExceptionally)) {
             EventLoop eventLoop = loops.current();
-            GrpcLink link = new AcceptedLink(new IdleCall(), eventLoop);
+            PeerPortStreams.Entry stream = new PeerPortStreams(new SystemClock()).addAccepted(ConnectionIdentity.PLAINTEXT, TlsNames.NODE, _ -> {});
+ GrpcLink link = new AcceptedLink(new IdleCall(), stream, eventLoop);
             CompletableFuture<Void> queued = new CompletableFuture<>();
             eventLoop.execute(() -> {
                 queued.join();
@@ -79,11 +83,11 @@ class GrpcLinkTest {
     private List<String> eventsAfterFirstFrame(boolean dialled, BiConsumer<Loop, Transport.Link<PeerFrame>> work)
             throws Exception {
         try (EventLoops loops = new EventLoops("link", 1, ended::completeExceptionally);
-                GrpcTransport transport = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), loops)) {
+                GrpcTransport transport = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), loops, NodeSecurity.none(), new SystemClock())) {
             Loop loop = loops.loops(16).getFirst();
             Transport.Listener<PeerFrame> watched = new RecordingListener(link -> work.accept(loop, link));
             transport.accept(_ -> dialled ? new FirstFrameSender() : watched);
-            transport.start(List.of());
+            transport.start(List.of(), PeerPortListener.NONE);
             transport.connect("127.0.0.1:" + transport.port(), false, dialled ? watched : new FirstFrameSender());
             return ended.get();
         }

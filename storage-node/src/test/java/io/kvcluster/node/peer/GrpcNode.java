@@ -7,6 +7,7 @@ import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SystemEnvironment;
+import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.RingTable;
 import java.io.IOException;
@@ -22,6 +23,7 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
     final String name;
     final SystemEnvironment environment;
     final Clock clock;
+    final NodeSecurity security;
     final GrpcTransport transport;
     final List<Loop> coreLoops;
     final PeerNetwork peerNetwork;
@@ -31,12 +33,20 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
     volatile boolean responding = true;
 
     GrpcNode(String name, String host, int incarnation, Path directory, BindableService... others) throws IOException {
+        this(name, host, incarnation, directory, NodeSecurity.none(), others);
+    }
+
+    GrpcNode(
+            String name, String host, int incarnation, Path directory, NodeSecurity security, BindableService... others)
+            throws IOException {
+        this.security = security;
         this.name = name;
         this.host = host;
         this.incarnation = incarnation;
         this.environment = new SystemEnvironment(new FileDisk(directory));
         this.clock = environment.clock();
-        this.transport = new GrpcTransport(new GrpcTransport.Config(host, 0, 1), environment.network(1));
+        this.transport =
+                new GrpcTransport(new GrpcTransport.Config(host, 0, 1), environment.network(2), security, clock);
         this.coreLoops =
                 List.of(environment.newLoop(name + "-core-0", 100_000), environment.newLoop(name + "-core-1", 100_000));
         this.peerNetwork = new PeerNetwork(
@@ -52,7 +62,7 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
                         environment.newLoop(name + "-peers", 1_000),
                         coreLoops));
         peerNetwork.start(this);
-        transport.start(List.of(others));
+        transport.start(List.of(others), PeerPortListener.NONE);
     }
 
     PeerTarget target() {

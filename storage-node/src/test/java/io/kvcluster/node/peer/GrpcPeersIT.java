@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.seams.EventLoops;
+import io.kvcluster.node.seams.SystemClock;
 import io.kvcluster.node.seams.Transport;
+import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.proto.peer.PeerFrame;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -90,7 +92,7 @@ class GrpcPeersIT {
         GrpcNode a = node("a", "127.0.0.1", 1);
         AtomicReference<String> remote = new AtomicReference<>();
         GrpcTransport dialler = new GrpcTransport(
-                new GrpcTransport.Config("127.0.0.1", 0, a.transport.port()), a.environment.network(1));
+                new GrpcTransport.Config("127.0.0.1", 0, a.transport.port()), a.environment.network(1), NodeSecurity.none(), a.clock);
         dialler.connect("localhost", false, new Transport.Listener<>() {
             @Override
             public void opened(Transport.Link<PeerFrame> link) {
@@ -206,8 +208,8 @@ class GrpcPeersIT {
     void linksAreRefusedUntilThePeerNetworkStarts() throws Exception {
         GrpcNode a = node("a", "127.0.0.1", 1);
         try (EventLoops loops = new EventLoops("early", 1, Throwable::printStackTrace);
-                GrpcTransport early = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), loops)) {
-            early.start(List.of());
+                GrpcTransport early = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), loops, NodeSecurity.none(), new SystemClock())) {
+            early.start(List.of(), PeerPortListener.NONE);
             a.peerNetwork.setTargets(
                     List.of(new PeerTarget(PeerCluster.storeIdOf("b"), "b", List.of("127.0.0.1:" + early.port()), 1)));
             await().untilAsserted(() -> assertThat(a.report("b").linkError()).contains("still recovering"));

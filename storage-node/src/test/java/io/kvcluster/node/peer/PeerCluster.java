@@ -9,6 +9,7 @@ import io.kvcluster.node.seams.SimTransport;
 import io.kvcluster.node.seams.SimWorld;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.link.Link;
+import io.kvcluster.proto.peer.Hello;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerStatus;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Test fixture that runs the {@link PeerNetwork} of every node of a cluster in virtual time. */
 public final class PeerCluster {
@@ -342,6 +344,10 @@ public final class PeerCluster {
 
         /** The newest protocol version that the node's Hellos announce. */
         int protocolMax = Handshake.PROTOCOL_MAX;
+        /** Changes the node's Hellos before they are sent. */
+        Consumer<Hello.Builder> editHello = _ -> {};
+
+        Acceptor<PeerFrame> acceptor;
 
         RecordingTransport(Transport<PeerFrame> real) {
             this.real = real;
@@ -355,13 +361,14 @@ public final class PeerCluster {
 
         @Override
         public void accept(Acceptor<PeerFrame> acceptor) {
-            real.accept(link -> new WrappingListener(acceptor.accepted(new RecordingLink(link))));
+            this.acceptor = acceptor;
+ real.accept(link -> new WrappingListener(acceptor.accepted(new RecordingLink(link))));
         }
 
-        private PeerFrame withProtocolMax(PeerFrame frame) {
-            return frame.toBuilder()
-                    .setHello(frame.getHello().toBuilder().setProtocolMax(protocolMax))
-                    .build();
+        private PeerFrame withEditedHello(PeerFrame frame) {
+            Hello.Builder hello = frame.getHello().toBuilder().setProtocolMax(protocolMax);
+            editHello.accept(hello);
+            return frame.toBuilder().setHello(hello).build();
         }
 
         /** Returns the sent frames that contain a message other than a heartbeat or ring update. */
@@ -418,7 +425,7 @@ public final class PeerCluster {
                     throw new AssertionError("sent into a link that was not ready");
                 }
                 sent.add(frame);
-                link.send(frame.hasHello() ? withProtocolMax(frame) : frame);
+                link.send(frame.hasHello() ? withEditedHello(frame) : frame);
             }
 
             @Override
@@ -429,6 +436,11 @@ public final class PeerCluster {
             @Override
             public void close(String why) {
                 link.close(why);
+            }
+
+            @Override
+            public boolean isOutdated() {
+                return link.isOutdated();
             }
 
             @Override

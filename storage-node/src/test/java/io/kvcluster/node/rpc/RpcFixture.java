@@ -78,6 +78,10 @@ public final class RpcFixture implements AutoCloseable {
     }
 
     public RpcFixture(RpcLimits limits) throws Exception {
+        this(limits, ClientSecurity.none());
+    }
+
+    public RpcFixture(RpcLimits limits, ClientSecurity security) throws Exception {
         RpcBackend backend = new RpcBackend(
                 new NodeInfo("demo", "demo-0", "0.1.0"),
                 store,
@@ -95,9 +99,16 @@ public final class RpcFixture implements AutoCloseable {
                 new FixedRepair(),
                 Optional.of(replication),
                 CLOCK,
-                limits);
+                limits,
+                security);
         http = HttpServer.start(
-                ListenAddresses.of(free), backend, CLOCK, limits, new HttpOrigins(Set.of("https://shop.example")));
+                ListenAddresses.of(free),
+                ListenAddresses.of(free),
+                ClientSecurity.none(),
+                backend,
+                CLOCK,
+                limits,
+                new HttpOrigins(Set.of("https://shop.example")));
     }
 
     /** Returns limits that allow the same amount of memory for responses as for requests. */

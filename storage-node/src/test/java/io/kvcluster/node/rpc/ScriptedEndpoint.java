@@ -18,6 +18,7 @@ public final class ScriptedEndpoint implements ReplicationEndpoint {
     public record Import(ImportRequest request, Consumer<ImportResponse> done) {}
 
     private final BlockingQueue<Import> imports = new LinkedBlockingQueue<>();
+    private volatile boolean completing;
 
     @Override
     public ClusterDescription describe() {
@@ -26,7 +27,16 @@ public final class ScriptedEndpoint implements ReplicationEndpoint {
 
     @Override
     public void importRecords(ImportRequest request, Consumer<ImportResponse> done) {
-        imports.add(new Import(request, done));
+        if (completing) {
+            done.accept(ImportResponse.getDefaultInstance());
+        } else {
+            imports.add(new Import(request, done));
+        }
+    }
+
+    /** Makes further imports complete immediately. */
+    public void completeImports() {
+        completing = true;
     }
 
     /** Waits for the next import. */

@@ -27,6 +27,8 @@ final class SimLink<F> implements Transport.Link<F> {
     /** The transport that owns this end, or null until the link is accepted. */
     SimTransport<F> owner;
 
+    boolean outdated;
+
     Listener<F> dialler;
 
     SimLink(SimNetwork<F> network, SimTransport<F> owner, String from, String to) {
@@ -41,6 +43,10 @@ final class SimLink<F> implements Transport.Link<F> {
         accepted.other = this;
         id = network.nextLink();
         accepted.id = id;
+    }
+
+    long id() {
+        return id;
     }
 
     SimLink<F> other() {
@@ -189,6 +195,11 @@ final class SimLink<F> implements Transport.Link<F> {
         if (target != null) {
             dispatch(() -> target.closed(why));
         }
+    }
+
+    @Override
+    public boolean isOutdated() {
+        return outdated;
     }
 
     @Override

@@ -127,6 +127,21 @@ public final class SimNetwork<F> {
         slow.put(new Direction(from, to), nanos);
     }
 
+    /** Marks the address's end of each open link as outdated, as a new certificate does. */
+    public void outdateLinks(String address) {
+        links.stream().filter(link -> link.from().equals(address)).forEach(link -> link.outdated = true);
+    }
+
+    /** Returns the number of open link ends that are outdated. */
+    public long outdatedLinkEnds() {
+        return links.stream().filter(link -> link.outdated).count();
+    }
+
+    /** Resets one link, identified as in {@link FrameObserver}. Both sides are notified. */
+    public void breakLink(long id) {
+        links.stream().filter(link -> link.id() == id).toList().forEach(link -> link.breakNow("connection reset"));
+    }
+
     /** Resets every link between two addresses. Both sides are notified. */
     public void breakLinks(String a, String b) {
         between(a, b).forEach(link -> link.breakNow("connection reset"));

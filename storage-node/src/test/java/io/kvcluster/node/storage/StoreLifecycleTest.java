@@ -118,10 +118,10 @@ class StoreLifecycleTest {
         SmallFile.write(
                 disk,
                 StoreFiles.STORE,
-                new StoreFile(2, file.storeId(), file.clusterId(), file.secret(), file.partitions()));
+                new StoreFile(3, file.storeId(), file.clusterId(), file.secret(), file.partitions()));
         assertOpenFails(
                 StoreException.Kind.NEWER_FORMAT,
-                "store.json has format version 2, this software reads versions up to 1");
+                "store.json has format version 3, this software reads versions up to 2");
     }
 
     @Test

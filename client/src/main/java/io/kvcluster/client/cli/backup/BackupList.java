@@ -31,7 +31,7 @@ record BackupList(List<JsonNode> clusters, List<JsonNode> backups) {
                                 each -> each.at("/metadata/creationTimestamp").asText()))
                         .toList());
         if (cluster != null && list.clusters().isEmpty() && list.backups().isEmpty()) {
-            throw new IOException("this namespace has no KvCluster " + cluster
+            throw new IOException("namespace " + api.namespace() + " has no KvCluster " + cluster
                     + " and no KvBackup of it; select another namespace with -n");
         }
         return list;

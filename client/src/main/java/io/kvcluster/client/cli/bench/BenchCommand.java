@@ -188,7 +188,7 @@ public final class BenchCommand implements Callable<Integer> {
                 .withNetworkThreads(networkThreads)
                 .withMaxInFlight(2 * Pace.MAX_IN_FLIGHT))) {
             if (!client.awaitConnected(connection.timeout()) && client.ring().isEmpty()) {
-                throw new IOException(connection.unreachable("no ring", "NO_RING"));
+                throw new IOException(connection.noRing(client));
             }
             connection.warnAboutUnknownForwards(client);
             ServerMetrics.of(servers, client).check();

@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli.common;
 
+import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.Address;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.KvClientConfig;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -46,8 +48,12 @@ public final class ConnectionOptions {
                     "Connect to NODE at HOST:PORT instead of its advertised address, for example through kubectl port-forward. Separate several nodes with commas.")
     private Map<String, Address> forwards = new LinkedHashMap<>();
 
+    @Mixin
+    private CredentialOptions credentials;
+
     public KvClientConfig config() {
-        return KvClientConfig.of(servers.toArray(Address[]::new)).withForwards(forwards);
+        return credentials.applyTo(
+                KvClientConfig.of(servers.toArray(Address[]::new)).withForwards(forwards));
     }
 
     public KvClient open() {
@@ -91,15 +97,25 @@ public final class ConnectionOptions {
         StringBuilder text = new StringBuilder("--server " + serversText());
         forwards.forEach((node, address) ->
                 text.append(" --forward ").append(node).append('=').append(address));
-        return text.toString();
+        return text + credentials.arguments();
     }
 
     public String serversText() {
         return String.join(",", servers.stream().map(Address::toString).toList());
     }
 
-    /** Returns the error message for a cluster that does not respond. */
+    /** Returns the error message for a client that has not received a ring. */
+    public String noRing(KvClient client) {
+        return client.accessError()
+                .map(error -> unreachable(error.message(), error.reason()))
+                .orElseGet(() -> unreachable("no ring", "NO_RING"));
+    }
+
+    /** Returns the error message for a cluster that does not respond or rejects the client. */
     public String unreachable(String message, String reason) {
+        if (AccessErrors.includes(reason)) {
+            return "no access to " + serversText() + ": " + Remedies.explain(message, reason);
+        }
         return "no response from " + serversText() + ": " + message + " [" + reason + "]"
                 + "\nCheck that the cluster is running, or set another address with --server or $KV_SERVER.";
     }

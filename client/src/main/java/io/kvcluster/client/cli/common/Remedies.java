@@ -11,16 +11,31 @@ public final class Remedies {
             "LINK_DOWN",
                     "Check the link with kubectl describe kvcluster. To write without the other cluster, use --replication async");
 
+    private static final Map<String, String> OF_ACCESS = Map.of(
+            "TLS_REQUIRED",
+                    "Set --credentials or $KV_CREDENTIALS to a credentials directory. kubectl kv login writes one",
+            "TLS_FAILED",
+                    "Check the directory in --credentials or $KV_CREDENTIALS. kubectl kv login --trust-only updates its ca.crt and server-name",
+            "UNAUTHENTICATED",
+                    "Check the token or certificate in --credentials or $KV_CREDENTIALS. A change of spec.security.access takes up to two minutes to reach the nodes",
+            "FORBIDDEN", "Grant the permission in spec.security.access, or use other --credentials");
+
     private Remedies() {}
 
-    public static boolean concernsLink(String reason) {
-        return OF_LINKS.containsKey(reason);
+    /** Returns whether there is advice for this particular reason. */
+    public static boolean exist(String reason) {
+        return OF_LINKS.containsKey(reason) || OF_ACCESS.containsKey(reason);
+    }
+
+    /** Returns the message, the reason code and any advice for that reason. */
+    public static String explain(String message, String reason) {
+        return message + " [" + reason + "]" + of(reason, false);
     }
 
     /** Returns a line break and the advice, or an empty string if there is none. */
     public static String of(String reason, boolean retryable) {
-        if (concernsLink(reason)) {
-            return "\n" + OF_LINKS.get(reason);
+        if (exist(reason)) {
+            return "\n" + OF_LINKS.getOrDefault(reason, OF_ACCESS.get(reason));
         }
         return retryable ? "\nThe error is temporary: retry, or check kv status" : "";
     }

@@ -13,16 +13,34 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Reaches Kubernetes by running kubectl. */
 final class Kubectl implements KubernetesApi {
     private static final long TIMEOUT_SECONDS = 120;
 
     private final List<String> command;
+    private final @Nullable String namespace;
 
     /** @param command the program and the options that select the context and the namespace */
-    Kubectl(List<String> command) {
+    Kubectl(List<String> command, @Nullable String namespace) {
         this.command = List.copyOf(command);
+        this.namespace = namespace;
+    }
+
+    @Override
+    public String namespace() throws IOException, InterruptedException {
+        if (namespace != null) {
+            return namespace;
+        }
+        try {
+            return Output.JSON
+                    .readTree(run("", "config", "view", "--minify"))
+                    .at("/contexts/0/context/namespace")
+                    .asText("default");
+        } catch (IOException noKubeconfig) {
+            return "of this pod"; // Without a kubeconfig, kubectl uses the ServiceAccount of its pod.
+        }
     }
 
     @Override

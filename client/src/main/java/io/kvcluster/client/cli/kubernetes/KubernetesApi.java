@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Access to the objects of one namespace. An {@link IOException} carries the API server's message. */
 public interface KubernetesApi {
+    /** Returns the selected namespace, for use in messages. It may run kubectl. */
+    String namespace() throws IOException, InterruptedException;
+
     Optional<JsonNode> get(ObjectKind kind, String name) throws IOException, InterruptedException;
 
     List<JsonNode> list(ObjectKind kind) throws IOException, InterruptedException;
@@ -29,9 +32,12 @@ public interface KubernetesApi {
      */
     default JsonNode cluster(@Nullable String name) throws IOException, InterruptedException {
         String selected = name != null ? name : onlyCluster();
-        return get(ObjectKind.CLUSTER, selected)
-                .orElseThrow(() -> new IOException("KvCluster " + selected
-                        + " was not found; check the name, or select another namespace with -n"));
+        Optional<JsonNode> found = get(ObjectKind.CLUSTER, selected);
+        if (found.isEmpty()) {
+            throw new IOException("KvCluster " + selected + " was not found in namespace " + namespace()
+                    + "; check the name, or select another namespace with -n");
+        }
+        return found.get();
     }
 
     /**
@@ -45,8 +51,10 @@ public interface KubernetesApi {
         if (names.size() != 1) {
             throw new IllegalArgumentException(
                     names.isEmpty()
-                            ? "this namespace has no KvCluster; specify the cluster's name, or select another namespace with -n"
-                            : "this namespace has several clusters; specify one of: " + String.join(", ", names));
+                            ? "namespace " + namespace()
+                                    + " has no KvCluster; specify the cluster's name, or select another namespace with -n"
+                            : "namespace " + namespace() + " has several clusters; specify one of: "
+                                    + String.join(", ", names));
         }
         return names.getFirst();
     }

@@ -55,7 +55,7 @@ public final class KubernetesOptions {
         }
         List<String> command = new ArrayList<>(List.of("kubectl"));
         command.addAll(arguments());
-        return new Kubectl(command);
+        return new Kubectl(command, namespace);
     }
 
     private Path possibleLocalKubeconfig() {

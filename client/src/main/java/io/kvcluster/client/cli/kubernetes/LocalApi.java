@@ -62,6 +62,7 @@ public final class LocalApi implements KubernetesApi {
                 kubeconfig.toRealPath().resolveSibling("")));
     }
 
+    @Override
     public String namespace() {
         return namespace;
     }

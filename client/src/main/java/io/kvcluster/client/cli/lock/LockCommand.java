@@ -1,11 +1,13 @@
 package io.kvcluster.client.cli.lock;
 
 import com.google.protobuf.ByteString;
+import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.KvLock;
 import io.kvcluster.client.LockOptions;
 import io.kvcluster.client.LockOutcome;
 import io.kvcluster.client.cli.common.ConnectionOptions;
+import io.kvcluster.client.cli.common.Remedies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,7 +101,9 @@ public final class LockCommand implements Callable<Integer> {
             // Without this check, a wrong address would look like a busy lock.
             LockOutcome outcome = client.nodes(connection.timeout())
                             instanceof KvClient.Answer.Failed<?>(String reason, String message)
-                    ? new LockOutcome.Failed(reason, message + ". Check --server or $KV_SERVER")
+                    ? new LockOutcome.Failed(
+                            reason,
+                            AccessErrors.includes(reason) ? message : message + ". Check --server or $KV_SERVER")
                     : client.lock(
                             key,
                             options,
@@ -116,7 +120,10 @@ public final class LockCommand implements Callable<Integer> {
                 case LockOutcome.Acquired(KvLock lock) -> run(lock, options, signals);
                 case LockOutcome.Busy _ -> fail(BUSY, "lock " + name + " is held by another client");
                 case LockOutcome.Failed(String reason, String message) ->
-                    fail(FAILED, "cannot acquire lock " + name + ": " + message + " [" + reason + "]");
+                    fail(
+                            FAILED,
+                            "cannot acquire lock " + name + ": " + message + " [" + reason + "]"
+                                    + (AccessErrors.includes(reason) ? Remedies.of(reason, false) : ""));
             };
         }
     }

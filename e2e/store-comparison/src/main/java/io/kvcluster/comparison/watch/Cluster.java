@@ -3,13 +3,11 @@ package io.kvcluster.comparison.watch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.kvcluster.client.Address;
 import io.kvcluster.client.KvClient;
-import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
+import io.kvcluster.comparison.ClusterAccess;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,9 +26,7 @@ final class Cluster implements Store {
     Cluster(List<String> hosts, List<Server> nodes) {
         this.hosts = hosts;
         this.nodes = nodes;
-        client = KvClient.connect(KvClientConfig.of(hosts.stream()
-                .map(host -> Address.parse(host, KvClientConfig.DEFAULT_PORT))
-                .toArray(Address[]::new)));
+        client = KvClient.connect(ClusterAccess.config(hosts));
         if (!client.awaitConnected(Duration.ofSeconds(60))) {
             throw new IllegalStateException("failed to connect to " + hosts);
         }
@@ -67,8 +63,7 @@ final class Cluster implements Store {
 
     /** Opens a new connection to the first node, which serves all watches. */
     ManagedChannel connect() {
-        return NettyChannelBuilder.forAddress(hosts.getFirst(), KvClientConfig.DEFAULT_PORT)
-                .usePlaintext()
+        return ClusterAccess.channel(hosts.getFirst())
                 .directExecutor()
                 .build();
     }

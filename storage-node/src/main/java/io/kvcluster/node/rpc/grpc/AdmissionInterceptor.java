@@ -55,7 +55,7 @@ final class AdmissionInterceptor implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         AdmissionControl.Decision verdict = admission.tryAdmit();
         if (verdict != AdmissionControl.Decision.ADMITTED) {
-            refuse(
+            GrpcProblems.close(
                     call,
                     verdict == AdmissionControl.Decision.CLOSED
                             ? Problem.shuttingDown()
@@ -83,11 +83,6 @@ final class AdmissionInterceptor implements ServerInterceptor {
 
     private static boolean isMethod(ServerCall<?, ?> call, MethodDescriptor<?, ?> method) {
         return call.getMethodDescriptor().getFullMethodName().equals(method.getFullMethodName());
-    }
-
-    private static void refuse(ServerCall<?, ?> call, Problem problem) {
-        GrpcProblems.StatusAndTrailers closing = GrpcProblems.toStatusAndTrailers(problem);
-        call.close(closing.status(), closing.trailers());
     }
 
     /** gRPC serializes the callbacks. The last one is either onComplete or onCancel. */
@@ -197,7 +192,7 @@ final class AdmissionInterceptor implements ServerInterceptor {
 
         private void fail(Problem problem) {
             refused = true;
-            refuse(call, problem);
+            GrpcProblems.close(call, problem);
         }
     }
 

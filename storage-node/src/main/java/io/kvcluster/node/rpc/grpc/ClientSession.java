@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.kvcluster.node.access.Caller;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.Outcome;
@@ -11,6 +12,7 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestTracing;
 import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.Deadlines;
+import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.wire.InvalidRequestException;
 import io.kvcluster.node.wire.SessionCodec;
@@ -62,6 +64,7 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
     /** The call's current onReady threshold, in bytes. */
     private int readyThresholdBytes;
 
+    private Runnable stopMonitoring = () -> {};
     private boolean reading;
     private boolean closing;
     private boolean halfClosed;
@@ -87,7 +90,8 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
     }
 
     /** Starts the session after it has been admitted. */
-    void begin() {
+    void begin(Caller caller) {
+        stopMonitoring = caller.monitor(new SessionAccess(caller, this));
         setReadyThreshold(READY_BYTES);
         call.sendHeaders(new Metadata());
         maybeRequestMore();
@@ -99,6 +103,16 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
             if (!ended && !closing) {
                 closing = true;
                 call.sendMessage(SessionAnswers.newBuilder().setClosing(true).build());
+            }
+        });
+    }
+
+    /** Ends the call with an error, unless a request still awaits its response. Thread-safe. */
+    void endIfIdle(Problem problem) {
+        execute(() -> {
+            if (!ended && pendingRequests.get() == 0) {
+                ended = true;
+                GrpcProblems.close(call, problem);
             }
         });
     }
@@ -297,6 +311,7 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
 
     private void onCallClosed() {
         ended = true;
+        stopMonitoring.run();
         onEnd.accept(this);
         flush();
     }

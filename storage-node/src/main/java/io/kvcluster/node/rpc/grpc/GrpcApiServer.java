@@ -1,11 +1,12 @@
 package io.kvcluster.node.rpc.grpc;
 
 import io.grpc.Server;
+import io.grpc.ServerCredentials;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.link.ReplicationEndpoint;
 import io.kvcluster.node.rpc.AdmissionControl;
+import io.kvcluster.node.rpc.ClientSecurity;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.ListenAddresses;
 import io.kvcluster.node.rpc.RepairAccess;
@@ -14,6 +15,7 @@ import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
+import io.kvcluster.node.security.TlsDetection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -39,15 +41,20 @@ public final class GrpcApiServer {
     private final GrpcRelay relay;
     private final EventLoops eventLoops;
     private final Clock clock;
+    private final AccessInterceptor access;
+    private final ServerCredentials credentials;
 
-    private GrpcApiServer(EventLoops eventLoops, RpcBackend backend, Clock clock, RpcLimits limits) {
+    private GrpcApiServer(
+            EventLoops eventLoops, RpcBackend backend, Clock clock, RpcLimits limits, ClientSecurity security) {
+        this.access = new AccessInterceptor(security.access(), eventLoops);
+        this.credentials = TlsDetection.credentials(security.volume().derive(GrpcTls::server));
         this.health = new GrpcHealth(backend.health());
         this.admission = new AdmissionControl(limits);
         this.responses = new ResponseMemory(limits.grpcResponseBytes(), clock);
         this.connections = new GrpcConnections(responses);
         this.relay = new GrpcRelay(
                 backend.cluster(),
-                new MemberChannels(eventLoops, this::port),
+                new MemberChannels(eventLoops, this::port, security.volume()),
                 eventLoops.group().next());
         this.eventLoops = eventLoops;
         this.clock = clock;
@@ -57,6 +64,7 @@ public final class GrpcApiServer {
      * Starts the server, and returns when it is listening.
      *
      * @param eventLoops the loops that serve connections; the caller closes them
+     * @param replication serves the nodes of a linked cluster; if empty, their calls fail with UNIMPLEMENTED
      * @throws IOException if the address cannot be bound
      */
     public static GrpcApiServer start(
@@ -64,23 +72,12 @@ public final class GrpcApiServer {
             EventLoops eventLoops,
             RpcBackend backend,
             RepairAccess repairs,
-            Clock clock,
-            RpcLimits limits)
-            throws IOException {
-        return start(addresses, eventLoops, backend, repairs, Optional.empty(), clock, limits);
-    }
-
-    /** @param replication serves the nodes of a linked cluster; if empty, their calls fail with UNIMPLEMENTED */
-    public static GrpcApiServer start(
-            ListenAddresses addresses,
-            EventLoops eventLoops,
-            RpcBackend backend,
-            RepairAccess repairs,
             Optional<ReplicationEndpoint> replication,
             Clock clock,
-            RpcLimits limits)
+            RpcLimits limits,
+            ClientSecurity security)
             throws IOException {
-        GrpcApiServer started = new GrpcApiServer(eventLoops, backend, clock, limits);
+        GrpcApiServer started = new GrpcApiServer(eventLoops, backend, clock, limits, security);
         List<ServerServiceDefinition> linkServices =
                 replication.map(endpoint -> new GrpcReplication(endpoint).bindService()).stream()
                         .toList();
@@ -97,14 +94,15 @@ public final class GrpcApiServer {
             RepairAccess repairs,
             List<ServerServiceDefinition> linkServices)
             throws IOException {
-        CommandHandler handler = backend.handler();
+
         Deadlines deadlines = new Deadlines(clock);
-        GrpcSessions sessions =
-                new GrpcSessions(admission, connections, handler, deadlines, eventLoops, backend.tracing());
+        GrpcSessions sessions = new GrpcSessions(admission, connections, backend, deadlines, eventLoops);
         AdmissionInterceptor gate = new AdmissionInterceptor(admission, connections);
-        Server server = NettyServerBuilder.forAddress(address)
+        Server server = NettyServerBuilder.forAddress(address, credentials)
                 .channelFactory(() -> connections.newServerChannel(eventLoops.serverChannel()))
                 .addTransportFilter(connections)
+                .addTransportFilter(access)
+                .intercept(access)
                 .bossEventLoopGroup(eventLoops.group())
                 .workerEventLoopGroup(eventLoops.group())
                 // Handlers only decode and dispatch, which is cheaper than a handoff to a thread pool.
@@ -124,13 +122,17 @@ public final class GrpcApiServer {
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(30, TimeUnit.SECONDS)
                 .keepAliveTimeout(10, TimeUnit.SECONDS)
-                .build()
-                .start();
-        listeners.add(new Listener(server, sessions));
+                .build();
+        GrpcPermissions.requireDeclared(server.getServices());
+        listeners.add(new Listener(server.start(), sessions));
     }
 
     public int port() {
         return listeners.getFirst().server().getPort();
+    }
+
+    List<ServerServiceDefinition> services() {
+        return listeners.getFirst().server().getServices();
     }
 
     /** Notifies health watchers that the node's health has changed. Thread-safe. */

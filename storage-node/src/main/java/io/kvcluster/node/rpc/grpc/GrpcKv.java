@@ -6,8 +6,8 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.kvcluster.node.access.Caller;
 import io.kvcluster.node.command.Command;
-import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
@@ -43,24 +43,19 @@ import io.kvcluster.proto.kv.WriteResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Implements KvService except sessions. Runs on transport threads and must not block. {@link AdmissionInterceptor} converts
  * exceptions to error responses.
  */
 final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
-    private final CommandHandler handler;
-    private final KeyLister keys;
-    private final KeyFinder finder;
-    private final KeyWatcher watcher;
+    private final Function<Caller, RpcBackend> backends;
     private final EventLoops eventLoops;
     private final Deadlines deadlines;
 
     GrpcKv(RpcBackend backend, Deadlines deadlines, EventLoops eventLoops) {
-        this.handler = backend.handler();
-        this.keys = backend.keys();
-        this.finder = backend.finder();
-        this.watcher = backend.watcher();
+        this.backends = backend::forCaller;
         this.eventLoops = eventLoops;
         this.deadlines = deadlines;
     }
@@ -68,25 +63,25 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> client) {
         Command.Get get = RequestCodec.decode(request, deadline(), false);
-        handler.handle(get, outcome -> respondToRead(outcome, request.getRingEpoch(), client));
+        backend().handler().handle(get, outcome -> respondToRead(outcome, request.getRingEpoch(), client));
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<WriteResponse> client) {
         Command.Put put = RequestCodec.decode(request, deadline(), false);
-        handler.handle(put, outcome -> respondToWrite(outcome, request.getRingEpoch(), client));
+        backend().handler().handle(put, outcome -> respondToWrite(outcome, request.getRingEpoch(), client));
     }
 
     @Override
     public void delete(DeleteRequest request, StreamObserver<WriteResponse> client) {
         Command.Delete delete = RequestCodec.decode(request, deadline(), false);
-        handler.handle(delete, outcome -> respondToWrite(outcome, request.getRingEpoch(), client));
+        backend().handler().handle(delete, outcome -> respondToWrite(outcome, request.getRingEpoch(), client));
     }
 
     @Override
     public void batch(BatchRequest request, StreamObserver<BatchResponse> client) {
         List<Command> commands = RequestCodec.decode(request, deadline());
-        BatchExecution.start(handler, commands, outcomes -> {
+        BatchExecution.start(backend().handler(), commands, outcomes -> {
             BatchResponse.Builder response = BatchResponse.newBuilder();
             outcomes.forEach(outcome -> response.addResults(result(outcome, request.getRingEpoch())));
             client.onNext(response.build());
@@ -102,7 +97,7 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
                 after(request.getAfter()),
                 RequestRules.keysPerPage("limit", Integer.toUnsignedLong(request.getLimit())),
                 request.getStoredRecords());
-        keys.list(query, response -> {
+        backend().keys().list(query, response -> {
             switch (response) {
                 case KeyLister.Result.Page page -> complete(client, encode(page));
                 case KeyLister.Result.Refused refused -> fail(client, Problem.of(refused.error()));
@@ -150,7 +145,7 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
             findValues(query, request.getRequestId(), client);
             return;
         }
-        finder.find(query, answer -> {
+        backend().finder().find(query, answer -> {
             switch (answer) {
                 case KeyFinder.Result.Page page -> {
                     FindKeysResponse.Builder response =
@@ -166,7 +161,8 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
 
     private void findValues(KeyFinder.Query query, String requestId, StreamObserver<FindKeysResponse> client) {
         ResponseMemory.Reservation memory = AdmissionInterceptor.MEMORY.get().newReservation();
-        ValuePageRead.start(finder, handler, query, requestId, memory, result -> {
+        RpcBackend backend = backend();
+        ValuePageRead.start(backend.finder(), backend.handler(), query, requestId, memory, result -> {
             memory.close(); // the encoded response is charged instead
             switch (result) {
                 case ValuePageRead.Result.Page page -> complete(client, encodeValues(page));
@@ -191,11 +187,16 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
                         eventLoops.current(),
                         AdmissionInterceptor.MEMORY.get(),
                         !request.getOmitValues())
-                .start(watcher, query);
+                .start(backend().watcher(), query);
     }
 
     private static Optional<Key> after(ByteString key) {
         return key.isEmpty() ? Optional.empty() : Optional.of(RequestRules.key("after", key.toByteArray()));
+    }
+
+    /** Returns the backend that checks the permissions of the current call's caller. */
+    private RpcBackend backend() {
+        return backends.apply(AccessInterceptor.caller());
     }
 
     private long deadline() {

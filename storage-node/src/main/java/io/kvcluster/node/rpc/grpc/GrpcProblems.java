@@ -3,7 +3,7 @@ package io.kvcluster.node.rpc.grpc;
 import com.google.protobuf.Any;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Metadata;
-import io.grpc.Status;
+import io.grpc.ServerCall;
 import io.grpc.StatusException;
 import io.grpc.protobuf.StatusProto;
 import io.kvcluster.node.rpc.Problem;
@@ -27,12 +27,10 @@ final class GrpcProblems {
                 .build());
     }
 
-    /** Returns the status and trailers, for code that closes a call directly. */
-    static StatusAndTrailers toStatusAndTrailers(Problem problem) {
+    /** Ends a call with an error. */
+    static void close(ServerCall<?, ?> call, Problem problem) {
         StatusException exception = exception(problem);
         Metadata trailers = exception.getTrailers();
-        return new StatusAndTrailers(exception.getStatus(), trailers == null ? new Metadata() : trailers);
+        call.close(exception.getStatus(), trailers == null ? new Metadata() : trailers);
     }
-
-    record StatusAndTrailers(Status status, Metadata trailers) {}
 }

@@ -1,6 +1,7 @@
 package io.kvcluster.node.rpc.grpc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
@@ -8,11 +9,16 @@ import io.grpc.StatusException;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.kvcluster.node.access.Caller;
+import io.kvcluster.node.access.KeyAccess;
+import io.kvcluster.node.access.Requirement;
+import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.ClusterView;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
+import io.kvcluster.proto.kv.GetRequest;
 import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.NodeView;
 import io.kvcluster.proto.kv.RelayRequest;
@@ -25,6 +31,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
@@ -32,6 +39,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Implements RelayService, which proxies an idempotent call to a member that the client cannot reach. */
 final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
@@ -78,6 +86,11 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
                             "method is \"" + value + "\", but must be " + rule)
                     .toException();
         }
+        Outcome.NotApplied denial = authorize(request, AccessInterceptor.caller());
+        if (denial != null) {
+            client.onError(GrpcProblems.exception(Problem.of(denial)));
+            return;
+        }
         List<NodeView> members = cluster.nodes();
         Optional<NodeView> member = members.stream()
                 .filter(each -> each.getStoreId().equals(request.getStoreId()))
@@ -101,6 +114,35 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
                 startWaiting();
             });
         }
+    }
+
+    /** The member sees this node as the caller, so the client's permission for the relayed call is checked here. */
+    private static Outcome.@Nullable NotApplied authorize(RelayRequest request, Caller caller) {
+        String method = request.getMethod();
+        if (method.equals(KvServiceGrpc.getGetMethod().getFullMethodName())) {
+            try {
+                return new KeyAccess(caller)
+                        .checkGet(GetRequest.parseFrom(request.getRequest())
+                                .getKey()
+                                .toByteArray());
+            } catch (InvalidProtocolBufferException malformed) {
+                throw new InvalidRequest(
+                                Reason.INVALID_BODY,
+                                "request",
+                                "",
+                                "",
+                                "request is not a valid protobuf encoding of GetRequest")
+                        .toException();
+            }
+        }
+        if (method.equals(KvServiceGrpc.getListKeysMethod().getFullMethodName())) {
+            return new KeyAccess(caller).checkListPartition();
+        }
+        Requirement requirement = GrpcPermissions.of(Objects.requireNonNull(METHODS.get(method)));
+        if (requirement == Requirement.KEYS) {
+            throw new IllegalStateException("the keys of a relayed " + method + " must be checked");
+        }
+        return caller.check(requirement, method);
     }
 
     private void startWaiting() {
@@ -167,7 +209,7 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
         }
     }
 
-    private enum SerializedMarshaller implements MethodDescriptor.Marshaller<ByteString> {
+    enum SerializedMarshaller implements MethodDescriptor.Marshaller<ByteString> {
         INSTANCE;
 
         @Override

@@ -5,6 +5,7 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.link.RemoteCluster;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
+import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.proto.link.ClusterDescription;
 import io.kvcluster.proto.link.HandshakeRequest;
 import io.kvcluster.proto.link.ImportRequest;
@@ -12,9 +13,11 @@ import io.kvcluster.proto.link.ImportResponse;
 import io.kvcluster.proto.link.ReplicationServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Calls the ReplicationService of another cluster over one {@link RemoteChannel} at a time. Thread-safe. */
 public final class GrpcRemoteCluster implements RemoteCluster {
@@ -26,6 +29,7 @@ public final class GrpcRemoteCluster implements RemoteCluster {
     private final EventLoops eventLoops;
     private final Clock clock;
     private final long maxImportBytes;
+    private final Supplier<Optional<RemoteSecurity>> security;
     private final AtomicLong importBytes = new AtomicLong();
 
     /** The only thread that accesses the fields below. */
@@ -39,8 +43,10 @@ public final class GrpcRemoteCluster implements RemoteCluster {
     /**
      * @param eventLoops the caller closes them, after {@link #close}
      * @param maxImportBytes an import fails at once while those in flight have reached this size
+     * @param security supplies the link's credentials; each call uses the current ones
      */
-    public GrpcRemoteCluster(EventLoops eventLoops, Clock clock, long maxImportBytes) {
+    public GrpcRemoteCluster(EventLoops eventLoops, Clock clock, long maxImportBytes, NodeSecurity security) {
+        this.security = security.derive(RemoteSecurity::of);
         this.eventLoops = eventLoops;
         this.clock = clock;
         this.maxImportBytes = maxImportBytes;
@@ -89,9 +95,26 @@ public final class GrpcRemoteCluster implements RemoteCluster {
             done.accept(new Reply.Failed<>(CLOSED));
             return;
         }
+        switch (security.get().orElse(RemoteSecurity.PLAINTEXT)) {
+            case RemoteSecurity.Usable usable -> call(address, usable, method, request, timeoutNanos, done);
+            case RemoteSecurity.Unusable(String cause) -> {
+                channels.forEach(RemoteChannel::close);
+                channels.clear();
+                done.accept(new Reply.Failed<>("not connecting to " + address + ": " + cause));
+            }
+        }
+    }
+
+    private <Q, A> void call(
+            String address,
+            RemoteSecurity.Usable usable,
+            MethodDescriptor<Q, A> method,
+            Q request,
+            long timeoutNanos,
+            Consumer<Reply<A>> done) {
         RemoteChannel channel;
         try {
-            channel = channelTo(address);
+            channel = channelTo(address, usable);
         } catch (IllegalArgumentException malformed) {
             done.accept(new Reply.Failed<>("the address " + address + " is invalid: " + malformed.getMessage()));
             return;
@@ -99,9 +122,9 @@ public final class GrpcRemoteCluster implements RemoteCluster {
         channel.call(method, request, timeoutNanos, done);
     }
 
-    private RemoteChannel channelTo(String address) {
-        if (channels.isEmpty() || !channels.getLast().serves(address)) {
-            RemoteChannel opened = new RemoteChannel(address, eventLoops, loop, clock);
+    private RemoteChannel channelTo(String address, RemoteSecurity.Usable usable) {
+        if (channels.isEmpty() || !channels.getLast().serves(address, usable)) {
+            RemoteChannel opened = new RemoteChannel(address, usable, eventLoops, loop, clock);
             channels.forEach(RemoteChannel::retire);
             channels.removeIf(RemoteChannel::isClosed);
             channels.add(opened);

@@ -7,11 +7,11 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
-import io.kvcluster.node.command.CommandHandler;
-import io.kvcluster.node.command.RequestTracing;
+import io.kvcluster.node.access.Caller;
 import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.Problem;
+import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.StreamMarshaller;
 import io.kvcluster.proto.kv.KvServiceGrpc;
@@ -26,26 +26,24 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
 
     private final AdmissionControl admission;
     private final GrpcConnections connections;
-    private final CommandHandler handler;
+    private final RpcBackend backend;
     private final Deadlines deadlines;
     private final EventLoops eventLoops;
-    private final RequestTracing tracing;
+
     private final ConcurrentLinkedQueue<ClientSession> sessions = new ConcurrentLinkedQueue<>();
     private volatile boolean closed;
 
     GrpcSessions(
             AdmissionControl admission,
             GrpcConnections connections,
-            CommandHandler handler,
+            RpcBackend backend,
             Deadlines deadlines,
-            EventLoops eventLoops,
-            RequestTracing tracing) {
+            EventLoops eventLoops) {
         this.admission = admission;
         this.connections = connections;
-        this.handler = handler;
+        this.backend = backend;
         this.deadlines = deadlines;
         this.eventLoops = eventLoops;
-        this.tracing = tracing;
     }
 
     /** Returns the service with its Session method bound to this handler, which admits each request individually. */
@@ -72,24 +70,25 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
             ServerCall<SessionRequests, SessionAnswers> call, Metadata headers) {
         AdmissionControl.Decision verdict = admission.tryAdmit();
         if (verdict != AdmissionControl.Decision.ADMITTED) {
-            GrpcProblems.StatusAndTrailers closing = GrpcProblems.toStatusAndTrailers(
+            GrpcProblems.close(
+                    call,
                     verdict == AdmissionControl.Decision.CLOSED
                             ? Problem.shuttingDown()
                             : Problem.overloaded("this node has too many requests in flight"));
-            call.close(closing.status(), closing.trailers());
             return new ServerCall.Listener<>() {};
         }
+        Caller caller = AccessInterceptor.caller();
         ClientSession session = new ClientSession(
                 call,
                 eventLoops.current(),
                 admission,
                 connections.client(call.getAttributes()),
-                handler,
+                backend.forCaller(caller).handler(),
                 deadlines,
-                tracing,
+                backend.tracing(),
                 this::onSessionClosed);
         sessions.add(session);
-        session.begin();
+        session.begin(caller);
         if (closed) {
             session.close();
         }

@@ -5,17 +5,23 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.seams.EventLoops;
+import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.proto.kv.NodeView;
+import io.kvcluster.proto.security.PeerTlsStage;
+import io.kvcluster.security.TlsNames;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /** Channels to the client ports of ring members. They are opened on demand, and disconnect when idle. Not thread-safe. */
 final class MemberChannels {
@@ -24,10 +30,18 @@ final class MemberChannels {
 
     private final EventLoops eventLoops;
     private final IntSupplier port;
+    private final Supplier<Optional<SslContext>> currentTls;
     private final Map<String, ManagedChannel> byHost = new HashMap<>();
+    private Optional<SslContext> tls = Optional.empty();
 
     /** @param port the client port, which is the same on all members */
-    MemberChannels(EventLoops eventLoops, IntSupplier port) {
+    MemberChannels(EventLoops eventLoops, IntSupplier port, NodeSecurity security) {
+        // In the stage ACCEPT, some members may lack TLS.
+        Supplier<Optional<Optional<SslContext>>> derived =
+                security.derive(volume -> volume.settings().getPeerTls() == PeerTlsStage.ACCEPT
+                        ? Optional.empty()
+                        : Optional.of(GrpcTls.relay(volume)));
+        this.currentTls = () -> derived.get().flatMap(context -> context);
         this.eventLoops = eventLoops;
         this.port = port;
     }
@@ -37,6 +51,12 @@ final class MemberChannels {
      * members}.
      */
     ManagedChannel channelTo(NodeView member, List<NodeView> members) {
+        Optional<SslContext> current = currentTls.get();
+        if (!current.equals(tls)) {
+            tls = current;
+            byHost.values().forEach(ManagedChannel::shutdown);
+            byHost.clear();
+        }
         if (!byHost.containsKey(member.getAddress())) {
             Set<String> unused = new HashSet<>(byHost.keySet());
             members.forEach(each -> unused.remove(each.getAddress()));
@@ -50,11 +70,13 @@ final class MemberChannels {
     }
 
     private ManagedChannel open(String address) {
-        return NettyChannelBuilder.forAddress(HostAndPort.fromString(address).getHost(), port.getAsInt())
-                .eventLoopGroup(eventLoops.group())
+        NettyChannelBuilder builder =
+                NettyChannelBuilder.forAddress(HostAndPort.fromString(address).getHost(), port.getAsInt());
+        tls.ifPresentOrElse(
+                context -> builder.sslContext(context).overrideAuthority(TlsNames.NODE), builder::usePlaintext);
+        return builder.eventLoopGroup(eventLoops.group())
                 .channelType(eventLoops.clientChannel(), InetSocketAddress.class)
                 .directExecutor()
-                .usePlaintext()
                 .proxyDetector(_ -> null)
                 .disableRetry()
                 .maxInboundMessageSize(RpcLimits.MESSAGE_BYTES)

@@ -31,9 +31,10 @@ final class MemoryLimitedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             memory.forceReserve(bytes);
         } else if (!memory.tryReserve(bytes)) {
             refused = true;
-            GrpcProblems.StatusAndTrailers closing = GrpcProblems.toStatusAndTrailers(ResponseMemory.full(
-                    method.equals(KvServiceGrpc.getBatchMethod().getFullMethodName())));
-            super.close(closing.status(), closing.trailers());
+            GrpcProblems.close(
+                    delegate(),
+                    ResponseMemory.full(
+                            method.equals(KvServiceGrpc.getBatchMethod().getFullMethodName())));
             return;
         }
         super.sendMessage(message);

@@ -9,6 +9,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
+import io.kvcluster.node.access.Caller;
+import io.kvcluster.node.access.Requirement;
+import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.rpc.Problem;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -16,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes streaming calls at shutdown. Clients keep health watches and reflection streams open, which would use up the
+ * Closes streaming calls at shutdown, and when their caller's access is revoked. Clients keep health watches and reflection streams open, which would use up the
  * grace period.
  */
 final class OpenStreams implements ServerInterceptor {
@@ -34,6 +37,7 @@ final class OpenStreams implements ServerInterceptor {
         Stream<Q, A> stream = new Stream<>(call);
         ServerCall.Listener<Q> service = next.startCall(stream, headers);
         open.add(stream);
+        Runnable stopMonitoring = closeWhenRevoked(stream);
         if (closed) {
             stream.shutDown();
         }
@@ -41,15 +45,31 @@ final class OpenStreams implements ServerInterceptor {
             @Override
             public void onComplete() {
                 open.remove(stream);
+                stopMonitoring.run();
                 super.onComplete();
             }
 
             @Override
             public void onCancel() {
                 open.remove(stream);
+                stopMonitoring.run();
                 super.onCancel();
             }
         };
+    }
+
+    private static Runnable closeWhenRevoked(Stream<?, ?> stream) {
+        if (GrpcPermissions.of(stream.getMethodDescriptor()) == Requirement.ANONYMOUS) {
+            return () -> {};
+        }
+        Caller caller = AccessInterceptor.caller();
+        return caller.monitor(() -> {
+            Outcome.NotApplied denial =
+                    caller.recheck(stream.getMethodDescriptor().getFullMethodName());
+            if (denial != null) {
+                GrpcProblems.close(stream, Problem.of(denial));
+            }
+        });
     }
 
     /** Closes open and future streams with SHUTTING_DOWN. Thread-safe. */
@@ -69,8 +89,7 @@ final class OpenStreams implements ServerInterceptor {
         }
 
         void shutDown() {
-            GrpcProblems.StatusAndTrailers closing = GrpcProblems.toStatusAndTrailers(Problem.shuttingDown());
-            close(closing.status(), closing.trailers());
+            GrpcProblems.close(this, Problem.shuttingDown());
         }
 
         @Override

@@ -38,6 +38,7 @@ final class RemoteChannel {
             Map.of("loadBalancingConfig", List.of(Map.of("pick_first", Map.of("shuffleAddressList", true))));
 
     private final String address;
+    private final RemoteSecurity.Usable security;
 
     private final Clock clock;
     private final ManagedChannel channel;
@@ -52,18 +53,18 @@ final class RemoteChannel {
      *
      * @throws IllegalArgumentException if the address is malformed
      */
-    RemoteChannel(String address, EventLoops eventLoops, EventLoop loop, Clock clock) {
+    RemoteChannel(String address, RemoteSecurity.Usable security, EventLoops eventLoops, EventLoop loop, Clock clock) {
         this.address = address;
+        this.security = security;
 
         this.clock = clock;
         this.openedNanos = clock.nanos();
         // Without a scheme, gRPC would take a host named "unix" or "dns" for one.
-        this.channel = NettyChannelBuilder.forTarget(
-                        "dns:///" + address.replace("[", "%5B").replace("]", "%5D"))
+        this.channel = security.configure(NettyChannelBuilder.forTarget(
+                        "dns:///" + address.replace("[", "%5B").replace("]", "%5D")))
                 .eventLoopGroup(loop)
                 .channelType(eventLoops.clientChannel(), InetSocketAddress.class)
                 .executor(loop)
-                .usePlaintext()
                 .proxyDetector(_ -> null)
                 .disableRetry()
                 .disableServiceConfigLookUp()
@@ -76,15 +77,17 @@ final class RemoteChannel {
     }
 
     /** Whether the next call to the address should use this channel. */
-    boolean serves(String target) {
-        return address.equals(target) && clock.nanos() - openedNanos < (failing ? MIN_AGE_NANOS : MAX_AGE_NANOS);
+    boolean serves(String target, RemoteSecurity.Usable current) {
+        return address.equals(target)
+                && security.credentials().equals(current.credentials())
+                && clock.nanos() - openedNanos < (failing ? MIN_AGE_NANOS : MAX_AGE_NANOS);
     }
 
     <Q, A> void call(MethodDescriptor<Q, A> method, Q request, long timeoutNanos, Consumer<Reply<A>> done) {
         ClientCall<Q, A> call =
                 channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS));
         calls++;
-        call.start(new Response<>(timeoutNanos, done), new Metadata());
+        call.start(new Response<>(timeoutNanos, done), security.newHeaders());
         call.request(1);
         call.sendMessage(request);
         call.halfClose();
@@ -136,7 +139,8 @@ final class RemoteChannel {
             } else {
                 // If another call succeeded meanwhile, the connection works and only this call was slow.
                 failing |= responses == responsesBefore;
-                done.accept(new Reply.Failed<>(RemoteFailures.describe(address, status, timeoutNanos)));
+                done.accept(new Reply.Failed<>(
+                        RemoteFailures.describe(address, security.credentials(), status, trailers, timeoutNanos)));
             }
         }
     }

@@ -1,12 +1,15 @@
 package io.kvcluster.node.rpc.grpc;
 
 import com.google.common.base.Throwables;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.ConnectTimeoutException;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
+import io.kvcluster.security.Credentials;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +23,18 @@ final class RemoteFailures {
 
     private RemoteFailures() {}
 
-    static String describe(String address, Status status, long timeoutNanos) {
+    /** @param credentials those of the connection; empty for plaintext */
+    static String describe(
+            String address, Optional<Credentials> credentials, Status status, Metadata trailers, long timeoutNanos) {
+        Throwable failure = status.getCause();
+        List<Throwable> causes = failure == null ? List.of() : Throwables.getCausalChain(failure);
+        return RemoteSecurityFailures.refusal(address, status, trailers)
+                .or(() -> credentials.flatMap(
+                        used -> RemoteSecurityFailures.handshake(address, used.serverName(), causes)))
+                .orElseGet(() -> describe(address, status, causes, timeoutNanos));
+    }
+
+    private static String describe(String address, Status status, List<Throwable> causes, long timeoutNanos) {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return "no response from " + address + " within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms";
         }
@@ -28,8 +42,7 @@ final class RemoteFailures {
             return "the cluster at " + address
                     + " runs a release without links, or this is not its client port; upgrade it or correct the address";
         }
-        Throwable failure = status.getCause();
-        for (Throwable cause : failure == null ? List.<Throwable>of() : Throwables.getCausalChain(failure)) {
+        for (Throwable cause : causes) {
             if (cause instanceof UnknownHostException) {
                 return "cannot resolve the host name in " + address;
             }
@@ -45,10 +58,13 @@ final class RemoteFailures {
             }
         }
         return "a request to " + address + " failed with " + status.getCode() + ": "
-                + detail(failure == null ? status.getDescription() : failure.getMessage());
+                + detail(
+                        causes.isEmpty()
+                                ? status.getDescription()
+                                : causes.getFirst().getMessage());
     }
 
-    private static String detail(@Nullable String text) {
+    static String detail(@Nullable String text) {
         String line = text == null ? "" : text.lines().findFirst().orElse("");
         String shortened = line.substring(0, Math.min(line.length(), DETAIL_CHARACTERS));
         return line.isEmpty() ? "no details" : DECORATION.matcher(shortened).replaceAll("");

@@ -30,7 +30,7 @@ final class DirectRouting implements HttpRouting {
     @Override
     public void route(ConnectionContext connection, RoutingRequest request, RoutingResponse response) {
         errors.runWithErrorHandling(connection, request, response, () -> {
-            gate.handle(connection, request, response);
+            gate.handle((HttpConnection) connection, request, response);
             return null;
         });
     }

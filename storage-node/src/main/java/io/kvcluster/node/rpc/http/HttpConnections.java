@@ -1,17 +1,12 @@
 package io.kvcluster.node.rpc.http;
 
 import io.helidon.common.buffers.BufferData;
-import io.helidon.common.buffers.DataWriter;
-import io.helidon.common.socket.HelidonSocket;
-import io.helidon.common.socket.PeerInfo;
 import io.helidon.http.BadRequestException;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Headers;
 import io.helidon.http.WritableHeaders;
 import io.helidon.webserver.ConnectionContext;
-import io.helidon.webserver.ListenerContext;
-import io.helidon.webserver.ProxyProtocolData;
 import io.helidon.webserver.Router;
 import io.helidon.webserver.http1.Http1Config;
 import io.helidon.webserver.http1.Http1ConnectionListener;
@@ -19,22 +14,27 @@ import io.helidon.webserver.http1.Http1ConnectionSelector;
 import io.helidon.webserver.spi.ServerConnection;
 import io.helidon.webserver.spi.ServerConnectionSelector;
 import io.kvcluster.node.rpc.RpcLimits;
+import io.kvcluster.node.seams.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
 import java.util.regex.Pattern;
 
-/** Wraps Helidon's HTTP/1.1 connections in an {@link HttpReader}, so that HTTP/1.0 proxies are supported. */
+/** Configures Helidon's HTTP/1.1 for the connections of one port, and adapts it to HTTP/1.0 proxies. */
 final class HttpConnections implements ServerConnectionSelector {
     private static final Pattern HOST =
             Pattern.compile("(\\[[0-9A-Fa-f:.%]+]|[A-Za-z0-9._~!$&'()*+,;=%-]+)(:[0-9]{0,5})?");
 
     private final ServerConnectionSelector http1;
     private final Router router;
+    private final Optional<TlsAcceptor> tls;
+    private final Clock clock;
 
+    /** @param tls empty for a plaintext port */
     @SuppressWarnings("removal") // for validateRequestHostHeader; the listener below validates Host instead
-    HttpConnections(DirectRouting routing) {
+    HttpConnections(DirectRouting routing, Optional<TlsAcceptor> tls, Clock clock) {
+        this.tls = tls;
+        this.clock = clock;
         router = routing.router();
         Http1Config config = Http1Config.builder()
                 .maxPrologueLength(RpcLimits.REQUEST_LINE_BYTES)
@@ -44,6 +44,7 @@ final class HttpConnections implements ServerConnectionSelector {
                 .validatePrologue(false)
                 // Helidon would require Host for HTTP/1.0 too.
                 .validateRequestHostHeader(false)
+                // This also replaces the default listener, which can log headers and paths.
                 .addReceiveListener(new HeaderNormalizer())
                 .build();
         http1 = Http1ConnectionSelector.builder().config(config).build();
@@ -67,7 +68,7 @@ final class HttpConnections implements ServerConnectionSelector {
 
     @Override
     public ServerConnection connection(ConnectionContext context) {
-        return http1.connection(new Connection(context, new HttpReader(context.dataReader()), router));
+        return new AcceptedConnection(context, tls, http1, router, clock);
     }
 
     /**
@@ -78,7 +79,7 @@ final class HttpConnections implements ServerConnectionSelector {
         @Override
         public void headers(ConnectionContext context, Headers read) {
             WritableHeaders<?> headers = (WritableHeaders<?>) read;
-            if (((Connection) context).dataReader().isHttp10()) {
+            if (((HttpConnection) context).dataReader().isHttp10()) {
                 headers.set(HeaderValues.CONNECTION_CLOSE);
                 headers.remove(HeaderNames.EXPECT);
                 headers.setIfAbsent(HeaderValues.create(HeaderNames.HOST, "localhost"));
@@ -91,60 +92,6 @@ final class HttpConnections implements ServerConnectionSelector {
                     && headers.get(HeaderNames.CONTENT_ENCODING).get().equalsIgnoreCase("identity")) {
                 headers.remove(HeaderNames.CONTENT_ENCODING);
             }
-        }
-    }
-
-    /** Helidon's connection context with the reader and router replaced. */
-    private record Connection(ConnectionContext helidon, HttpReader dataReader, Router router)
-            implements ConnectionContext {
-        @Override
-        public ListenerContext listenerContext() {
-            return helidon.listenerContext();
-        }
-
-        @Override
-        public ExecutorService executor() {
-            return helidon.executor();
-        }
-
-        @Override
-        public DataWriter dataWriter() {
-            return helidon.dataWriter();
-        }
-
-        @Override
-        public Optional<ProxyProtocolData> proxyProtocolData() {
-            return helidon.proxyProtocolData();
-        }
-
-        @Override
-        public HelidonSocket serverSocket() {
-            return helidon.serverSocket();
-        }
-
-        @Override
-        public PeerInfo remotePeer() {
-            return helidon.remotePeer();
-        }
-
-        @Override
-        public PeerInfo localPeer() {
-            return helidon.localPeer();
-        }
-
-        @Override
-        public boolean isSecure() {
-            return helidon.isSecure();
-        }
-
-        @Override
-        public String socketId() {
-            return helidon.socketId();
-        }
-
-        @Override
-        public String childSocketId() {
-            return helidon.childSocketId();
         }
     }
 }

@@ -91,7 +91,7 @@ final class HttpNode {
         return new HttpReply(200, page.contentType(), page.body(), Map.of(), false);
     }
 
-    HttpReply index(HttpCall call, HttpRoutes routes) {
+    HttpReply index(HttpCall call) {
         call.query().read(List.of());
         call.body().requireAbsent("GET");
         ObjectNode json = HttpJson.newObject();
@@ -100,7 +100,7 @@ final class HttpNode {
         json.put("cluster", backend.info().cluster());
         json.put("node", backend.info().name());
         json.put("phase", backend.health().current().phase().name());
-        routes.list(json.putArray("endpoints"));
+        HttpRoutes.list(json.putArray("endpoints"));
         return HttpReply.json(200, HttpJson.write(json));
     }
 }

@@ -61,7 +61,7 @@ final class HttpProblems {
     }
 
     private static String title(Reason reason) {
-        String words = reason.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        String words = reason.name().toLowerCase(Locale.ROOT).replace('_', ' ').replace("tls", "TLS");
         return Character.toUpperCase(words.charAt(0)) + words.substring(1);
     }
 }

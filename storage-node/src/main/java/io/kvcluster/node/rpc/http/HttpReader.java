@@ -5,6 +5,7 @@ import io.helidon.common.buffers.DataReader;
 import io.kvcluster.node.rpc.RpcLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,12 +31,7 @@ final class HttpReader extends DataReader {
     private boolean afterLastChunk;
 
     @SuppressWarnings("removal") // subclassing DataReader is deprecated; the Helidon version is pinned
-    HttpReader(DataReader connection) {
-        super(() -> {
-            connection.ensureAvailable();
-            return connection.readBytes(connection.available());
-        });
-    }
+    HttpReader(Supplier<byte[]> input) { super(input); }
 
     /** Returns true if the last request line was HTTP/1.0. */
     boolean isHttp10() {

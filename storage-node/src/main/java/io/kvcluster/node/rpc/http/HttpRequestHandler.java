@@ -5,9 +5,9 @@ import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import io.helidon.webserver.CloseConnectionException;
-import io.helidon.webserver.ConnectionContext;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
+import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestTracing;
 import io.kvcluster.node.rpc.AdmissionControl;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 final class HttpRequestHandler {
     private static final Logger log = LoggerFactory.getLogger(HttpRequestHandler.class);
 
-    private final HttpRoutes routes;
+    private final HttpDispatcher dispatcher;
     private final HttpOrigins origins;
     private final AdmissionControl admission;
     private final ResponseMemory responses;
@@ -42,14 +42,14 @@ final class HttpRequestHandler {
     private final RequestTracing tracing;
 
     HttpRequestHandler(
-            HttpRoutes routes,
+            HttpDispatcher dispatcher,
             HttpOrigins origins,
             AdmissionControl admission,
             ResponseMemory responses,
             Clock clock,
             Duration bodyTimeout,
             RequestTracing tracing) {
-        this.routes = routes;
+        this.dispatcher = dispatcher;
         this.origins = origins;
         this.admission = admission;
         this.responses = responses;
@@ -58,7 +58,8 @@ final class HttpRequestHandler {
         this.tracing = tracing;
     }
 
-    void handle(ConnectionContext connection, ServerRequest request, ServerResponse response) {
+    void handle(HttpConnection connection, ServerRequest request, ServerResponse response) {
+        HttpCredentials credentials = new HttpCredentials(connection, request.headers());
         HttpBody body = body(request);
         ResponseMemory.Client client = responses.registerClient(Thread.currentThread()::interrupt);
         ResponseMemory.Reservation memory = client.newReservation();
@@ -67,13 +68,19 @@ final class HttpRequestHandler {
         WatchStream stream = null;
         try {
             try (RequestTracing.HttpSpan span = span(request, path)) {
-                answer = admitAndDispatch(request, path, body, memory);
+                answer = connection.kind() == HttpConnection.Kind.HTTP_ON_HTTPS_PORT
+                        ? httpsOnly(connection)
+                        : admitAndDispatch(request, credentials, path, body, memory);
                 stream = answer.stream();
                 answer = path.equals(HttpWatch.PATH) ? forEventSource(request, answer) : answer;
                 if (stream == null || request.prologue().method().text().equals("HEAD")) {
                     HttpReply sent = reserveResponseMemory(
                             request, body.finished() ? answer : answer.withConnectionClose(), memory);
                     span.status(sent.status());
+                    if (sent.status() == Status.UNAUTHORIZED_401.code()) {
+                        // One line for each scheme, because browsers parse only the first scheme of a line.
+                        response.header(HeaderValues.create(HeaderNames.WWW_AUTHENTICATE, credentials.challenges()));
+                    }
                     send(request, response, sent);
                 } else {
                     span.status(answer.status());
@@ -101,6 +108,13 @@ final class HttpRequestHandler {
         }
     }
 
+    private static HttpReply httpsOnly(HttpConnection connection) {
+        String message = "port " + connection.localPeer().port()
+                + " serves only HTTPS, but the request was sent in plaintext; use a URL with https://";
+        return HttpProblems.toResponse(Problem.of(new Outcome.NotApplied(Reason.TLS_REQUIRED, false, message)))
+                .withConnectionClose();
+    }
+
     private HttpReply forEventSource(ServerRequest request, HttpReply reply) {
         return HttpWatch.forEventSource(
                 reply,
@@ -114,7 +128,7 @@ final class HttpRequestHandler {
             return RequestTracing.HttpSpan.NONE;
         }
         return tracing.beginHttp(
-                request.prologue().method().text(), routes.template(path), name -> header(request, name));
+                request.prologue().method().text(), HttpRoutes.template(path), name -> header(request, name));
     }
 
     /** A condition may be spread over several header lines, which form one list (RFC 9110, 5.3). */
@@ -127,9 +141,13 @@ final class HttpRequestHandler {
     }
 
     private HttpReply admitAndDispatch(
-            ServerRequest request, String path, HttpBody body, ResponseMemory.Reservation memory) {
+            ServerRequest request,
+            HttpCredentials credentials,
+            String path,
+            HttpBody body,
+            ResponseMemory.Reservation memory) {
         if (HttpRoutes.isMonitoringPath(path)) {
-            return dispatch(request, path, body, memory);
+            return dispatch(request, credentials, path, body, memory);
         }
         switch (admission.tryAdmit()) {
             case OVERLOADED -> {
@@ -140,7 +158,7 @@ final class HttpRequestHandler {
             }
             case ADMITTED -> {
                 try {
-                    return dispatch(request, path, body, memory);
+                    return dispatch(request, credentials, path, body, memory);
                 } finally {
                     admission.release(body.reservedBytes());
                 }
@@ -149,7 +167,12 @@ final class HttpRequestHandler {
         throw new AssertionError("unknown admission result");
     }
 
-    private HttpReply dispatch(ServerRequest request, String path, HttpBody body, ResponseMemory.Reservation memory) {
+    private HttpReply dispatch(
+            ServerRequest request,
+            HttpCredentials credentials,
+            String path,
+            HttpBody body,
+            ResponseMemory.Reservation memory) {
         String method = request.prologue().method().text();
         try {
             refuseFragment(request);
@@ -158,8 +181,9 @@ final class HttpRequestHandler {
                     .ifPresent(origin -> origins.requireAllowed(
                             origin, request.headers().first(HeaderNames.HOST).orElse("")));
             HttpQuery query = new HttpQuery(request.query().rawValue());
-            return routes.dispatch(
-                    new HttpCall(method, path, query, name -> header(request, name), body, memory, clock.nanos()));
+            return dispatcher.dispatch(
+                    new HttpCall(method, path, query, name -> header(request, name), body, memory, clock.nanos()),
+                    credentials);
         } catch (InvalidRequestException invalid) {
             return HttpProblems.toResponse(Problem.of(invalid.error()));
         } catch (RuntimeException bug) {

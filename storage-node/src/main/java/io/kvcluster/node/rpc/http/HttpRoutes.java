@@ -1,10 +1,14 @@
 package io.kvcluster.node.rpc.http;
 
+import static io.kvcluster.node.access.Requirement.ANONYMOUS;
+import static io.kvcluster.node.access.Requirement.IDENTITY;
+import static io.kvcluster.node.access.Requirement.KEYS;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvcluster.node.access.Requirement;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.Problem;
-import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.wire.InvalidRequest;
 import java.util.List;
 import java.util.Map;
@@ -13,19 +17,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routing table. A new endpoint needs an entry here, a handler, and an entry in openapi.json. Every GET route also
+ * The routing table. A new endpoint needs an entry here, a handler, an entry in openapi.json, and expectations in HttpAccessMatrixTest. Every GET route also
  * serves HEAD.
  */
 final class HttpRoutes {
     interface Endpoint {
-        HttpReply handle(HttpCall call);
+        HttpReply handle(HttpEndpoints api, HttpCall call);
     }
 
     /** @param path an exact path, or a prefix followed by {key} */
-    private record Route(String method, String path, String summary, Endpoint endpoint) {
+    record Route(String method, String path, Requirement requirement, String summary, Endpoint endpoint) {
+        /** The operation in the audit log. It contains no text from the request. */
+        String name() {
+            return method + " " + path;
+        }
+
         boolean matchesPath(String rawPath) {
             return path.endsWith(KEY)
-                    ? rawPath.startsWith(path.substring(0, path.length() - KEY.length()))
+                    ? rawPath.regionMatches(0, path, 0, path.length() - KEY.length())
                     : rawPath.equals(path);
         }
 
@@ -36,55 +45,153 @@ final class HttpRoutes {
 
     private static final String KEY = "{key}";
 
-    private final List<Route> routes;
+    private static final HttpOpenApi OPEN_API = new HttpOpenApi();
 
-    HttpRoutes(RpcBackend backend, HttpOperations operations) {
-        DeleteWarning deleteWarning = new DeleteWarning(backend.cluster());
-        HttpKv kv = new HttpKv(operations, deleteWarning);
-        HttpCompatEndpoints forms = new HttpCompatEndpoints(operations);
-        HttpBatch batch = new HttpBatch(operations, deleteWarning);
-        HttpKeys keys = new HttpKeys(backend.keys(), backend.finder(), operations);
-        HttpWatch watch = new HttpWatch(backend.watcher(), operations);
-        HttpCluster cluster = new HttpCluster(backend.info(), backend.cluster());
-        HttpNode node = new HttpNode(backend);
-        HttpOpenApi openApi = new HttpOpenApi();
-        routes = List.of(
-                new Route("GET", "/kv/{key}", "read a value", kv::get),
-                new Route("PUT", "/kv/{key}", "write a value", kv::put),
-                new Route("DELETE", "/kv/{key}", "delete a value", kv::delete),
-                new Route("GET", "/kv", "read a value by ?key=; the response includes a found field", forms::find),
-                new Route("PUT", "/kv", "write a value, with the key in the body", forms::write),
-                new Route("POST", "/write", "write a value, with the key in the body", forms::write),
-                new Route("GET", "/read/{key}", "read a value; the response includes a found field", forms::read),
-                new Route("POST", "/batch", "run independent operations (not a transaction)", batch::post),
-                new Route(
-                        "GET",
-                        "/keys",
-                        "list the cluster's keys by ?prefix=, or the keys in this node's replica of a ?partition=",
-                        keys::get),
-                new Route(
-                        "GET",
-                        HttpWatch.PATH,
-                        "stream the changes of a ?key= or ?prefix= as server-sent events",
-                        watch::get),
-                new Route("GET", "/mapping", "get the partition and replicas of a ?key=", cluster::mapping),
-                new Route("GET", "/nodes", "list the members and their status as seen by this node", cluster::nodes),
-                new Route("GET", "/ring", "get this node's current ring", cluster::ring),
-                new Route("GET", "/health", "check node health; 503 if the node is not ready", node::ready),
-                new Route("GET", "/health/live", "liveness probe; 503 if the node needs a restart", node::live),
-                new Route(
-                        "GET", "/health/ready", "readiness probe; 503 if clients should use another node", node::ready),
-                new Route("GET", "/status", "get node health and replication settings", node::status),
-                new Route("GET", "/metrics", "get metrics in Prometheus or OpenMetrics format", node::metrics),
-                new Route("GET", "/openapi", "get the OpenAPI 3.1 document", openApi::document),
-                new Route(
-                        "GET",
-                        "/",
-                        "get the node's identity and the list of endpoints",
-                        call -> node.index(call, this)));
+    static final List<Route> ROUTES = List.of(
+            new Route(
+                    "GET",
+                    "/kv/{key}",
+                    KEYS,
+                    "read a value",
+                    (api, call) -> api.kv().get(call)),
+            new Route(
+                    "PUT",
+                    "/kv/{key}",
+                    KEYS,
+                    "write a value",
+                    (api, call) -> api.kv().put(call)),
+            new Route(
+                    "DELETE",
+                    "/kv/{key}",
+                    KEYS,
+                    "delete a value",
+                    (api, call) -> api.kv().delete(call)),
+            new Route(
+                    "GET",
+                    "/kv",
+                    KEYS,
+                    "read a value by ?key=; the response includes a found field",
+                    (api, call) -> api.compat().find(call)),
+            new Route(
+                    "PUT",
+                    "/kv",
+                    KEYS,
+                    "write a value, with the key in the body",
+                    (api, call) -> api.compat().write(call)),
+            new Route(
+                    "POST",
+                    "/write",
+                    KEYS,
+                    "write a value, with the key in the body",
+                    (api, call) -> api.compat().write(call)),
+            new Route(
+                    "GET",
+                    "/read/{key}",
+                    KEYS,
+                    "read a value; the response includes a found field",
+                    (api, call) -> api.compat().read(call)),
+            new Route(
+                    "POST",
+                    "/batch",
+                    KEYS,
+                    "run independent operations (not a transaction)",
+                    (api, call) -> api.batch().post(call)),
+            new Route(
+                    "GET",
+                    "/keys",
+                    KEYS,
+                    "list the cluster's keys by ?prefix=, or the keys in this node's replica of a ?partition=",
+                    (api, call) -> api.keys().get(call)),
+            new Route(
+                    "GET",
+                    HttpWatch.PATH,
+                    KEYS,
+                    "stream the changes of a ?key= or ?prefix= as server-sent events",
+                    (api, call) -> api.watch().get(call)),
+            new Route(
+                    "GET",
+                    "/mapping",
+                    IDENTITY,
+                    "get the partition and replicas of a ?key=",
+                    (api, call) -> api.cluster().mapping(call)),
+            new Route(
+                    "GET",
+                    "/nodes",
+                    IDENTITY,
+                    "list the members and their status as seen by this node",
+                    (api, call) -> api.cluster().nodes(call)),
+            new Route(
+                    "GET",
+                    "/ring",
+                    IDENTITY,
+                    "get this node's current ring",
+                    (api, call) -> api.cluster().ring(call)),
+            new Route(
+                    "GET",
+                    "/health",
+                    ANONYMOUS,
+                    "check node health; 503 if the node is not ready",
+                    (api, call) -> api.node().ready(call)),
+            new Route(
+                    "GET",
+                    "/health/live",
+                    ANONYMOUS,
+                    "liveness probe; 503 if the node needs a restart",
+                    (api, call) -> api.node().live(call)),
+            new Route(
+                    "GET",
+                    "/health/ready",
+                    ANONYMOUS,
+                    "readiness probe; 503 if clients should use another node",
+                    (api, call) -> api.node().ready(call)),
+            new Route(
+                    "GET",
+                    "/status",
+                    IDENTITY,
+                    "get node health and replication settings",
+                    (api, call) -> api.node().status(call)),
+            new Route(
+                    "GET",
+                    "/metrics",
+                    ANONYMOUS,
+                    "get metrics in Prometheus or OpenMetrics format",
+                    (api, call) -> api.node().metrics(call)),
+            new Route(
+                    "GET", "/openapi", IDENTITY, "get the OpenAPI 3.1 document", (_, call) -> OPEN_API.document(call)),
+            new Route(
+                    "GET",
+                    "/",
+                    IDENTITY,
+                    "get the node's identity and the list of endpoints",
+                    (api, call) -> api.node().index(call)));
+
+    /** Its responses list the API, so they need an identity. */
+    private static final Route NO_MATCH = new Route("ANY", "(no route)", IDENTITY, "", (_, call) -> noMatch(call));
+
+    /** Browsers send a preflight request without credentials. */
+    private static final Route PREFLIGHT =
+            new Route("OPTIONS", HttpWatch.PATH, ANONYMOUS, "", (_, _) -> HttpWatch.preflight());
+
+    /** If this succeeded where TLS is required, the browser would go on to send its token in plaintext. */
+    private static final Route PLAINTEXT_PREFLIGHT =
+            new Route("OPTIONS", HttpWatch.PATH, IDENTITY, "", PREFLIGHT.endpoint());
+
+    private HttpRoutes() {}
+
+    /** Returns a route for every request. */
+    static Route find(HttpCall call, boolean tls) {
+        for (Route route : ROUTES) {
+            if (route.matchesMethod(call.method()) && route.matchesPath(call.path())) {
+                return route;
+            }
+        }
+        if (HttpWatch.isPreflight(call)) {
+            return tls ? PREFLIGHT : PLAINTEXT_PREFLIGHT;
+        }
+        return NO_MATCH;
     }
 
-    HttpReply dispatch(HttpCall call) {
+    private static HttpReply noMatch(HttpCall call) {
         if (call.method().equals("OPTIONS") && call.path().equals("*")) {
             return new HttpReply(
                     204,
@@ -94,21 +201,13 @@ final class HttpRoutes {
                     false);
         }
         List<Route> matchingRoutes =
-                routes.stream().filter(route -> route.matchesPath(call.path())).toList();
-        if (matchingRoutes.isEmpty()) {
-            return unknownPath(call);
-        }
-        return matchingRoutes.stream()
-                .filter(route -> route.matchesMethod(call.method()))
-                .findFirst()
-                .map(route -> route.endpoint().handle(call))
-                .or(() -> HttpWatch.preflight(call))
-                .orElseGet(() -> wrongMethod(call, matchingRoutes));
+                ROUTES.stream().filter(route -> route.matchesPath(call.path())).toList();
+        return matchingRoutes.isEmpty() ? unknownPath(call) : wrongMethod(call, matchingRoutes);
     }
 
     /** The template of the route that serves the path, such as {@code /kv/{key}}; null if there is none. */
-    @Nullable String template(String rawPath) {
-        return routes.stream()
+    static @Nullable String template(String rawPath) {
+        return ROUTES.stream()
                 .filter(route -> route.matchesPath(rawPath))
                 .map(Route::path)
                 .findFirst()
@@ -120,8 +219,8 @@ final class HttpRoutes {
         return path.startsWith("/health") || path.equals("/metrics") || path.equals("/status");
     }
 
-    void list(ArrayNode json) {
-        for (Route route : routes) {
+    static void list(ArrayNode json) {
+        for (Route route : ROUTES) {
             ObjectNode each = json.addObject();
             each.put("method", route.method());
             each.put("path", route.path());
@@ -129,8 +228,8 @@ final class HttpRoutes {
         }
     }
 
-    private HttpReply unknownPath(HttpCall call) {
-        String paths = routes.stream().map(Route::path).distinct().collect(Collectors.joining(", "));
+    private static HttpReply unknownPath(HttpCall call) {
+        String paths = ROUTES.stream().map(Route::path).distinct().collect(Collectors.joining(", "));
         InvalidRequest refusal = new InvalidRequest(
                 Reason.UNKNOWN_PATH,
                 "path",

@@ -2,7 +2,9 @@ package io.kvcluster.node.rpc.http;
 
 import io.helidon.common.socket.SocketOptions;
 import io.helidon.webserver.WebServer;
+import io.kvcluster.node.access.AccessControl;
 import io.kvcluster.node.rpc.AdmissionControl;
+import io.kvcluster.node.rpc.ClientSecurity;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.ListenAddresses;
 import io.kvcluster.node.rpc.ResponseMemory;
@@ -15,51 +17,119 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Optional;
 
 /**
- * The HTTP server for the JSON API, cluster information, probes and metrics. Each request runs on its own virtual
+ * The HTTP and HTTPS server for the JSON API, cluster information, probes and metrics. Each request runs on its own virtual
  * thread.
  */
 public final class HttpServer {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
-    private final List<WebServer> servers;
+    private final Clock clock;
+    private final RpcLimits limits;
+    private final HttpOrigins origins;
     private final AdmissionControl admission;
     private final ResponseMemory responses;
+    private final HttpOperations operations;
+    private final List<WebServer> plaintext = new ArrayList<>();
+    private Optional<HttpsPorts> https = Optional.empty();
 
-    private HttpServer(List<WebServer> servers, AdmissionControl admission, ResponseMemory responses) {
-        this.servers = servers;
-        this.admission = admission;
-        this.responses = responses;
+    private HttpServer(RpcBackend backend, Clock clock, RpcLimits limits, HttpOrigins origins) {
+        this.clock = clock;
+        this.limits = limits;
+        this.origins = origins;
+        admission = new AdmissionControl(limits);
+        responses = new ResponseMemory(limits.httpResponseBytes(), clock);
+        operations = new HttpOperations(backend.handler(), new Deadlines(clock), limits.httpResponseBytes());
     }
 
     /**
-     * Starts the server, and returns when it is listening.
+     * Starts the server, and returns when it is listening. An HTTPS port that cannot be bound is logged and retried.
+     *
+     * @param httpsAddresses open while clientAuth is PERMISSIVE or REQUIRED
+     * @throws IOException if a plaintext address cannot be bound
+     */
+    public static HttpServer start(
+            ListenAddresses addresses,
+            ListenAddresses httpsAddresses,
+            ClientSecurity security,
+            RpcBackend backend,
+            Clock clock,
+            RpcLimits limits,
+            HttpOrigins origins)
+            throws IOException {
+        return start(
+                addresses,
+                httpsAddresses,
+                security,
+                backend,
+                clock,
+                limits,
+                origins,
+                new TlsAcceptor(),
+                HttpsPorts.RETRY_INTERVAL);
+    }
+
+    static HttpServer start(
+            ListenAddresses addresses,
+            ListenAddresses httpsAddresses,
+            ClientSecurity security,
+            RpcBackend backend,
+            Clock clock,
+            RpcLimits limits,
+            HttpOrigins origins,
+            TlsAcceptor tls,
+            Duration retryInterval)
+            throws IOException {
+        HttpServer server = new HttpServer(backend, clock, limits, origins);
+        HttpRequestHandler main = server.handler(backend, security.access(), false);
+        HttpRequestHandler leader = server.handler(backend.forwardingToLeader(), security.access(), false);
+        server.plaintext.add(server.listen(addresses.main(), main, Optional.empty()));
+        if (addresses.leader().isPresent()) {
+            server.plaintext.add(server.listen(addresses.leader().get(), leader, Optional.empty()));
+        }
+        if (security.volume().current().isPresent()) {
+            List<HttpsPorts.Port> ports = new ArrayList<>();
+            ports.add(server.httpsPort(httpsAddresses.main(), main, tls));
+            httpsAddresses.leader().ifPresent(address -> ports.add(server.httpsPort(address, leader, tls)));
+            HttpsPorts https = new HttpsPorts(ports, tls, retryInterval);
+            server.https = Optional.of(https);
+            security.volume().listen(https::apply);
+        }
+        return server;
+    }
+
+    /**
+     * Serves only health checks and metrics, for a node that cannot load its security volume. Other requests get 503.
      *
      * @throws IOException if the address cannot be bound
      */
-    public static HttpServer start(
-            ListenAddresses addresses, RpcBackend backend, Clock clock, RpcLimits limits, HttpOrigins origins)
-            throws IOException {
-        AdmissionControl admission = new AdmissionControl(limits);
-        ResponseMemory responses = new ResponseMemory(limits.httpResponseBytes(), clock);
-        HttpOperations operations =
-                new HttpOperations(backend.handler(), new Deadlines(clock), limits.httpResponseBytes());
-        Function<HttpRoutes, HttpRequestHandler> gate = routes -> new HttpRequestHandler(
-                routes, origins, admission, responses, clock, limits.bodyTimeout(), backend.tracing());
-        List<WebServer> servers = new ArrayList<>();
-        servers.add(listen(addresses.main(), gate.apply(new HttpRoutes(backend, operations))));
-        if (addresses.leader().isPresent()) {
-            RpcBackend forwarding = backend.forwardingToLeader();
-            servers.add(listen(
-                    addresses.leader().get(),
-                    gate.apply(new HttpRoutes(forwarding, operations.withHandler(forwarding.handler())))));
-        }
-        return new HttpServer(servers, admission, responses);
+    public static HttpServer startProbesOnly(
+            InetSocketAddress address, RpcBackend backend, Clock clock, RpcLimits limits) throws IOException {
+        HttpServer server = new HttpServer(backend, clock, limits, HttpOrigins.SAME_ORIGIN_ONLY);
+        server.plaintext.add(
+                server.listen(address, server.handler(backend, AccessControl.NONE, true), Optional.empty()));
+        return server;
     }
 
-    private static WebServer listen(InetSocketAddress address, HttpRequestHandler gate) throws IOException {
+    private HttpRequestHandler handler(RpcBackend backend, AccessControl access, boolean probesOnly) {
+        return new HttpRequestHandler(
+                new HttpDispatcher(backend, operations, access, probesOnly),
+                origins,
+                admission,
+                responses,
+                clock,
+                limits.bodyTimeout(),
+                backend.tracing());
+    }
+
+    private HttpsPorts.Port httpsPort(InetSocketAddress address, HttpRequestHandler handler, TlsAcceptor tls) {
+        return new HttpsPorts.Port(address, () -> listen(address, handler, Optional.of(tls)));
+    }
+
+    private WebServer listen(InetSocketAddress address, HttpRequestHandler handler, Optional<TlsAcceptor> tls)
+            throws IOException {
         WebServer server = WebServer.builder()
                 .bindAddress(address)
                 // The node controls the shutdown order.
@@ -74,7 +144,7 @@ public final class HttpServer {
                         .tcpNoDelay(true)
                         .build())
                 .protocolsDiscoverServices(false)
-                .addConnectionSelector(new HttpConnections(new DirectRouting(gate)))
+                .addConnectionSelector(new HttpConnections(new DirectRouting(handler), tls, clock))
                 .directHandlers(HttpTransportProblems.handlers())
                 .build();
         try {
@@ -86,7 +156,12 @@ public final class HttpServer {
     }
 
     public int port() {
-        return servers.getFirst().port();
+        return plaintext.getFirst().port();
+    }
+
+    /** Returns the HTTPS ports that are open, the main port first. Thread-safe. */
+    public List<Integer> httpsPorts() {
+        return https.map(HttpsPorts::openPorts).orElse(List.of());
     }
 
     /** Returns the number of in-flight requests. Thread-safe. */
@@ -111,7 +186,13 @@ public final class HttpServer {
     public boolean stop(Duration grace) throws InterruptedException {
         admission.close();
         boolean drained = admission.awaitIdle(grace);
-        servers.forEach(WebServer::stop);
+        close();
         return drained;
+    }
+
+    /** Closes the ports without waiting for requests. */
+    public void close() {
+        https.ifPresent(HttpsPorts::stop);
+        plaintext.forEach(WebServer::stop);
     }
 }

@@ -69,17 +69,20 @@ final class HttpWatch {
                 stream);
     }
 
-    /** The response to a CORS preflight request, which some browsers send before they reconnect with Last-Event-ID. */
-    static Optional<HttpReply> preflight(HttpCall call) {
-        if (!call.method().equals("OPTIONS")
-                || !call.path().equals(PATH)
-                || call.header("Access-Control-Request-Method").isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(HttpReply.json(204, new byte[0])
+    /** Browsers send a CORS preflight request before a request with Authorization, and some before Last-Event-ID. */
+    static boolean isPreflight(HttpCall call) {
+        return call.method().equals("OPTIONS")
+                && call.path().equals(PATH)
+                && call.header("Access-Control-Request-Method").isPresent();
+    }
+
+    static HttpReply preflight() {
+        return HttpReply.json(204, new byte[0])
                 .withHeader("Access-Control-Allow-Methods", "GET")
-                .withHeader("Access-Control-Allow-Headers", LAST_EVENT_ID + ", Cache-Control, " + HttpCall.REQUEST_ID)
-                .withHeader("Access-Control-Max-Age", "600"));
+                .withHeader(
+                        "Access-Control-Allow-Headers",
+                        LAST_EVENT_ID + ", Cache-Control, " + HttpCall.REQUEST_ID + ", Authorization")
+                .withHeader("Access-Control-Max-Age", "600");
     }
 
     /**

@@ -1,6 +1,7 @@
 /**
  * The HTTP/JSON client API, served by {@link io.kvcluster.node.rpc.http.HttpServer}. {@link
- * io.kvcluster.node.rpc.http.HttpRequestHandler} receives requests from Helidon, {@code HttpRoutes} dispatches them, and {@code
+ * io.kvcluster.node.rpc.http.HttpRequestHandler} receives requests from Helidon, {@code HttpDispatcher} authenticates them and calls
+ * their endpoint in {@code HttpRoutes}, and {@code
  * openapi.json} documents the endpoints. Each request blocks on its own virtual thread until its outcome is available.
  */
 @NullMarked

@@ -120,6 +120,12 @@ final class FaultInjectingLink<F> implements Transport.Link<F>, Transport.Listen
     }
 
     @Override
+    public boolean isOutdated() {
+        Transport.Link<F> link = delegate;
+        return link != null && link.isOutdated();
+    }
+
+    @Override
     public String remoteAddress() {
         Transport.Link<F> link = delegate;
         return link == null ? host : link.remoteAddress();

@@ -52,6 +52,12 @@ public final class SmallFile {
      * @throws StoreException if the file is damaged or its format version is too new
      */
     public static <T> Optional<T> read(Disk disk, String name, Class<T> type) throws IOException, StoreException {
+        return read(disk, name, type, FORMAT);
+    }
+
+    /** Like {@link #read(Disk, String, Class)}, for a file that has format versions up to {@code maxFormat}. */
+    public static <T> Optional<T> read(Disk disk, String name, Class<T> type, int maxFormat)
+            throws IOException, StoreException {
         if (!disk.exists(name)) {
             return Optional.empty();
         }
@@ -71,8 +77,8 @@ public final class SmallFile {
         }
         JsonNode tree = JSON.readTree(json);
         int format = tree.path("formatVersion").asInt(FORMAT);
-        if (format > FORMAT) {
-            throw StoreException.newerFormat(name, format, FORMAT);
+        if (format > maxFormat) {
+            throw StoreException.newerFormat(name, format, maxFormat);
         }
         return Optional.of(JSON.treeToValue(tree, type));
     }

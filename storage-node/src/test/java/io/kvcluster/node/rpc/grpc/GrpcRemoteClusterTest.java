@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -14,6 +15,7 @@ import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.rpc.ScriptedEndpoint;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
+import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.proto.link.ClusterDescription;
 import io.kvcluster.proto.link.ImportRequest;
 import io.kvcluster.proto.link.ImportResponse;
@@ -23,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -53,7 +56,8 @@ class GrpcRemoteClusterTest {
                     return 0;
                 }
             },
-            IMPORT_BYTES);
+            IMPORT_BYTES,
+            NodeSecurity.none());
     private final RpcFixture west = new RpcFixture(RpcFixture.limits(1, RpcLimits.BODY_BYTES, Duration.ofSeconds(5)));
     private final LoopbackProxy proxy = new LoopbackProxy(west.grpc.port());
     private final String direct = "localhost:" + west.grpc.port();
@@ -240,7 +244,7 @@ class GrpcRemoteClusterTest {
     @Test
     void anUnknownHostIsNamed() {
         Status status = Status.UNAVAILABLE.withCause(new RuntimeException(new UnknownHostException("west")));
-        assertThat(RemoteFailures.describe("west:50051", status, LONG))
+        assertThat(RemoteFailures.describe("west:50051", Optional.empty(), status, new Metadata(), LONG))
                 .isEqualTo("cannot resolve the host name in west:50051");
     }
 }

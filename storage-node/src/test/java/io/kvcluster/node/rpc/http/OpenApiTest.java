@@ -18,7 +18,12 @@ import io.kvcluster.node.rpc.RpcFixture;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.Levels;
 import io.kvcluster.proto.admin.NodeStatus;
+import io.kvcluster.proto.security.ClientAuthMode;
+import io.kvcluster.proto.security.Permission;
+import io.kvcluster.security.SecurityVolume;
+import io.kvcluster.security.Token;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the OpenAPI document matches the server in every path, parameter, status, reason and body. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -192,12 +198,42 @@ class OpenApiTest {
     }
 
     @Test
-    void everyResponseIsDocumentedAndEveryDocumentedStatusOccurs() throws Exception {
+    void everyResponseIsDocumentedAndEveryDocumentedStatusOccurs(@TempDir Path directory) throws Exception {
+        checkRejectedCallers(directory);
         checkSuccesses();
         checkInvalidRequests();
         checkFailureReasons();
         checkNodeStates();
         assertThat(document.unobservedResponses()).isEmpty();
+    }
+
+    /** Also checks that exactly the operations without security requirements serve anonymous callers. */
+    private void checkRejectedCallers(Path directory) throws Exception {
+        Token token = Token.generate();
+        SecurityVolume volume = SecureHttpFixture.volume(
+                ClientAuthMode.REQUIRED,
+                SecureHttpFixture.user("replica", token, Permission.REPLICATE).build());
+        try (SecureHttpFixture secure = new SecureHttpFixture(directory, volume)) {
+            for (String operation : document.operations().keySet()) {
+                String line = requestLineWithQuery(operation);
+                RawHttp.Response anonymous = secure.request(SecureHttpFixture.TLS, line, "", body(operation));
+                assertThat(anonymous.status())
+                        .as(operation)
+                        .isEqualTo(document.operations().get(operation).has("security") ? 200 : 401);
+                document.assertDescribes(operation, anonymous);
+                document.assertDescribes(operation, secure.request(null, line, "", body(operation)));
+                document.assertDescribes(
+                        operation,
+                        secure.request(SecureHttpFixture.TLS, line, SecureHttpFixture.bearer(token), body(operation)));
+            }
+            HttpServer probes = HttpServer.startProbesOnly(
+                    SecureHttpFixture.FREE_PORT, secure.backend, RpcFixture.CLOCK, RpcFixture.LONG_TIMEOUT_LIMITS);
+            try {
+                document.assertDescribes("GET /status", RawHttp.request(probes.port(), "GET /status HTTP/1.1"));
+            } finally {
+                probes.close();
+            }
+        }
     }
 
     private void checkSuccesses() throws IOException {

@@ -3,6 +3,7 @@ package io.kvcluster.node.rpc.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -20,13 +21,18 @@ final class RawHttp implements AutoCloseable {
     private final InputStream in;
 
     RawHttp(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+this(new Socket(InetAddress.getLoopbackAddress(), port));
+}
+
+RawHttp(Socket connected) throws IOException {
+socket = connected;
         socket.setSoTimeout(10_000);
         socket.setTcpNoDelay(true);
-        in = socket.getInputStream();
+        in = new BufferedInputStream(socket.getInputStream());
     }
 
-    record Response(int status, Map<String, String> headers, byte[] body) {
+    /** @param headers the lines of a repeated header are joined with a line feed */
+record Response(int status, Map<String, String> headers, byte[] body) {
         String text() {
             return new String(body, StandardCharsets.UTF_8);
         }
@@ -82,13 +88,23 @@ final class RawHttp implements AutoCloseable {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (String line = line(); !line.isEmpty(); line = line()) {
             int colon = line.indexOf(':');
-            headers.put(line.substring(0, colon), line.substring(colon + 1).strip());
+            headers.merge(line.substring(0, colon), line.substring(colon + 1).strip(), (first, next) -> first + "\n" + next);
         }
         byte[] body = noBody ? new byte[0] : body(headers);
         return new Response(Integer.parseInt(statusLine[1]), headers, body);
     }
 
-    /** True when the server has closed its side. */
+    /** Reads lines up to and including the first that starts with the text, and returns that line. */
+String skipToLine(String start) throws IOException {
+String line = line();
+while (!line.startsWith(start)) { line = line(); }
+return line;
+}
+
+/** Reads until the server closes the connection. */
+String rest() throws IOException { return new String(in.readAllBytes(), ISO_8859_1); }
+
+/** True when the server has closed its side. */
     boolean isClosed() throws IOException {
         return in.read() < 0;
     }

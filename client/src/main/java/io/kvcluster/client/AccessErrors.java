@@ -1,0 +1,20 @@
+package io.kvcluster.client;
+
+import io.kvcluster.proto.kv.Reason;
+
+/** The failures whose cause is the caller's TLS settings, identity or permissions. Retrying does not help. */
+public final class AccessErrors {
+    private AccessErrors() {}
+
+    /** Returns true for {@code UNAUTHENTICATED}, {@code FORBIDDEN}, {@code TLS_REQUIRED} and {@code TLS_FAILED}. */
+    public static boolean includes(String reason) {
+        return concernsCredentials(reason)
+                || reason.equals(Reason.FORBIDDEN.name())
+                || reason.equals(Reason.TLS_REQUIRED.name());
+    }
+
+    /** Returns whether renewed credentials could remove the cause. */
+    static boolean concernsCredentials(String reason) {
+        return reason.equals(Reason.UNAUTHENTICATED.name()) || reason.equals(ClientReason.TLS_FAILED.name());
+    }
+}

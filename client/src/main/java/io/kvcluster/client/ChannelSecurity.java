@@ -1,0 +1,128 @@
+package io.kvcluster.client;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.kvcluster.security.Credentials;
+import io.kvcluster.security.TlsManagers;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSessionContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives each new connection the current TLS settings, and each new call the current token. Thread-safe.
+ *
+ * <p><b>Must</b>: only {@link #secure} attaches the token, so that it is never sent without TLS.
+ */
+final class ChannelSecurity {
+    private static final Logger LOG = LoggerFactory.getLogger(ChannelSecurity.class);
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    private record Settings(SslContext tls, String serverName, Optional<String> authorization) {
+        static Settings of(Credentials credentials) throws SSLException {
+            SslContextBuilder tls = GrpcSslContexts.forClient().trustManager(new ServerVerifier(credentials));
+            credentials.certificate().map(TlsManagers::keyManager).ifPresent(tls::keyManager);
+            return new Settings(
+                    tls.build(),
+                    credentials.serverName(),
+                    credentials.token().map(token -> "Bearer " + token.reveal()));
+        }
+
+        @Override
+        public String toString() {
+            return serverName;
+        }
+    }
+
+    private volatile Settings current;
+
+    /** @throws IllegalArgumentException if the TLS library rejects the credentials */
+    ChannelSecurity(Credentials credentials) {
+        try {
+            this.current = Settings.of(credentials);
+        } catch (SSLException e) {
+            throw new IllegalArgumentException("cannot use the credentials for TLS: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns false, and keeps the previous settings, if the TLS library rejects the credentials. */
+    boolean update(Credentials credentials) {
+        try {
+            current = Settings.of(credentials);
+            return true;
+        } catch (SSLException | IllegalStateException e) {
+            LOG.warn("cannot use the new credentials for TLS; the previous ones remain in use: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    NettyChannelBuilder secure(NettyChannelBuilder channel) {
+        return channel.useTransportSecurity()
+                .sslContext(new CurrentContext())
+                .overrideAuthority(current.serverName())
+                .intercept(new TokenHeader());
+    }
+
+    private final class TokenHeader implements ClientInterceptor {
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return new ForwardingClientCall.SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                @Override
+                public void start(ClientCall.Listener<R> listener, Metadata headers) {
+                    current.authorization().ifPresent(value -> headers.put(AUTHORIZATION, value));
+                    super.start(listener, headers);
+                }
+            };
+        }
+    }
+
+    /** A channel keeps its context for life, so this one delegates. It always verifies the configured server name. */
+    private final class CurrentContext extends SslContext {
+        @Override
+        public SSLEngine newEngine(ByteBufAllocator allocator, String authority, int port) {
+            Settings settings = current;
+            return settings.tls().newEngine(allocator, settings.serverName(), port);
+        }
+
+        @Override
+        public SSLEngine newEngine(ByteBufAllocator allocator) {
+            return newEngine(allocator, "", -1);
+        }
+
+        @Override
+        public boolean isClient() {
+            return true;
+        }
+
+        @Override
+        public List<String> cipherSuites() {
+            return current.tls().cipherSuites();
+        }
+
+        @Override
+        @SuppressWarnings("deprecation") // SslContext requires this method
+        public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
+            return current.tls().applicationProtocolNegotiator();
+        }
+
+        @Override
+        public SSLSessionContext sessionContext() {
+            return current.tls().sessionContext();
+        }
+    }
+}

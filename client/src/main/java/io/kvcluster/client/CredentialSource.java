@@ -1,0 +1,13 @@
+package io.kvcluster.client;
+
+import io.kvcluster.security.Credentials;
+import java.nio.file.Path;
+
+/** The origin of a client's TLS settings and identity. See {@link KvClientConfig#withCredentials(Path)}. */
+public sealed interface CredentialSource {
+    /** A credentials directory, which the client reads again when it changes. */
+    record Directory(Path path) implements CredentialSource {}
+
+    /** Credentials in memory, which never change. */
+    record Fixed(Credentials credentials) implements CredentialSource {}
+}

@@ -1,0 +1,48 @@
+package io.kvcluster.client;
+
+import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes the handshake failures that persist until a setting changes. */
+final class TlsFailures {
+    private static final int MAX_CAUSES = 16;
+    /** The TLS alerts about a client certificate, as BoringSSL and the JDK name them. */
+    private static final Pattern CERTIFICATE_ALERT =
+            Pattern.compile("(?i)alert[_:] ?(unknown_ca|certificate_\\w+|(?:bad|unsupported)_certificate)");
+
+    private TlsFailures() {}
+
+    /** Returns the cause and the fix, or empty for any other error, such as a connection that broke. */
+    static Optional<String> explain(@Nullable Throwable error) {
+        Optional<String> explanation = Optional.empty();
+        Throwable cause = error;
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
+            if (cause instanceof ServerVerifier.Rejection) {
+                return Optional.ofNullable(cause.getMessage());
+            }
+            if (cause instanceof SSLException tls && explanation.isEmpty()) {
+                explanation = explainResponse(tls);
+            }
+        }
+        return explanation;
+    }
+
+    private static Optional<String> explainResponse(SSLException error) {
+        String message = String.valueOf(error.getMessage());
+        if (error instanceof NotSslRecordException || message.contains("WRONG_VERSION_NUMBER")) {
+            return Optional.of("it does not use TLS on this port; connect without credentials, or set"
+                    + " spec.security.clientAuth in the KvCluster");
+        }
+        Matcher alert = CERTIFICATE_ALERT.matcher(message);
+        return alert.find()
+                ? Optional.of("it rejected the client certificate ("
+                        + alert.group(1).toLowerCase(Locale.ROOT)
+                        + "); tls.crt must be unexpired and issued by a CA in spec.security.clientCa")
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,318 @@
+package io.kvcluster.client;
+
+import static io.kvcluster.client.FakeWatches.progress;
+import static io.kvcluster.client.FakeWatches.synced;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.kvcluster.proto.kv.Reason;
+import io.kvcluster.proto.kv.SessionAnswers;
+import io.kvcluster.security.CertificateAuthority;
+import io.kvcluster.security.Credentials;
+import io.kvcluster.security.KeyedCertificate;
+import io.kvcluster.security.Pem;
+import io.kvcluster.security.TlsNames;
+import io.kvcluster.security.Token;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests TLS and identities on real connections. Operations may take an hour, so a retry loop fails the test. */
+@Timeout(120)
+class CredentialsTest {
+    private static final ByteString KEY = ByteString.copyFromUtf8("k");
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final RequestOptions QUORUM =
+            RequestOptions.DEFAULT.at(Level.QUORUM).within(HOUR);
+
+    private final FakeAccess access = new FakeAccess();
+    private final FakeCluster cluster = FakeCluster.protectedBy(access, 2);
+    private final List<KvClient> clients = new ArrayList<>();
+
+    @TempDir
+    private Path directory;
+
+    @AfterEach
+    void close() {
+        clients.forEach(KvClient::close);
+        cluster.close();
+    }
+
+    @Test
+    void aTokenAuthenticatesCallsAndSessions() throws IOException {
+        Credentials user = access.newUser();
+        KvClient client = connect(user);
+        awaitSession(client, token(user));
+        assertThat(access.calls()).extracting(FakeAccess.Call::identity).containsOnly(token(user));
+        assertThat(client.accessError()).isEmpty();
+        assertThat(KvClientConfig.of(cluster.seed(0)).withCredentials(user).toString())
+                .doesNotContain(token(user));
+    }
+
+    @Test
+    void everyOperationReportsARejectionAtOnce() throws IOException {
+        assertRejected(connect(access.credentials(Token.generate())), "UNAUTHENTICATED", "fake says");
+
+        Credentials powerless = access.newUser();
+        access.forbidden.add(token(powerless));
+        assertRejected(connect(powerless), "FORBIDDEN", "fake says");
+
+        try (FakeCluster strict = FakeCluster.protectedBy(new FakeAccess().rejectingPlaintext(), 1)) {
+            assertRejected(connect(KvClientConfig.of(strict.seed(0))), "TLS_REQUIRED", "fake says");
+        }
+    }
+
+    @Test
+    void aWrongCaOrNameIsExplained() throws IOException {
+        Credentials user = access.newUser();
+        assertRejected(connect(new FakeAccess().newUser()), "TLS_FAILED", "is not trusted by the credentials' ca.crt");
+        assertRejected(
+                connect(new Credentials(user.trust(), "kv.example.com", user.token(), Optional.empty())),
+                "TLS_FAILED",
+                "not valid for the name kv.example.com; set the credentials' server-name to one of [node.kvcluster.internal]");
+        assertThat(access.calls()).isEmpty();
+    }
+
+    @Test
+    void anExpiredServerCertificateIsExplained() throws IOException {
+        access.present(access.ca.issue(
+                "node", List.of(TlsNames.NODE), Instant.now().minus(Duration.ofDays(2)), FakeAccess.VALIDITY));
+        restart();
+        assertRejected(connect(access.newUser()), "TLS_FAILED", "its certificate expired at 20");
+    }
+
+    @Test
+    void aTokenIsNeverSentToAServerWithoutTls() {
+        FakeAccess plaintext = new FakeAccess().rejectingPlaintext();
+        try (FakeCluster open = FakeCluster.protectedBy(plaintext, 1)) {
+            KvClient client = connect(KvClientConfig.of(open.seed(0)).withCredentials(access.newUser()));
+            assertRejected(client, "TLS_FAILED", "does not use TLS on this port");
+            assertThat(plaintext.calls()).isEmpty();
+        }
+    }
+
+    @Test
+    void aRejectedClientCertificateIsExplained() {
+        KeyedCertificate expired =
+                access.ca.issue("edge", List.of(), Instant.now().minus(Duration.ofDays(2)), FakeAccess.VALIDITY);
+        KvClient client = connect(KvClientConfig.of(cluster.seed(0)).withCredentials(access.credentials(expired)));
+        assertThat(client.put(KEY, KEY, QUORUM))
+                .isInstanceOfSatisfying(
+                        WriteOutcome.NotApplied.class,
+                        refused -> assertThat(refused.message())
+                                .contains("rejected the client certificate", "spec.security.clientCa"));
+
+        assertThatThrownBy(() -> connect(access.credentials(expired)))
+                .hasMessageContaining("cannot use the credentials in " + directory + ": tls.crt is valid from");
+    }
+
+    @Test
+    void aSeedOfAnotherClusterDoesNotFailOperations() {
+        try (FakeCluster other = FakeCluster.protectedBy(new FakeAccess(), 1)) {
+            KvClient client = connect(KvClientConfig.of(other.seed(0), other.seed(0), cluster.seed(0))
+                    .withCredentials(access.newUser()));
+            assertThat(client.put(KEY, KEY, QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
+            assertThat(client.awaitConnected(HOUR)).isTrue();
+        }
+    }
+
+    @Test
+    void aReplacedTokenIsUsedEvenIfTheOldOneIsRevokedBeforeTheNextPoll() throws IOException {
+        Credentials user = access.newUser();
+        KvClient client = connect(user);
+        awaitSession(client, token(user));
+        for (int i = 0; i < 5; i++) {
+            Credentials next = access.newUser();
+            FakeAccess.write(directory, next);
+            access.admitted.remove(token(user));
+            assertThat(client.batch(List.of(new BatchItem.Get(KEY)), QUORUM))
+                    .hasOnlyElementsOfType(GetOutcome.Found.class);
+            awaitSession(client, token(next));
+            user = next;
+        }
+    }
+
+    @Test
+    void aReplacedClientCertificateRenewsTheConnections() throws IOException {
+        access.admitted.addAll(List.of("old", "new"));
+        KvClient client =
+                connect(access.credentials(access.ca.issue("old", List.of(), Instant.now(), FakeAccess.VALIDITY)));
+        awaitSession(client, "old");
+        FakeAccess.write(
+                directory, access.credentials(access.ca.issue("new", List.of(), Instant.now(), FakeAccess.VALIDITY)));
+        awaitSession(client, "new");
+    }
+
+    @Test
+    void aReplacedCaAppliesToNewConnections() throws IOException {
+        Credentials user = access.newUser();
+        KvClient client = connect(user);
+        awaitSession(client, token(user));
+
+        CertificateAuthority next = new FakeAccess().ca;
+        Files.writeString(directory.resolve(Credentials.CA), Pem.write(List.of(next.certificate())));
+        access.present(next.issue("node", List.of(TlsNames.NODE), Instant.now(), FakeAccess.VALIDITY));
+        restart();
+        assertThat(client.get(KEY, QUORUM)).isInstanceOf(GetOutcome.Found.class);
+    }
+
+    @Test
+    void operationsContinueWhenASessionClosesBeforeItsCredentialExpires() throws IOException {
+        Credentials user = access.newUser();
+        KvClient client = connect(user);
+        awaitSession(client, token(user));
+        int before = sessions().size();
+        sessions().forEach(CredentialsTest::sendClosing);
+        await().atMost(PATIENCE).until(() -> {
+            assertThat(client.put(KEY, KEY, QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
+            return sessions().size() > before;
+        });
+    }
+
+    @Test
+    void aWriteInASessionThatLosesAccessHasAnUnknownOutcome() throws IOException {
+        Credentials user = access.newUser();
+        KvClient client = connect(user);
+        awaitSession(client, token(user));
+        FakeNode node = cluster.primaryOf("k");
+        int puts = node.puts();
+        node.script(new FakeNode.Behaviour.Hang(true));
+        CompletableFuture<WriteOutcome> write = client.putAsync(KEY, KEY, QUORUM);
+        await().atMost(PATIENCE).until(() -> node.puts() > puts);
+
+        sessions().forEach(session -> FakeAccess.reject(session, Status.Code.UNAUTHENTICATED, Reason.UNAUTHENTICATED));
+        assertThat(write.join())
+                .isInstanceOfSatisfying(
+                        WriteOutcome.Unknown.class,
+                        unknown ->
+                                assertThat(unknown.message()).contains("ended the session: fake says UNAUTHENTICATED"));
+    }
+
+    @Test
+    void aWatchResumesOnlyWithAChangedToken() throws Exception {
+        KvClient client = connect(access.newUser());
+        FakeWatches server =
+                cluster.watches().then(call -> call.send(synced("a"))).then(call -> call.send(progress("b")));
+        Watch watch = client.watch(WatchOptions.key(KEY).within(HOUR));
+        assertThat(watch.next()).isEqualTo(new WatchEvent.Synced("a"));
+
+        access.admitted.clear();
+        FakeAccess.write(directory, access.newUser());
+        server.calls().getLast().fail(Status.Code.UNAUTHENTICATED, Reason.UNAUTHENTICATED);
+        assertThat(watch.next()).isEqualTo(new WatchEvent.Progress("b"));
+        assertThat(server.calls().getLast().request.getResume()).isEqualTo("a");
+
+        server.calls().getLast().fail(Status.Code.UNAUTHENTICATED, Reason.UNAUTHENTICATED);
+        assertThatThrownBy(watch::next).hasMessage("fake says UNAUTHENTICATED");
+        assertThat(server.calls()).hasSize(2);
+    }
+
+    @Test
+    void aWatchEndsIfTheChangedTokenIsRejectedToo() throws Exception {
+        Watch watch = connect(access.newUser()).watch(WatchOptions.key(KEY).within(HOUR));
+        watch.next();
+        FakeAccess.write(directory, access.credentials(Token.generate()));
+        cluster.watches().calls().getLast().fail(Status.Code.UNAUTHENTICATED, Reason.UNAUTHENTICATED);
+        assertThatThrownBy(watch::next).hasMessage("fake says UNAUTHENTICATED");
+    }
+
+    @Test
+    void invalidOrMissingFilesKeepThePreviousCredentials() throws IOException {
+        Credentials user = access.newUser();
+        CredentialFiles files = new CredentialFiles(FakeAccess.write(directory, user));
+        for (String name : List.of(Credentials.TOKEN, Credentials.CA, Credentials.SERVER_NAME)) {
+            Files.writeString(directory.resolve(name), "");
+            assertThat(files.readChange()).isEmpty();
+            Files.delete(directory.resolve(name));
+            assertThat(files.readChange()).isEmpty();
+            assertThat(files.credentials()).isEqualTo(user);
+            FakeAccess.write(directory, user);
+        }
+        Credentials next = access.newUser();
+        FakeAccess.write(directory, next);
+        assertThat(files.readChange()).contains(next);
+        assertThat(files.readChange()).isEmpty();
+    }
+
+    private static void assertRejected(KvClient client, String reason, String message) {
+        assertThat(client.put(KEY, KEY, QUORUM)).isInstanceOfSatisfying(WriteOutcome.NotApplied.class, refused -> {
+            assertThat(refused.reason()).isEqualTo(reason);
+            assertThat(refused.message()).contains(message);
+            assertThat(refused.retryable()).isFalse();
+        });
+        assertThat(client.awaitRing(HOUR)).isEmpty();
+        assertThat(client.awaitConnected(HOUR)).isFalse();
+        assertThat(List.of(
+                        client.accessError(),
+                        client.get(KEY, QUORUM),
+                        client.batch(List.of(new BatchItem.Get(KEY)), QUORUM),
+                        client.values(KEY, ByteString.EMPTY, 1, HOUR),
+                        client.lock(KEY, HOUR)))
+                .allSatisfy(outcome -> assertThat(outcome.toString()).contains(reason, message));
+        assertThatThrownBy(() -> client.watch(WatchOptions.key(KEY).within(HOUR)))
+                .hasMessageContaining(message);
+    }
+
+    /** Writes until a write has used a session of this identity. No write may fail. */
+    private void awaitSession(KvClient client, String identity) {
+        assertThat(client.awaitConnected(HOUR)).isTrue();
+        FakeNode node = cluster.primaryOf("k");
+        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(() -> {
+            boolean opened = access.calls().stream()
+                    .anyMatch(call -> call.isSession() && call.identity().equals(identity));
+            int before = node.sessionRequests();
+            assertThat(client.put(KEY, KEY, QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
+            return opened && node.sessionRequests() > before;
+        });
+    }
+
+    private List<ServerCall<?, ?>> sessions() {
+        return access.calls().stream()
+                .filter(FakeAccess.Call::isSession)
+                .<ServerCall<?, ?>>map(FakeAccess.Call::call)
+                .toList();
+    }
+
+    @SuppressWarnings("unchecked")
+    private static void sendClosing(ServerCall<?, ?> session) {
+        ((ServerCall<?, SessionAnswers>) session)
+                .sendMessage(SessionAnswers.newBuilder().setClosing(true).build());
+    }
+
+    private void restart() {
+        for (int node = 0; node < cluster.nodes().size(); node++) {
+            cluster.kill(node);
+            cluster.start(node);
+        }
+    }
+
+    private static String token(Credentials credentials) {
+        return credentials.token().orElseThrow().reveal();
+    }
+
+    private KvClient connect(Credentials credentials) throws IOException {
+        clients.forEach(KvClient::close); // They would reload the directory.
+        clients.clear();
+        return connect(KvClientConfig.of(cluster.seed(0)).withCredentials(FakeAccess.write(directory, credentials)));
+    }
+
+    private KvClient connect(KvClientConfig config) {
+        clients.add(KvClient.connect(config));
+        return clients.getLast();
+    }
+}

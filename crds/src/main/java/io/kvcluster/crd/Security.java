@@ -1,0 +1,88 @@
+package io.kvcluster.crd;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.generator.annotation.Pattern;
+import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * TLS, authentication and authorization. The two modes have no schema defaults, so that applying a manifest without
+ * them cannot open a protected cluster.
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+@JsonIgnoreProperties(ignoreUnknown = true)
+@ValidationRule(
+        value = "!has(self.access) || size(self.access) == 0 || has(self.clientAuth)",
+        fieldPath = ".clientAuth",
+        reason = "FieldValueInvalid",
+        message =
+                "spec.security.clientAuth must be set together with spec.security.access; use Required to enforce the rules, or Permissive to try them")
+@ValidationRule(
+        value =
+                "!has(self.clientAuth) || self.clientAuth != 'Required' || !has(self.peerTls) || self.peerTls != 'Disabled'",
+        fieldPath = ".peerTls",
+        reason = "FieldValueInvalid",
+        message =
+                "spec.security.peerTls cannot be Disabled when spec.security.clientAuth is Required, because the peer port bypasses authorization")
+public record Security(
+        @JsonPropertyDescription(
+                "Client authentication. Disabled: callers are not checked. Permissive: all callers are served, and requests that Required would reject are counted and logged. Required: callers need TLS, credentials and a rule in access. If omitted, an existing cluster keeps its mode, and a new one uses the Helm value security.defaultClientAuth.")
+        @Nullable ClientAuth clientAuth,
+
+        @JsonPropertyDescription(
+                "Mutual TLS between the nodes, and from the operator to the nodes. Disabled: plaintext. Auto: TLS once every pod supports it, without restarting pods. Required: restarts pods if necessary, and never falls back to plaintext. clientAuth Required implies Required. Defaults to the Helm value security.defaultPeerTls.")
+        @Nullable PeerTls peerTls,
+
+        @JsonPropertyDescription(
+                "Rules that grant permissions. An identity has the permissions of all rules that name it, and no others. Requires clientAuth, and has no effect while that is Disabled. At most 256 rules.")
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        @Size(max = Security.MAX_RULES) List<Access> access,
+
+        @JsonPropertyDescription(
+                "Your own server certificate for the client ports, for example from cert-manager. If omitted, the nodes present a certificate of the cluster's CA.")
+        @Nullable ServerCertificate tls,
+
+        @JsonPropertyDescription(
+                "Name of a ConfigMap in the cluster's namespace. Its key ca.crt holds the CAs whose client certificates the nodes accept.")
+        @Nullable @Size(min = 1, max = 253) @Pattern(Security.OBJECT_NAME) String clientCa) {
+    /** Requests a renewal. The values are {@link #RENEW_NODE} and {@link #RENEW_CA}. */
+    public static final String RENEW_ANNOTATION = "kvcluster.io/renew";
+
+    public static final String RENEW_NODE = "node";
+    public static final String RENEW_CA = "ca";
+
+    public static final int MAX_RULES = 256;
+
+    /** A DNS subdomain, which is the format of Secret and ConfigMap names. */
+    public static final String OBJECT_NAME = "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$";
+
+    /** Whether clients are authenticated and authorized. */
+    public enum ClientAuth {
+        @JsonProperty("Disabled")
+        DISABLED,
+        @JsonProperty("Permissive")
+        PERMISSIVE,
+        @JsonProperty("Required")
+        REQUIRED
+    }
+
+    /** Whether the peer port uses mutual TLS. */
+    public enum PeerTls {
+        @JsonProperty("Disabled")
+        DISABLED,
+        @JsonProperty("Auto")
+        AUTO,
+        @JsonProperty("Required")
+        REQUIRED
+    }
+
+    @SuppressWarnings("ConstantValue") // The list may be absent from the JSON.
+    public Security {
+        access = access == null ? List.of() : List.copyOf(access);
+    }
+}

@@ -1,0 +1,46 @@
+package io.kvcluster.crd;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import org.jspecify.annotations.Nullable;
+
+/** The security settings that the operator has published to the nodes. */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record SecurityState(
+        @JsonPropertyDescription(
+                "The published client authentication mode: Disabled, Permissive or Required. Required is published only once peerTls is Strict.")
+        Security.ClientAuth clientAuth,
+
+        @JsonPropertyDescription(
+                "The stage of peer TLS. Off: the cluster has no certificates. Accept: nodes accept TLS and connect with plaintext. Connect: nodes connect with TLS and still accept plaintext. Strict: nodes accept only TLS.")
+        PeerTlsStage peerTls,
+
+        @JsonPropertyDescription("The current step of a CA rotation. Omitted if none is in progress.") @Nullable String caRotation,
+
+        @JsonPropertyDescription("Time when the node certificate expires, in RFC 3339 format.") @Nullable String certificateExpiry,
+
+        @JsonPropertyDescription("Time when the CA certificate expires, in RFC 3339 format.") @Nullable String caExpiry,
+
+        @JsonPropertyDescription(
+                "Revision of the Secret NAME-node. It increases with every change of settings, rules or certificates.")
+        @Nullable Long revision,
+
+        @JsonPropertyDescription("Number of pods that have loaded this revision.") @Nullable Integer updatedPods) {
+    /** The type of the condition that reports unprotected traffic. */
+    public static final String CONDITION = "Secured";
+
+    /** A step of the migration between plaintext and TLS. */
+    public enum PeerTlsStage {
+        @JsonProperty("Off")
+        OFF,
+        @JsonProperty("Accept")
+        ACCEPT,
+        @JsonProperty("Connect")
+        CONNECT,
+        @JsonProperty("Strict")
+        STRICT
+    }
+}

@@ -1,0 +1,80 @@
+package io.kvcluster.e2e.link;
+import static org.awaitility.Awaitility.await;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.NodeClient;
+import io.kvcluster.e2e.cluster.Secrets;
+import io.kvcluster.e2e.cluster.Spec;
+import io.kvcluster.e2e.security.LeakCheck;
+import io.kvcluster.e2e.testbed.Scenario;
+import io.kvcluster.e2e.testbed.Target;
+import io.kvcluster.security.Credentials;
+import io.kvcluster.security.Token;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Two clusters that require authentication replicate to each other with tokens that have the permission Replicate. */
+@Scenario
+@Tag(Scenario.LENGTHY)
+final class ProtectedLinkE2E {
+    private static final String SECRET = "link-credentials";
+    private static final String QUORUM = "consistency=quorum";
+
+    private final Target target;
+    private final Token token = Token.generate();
+
+    ProtectedLinkE2E(Target target) { this.target = target; }
+
+    @Test
+    void aLinkNeedsThePermissionReplicate() {
+        try (Regions regions = Regions.direct(target); LeakCheck leaks = new LeakCheck(regions.east())) {
+            Cluster east = regions.east();
+            Cluster west = regions.west();
+            leaks.addSecret("link", token);
+            east.apply(Spec.of(target).with("partitions", 16).requiringAuthentication(List.of(rule("Replicate"))).with("link", link(regions, "Primary", west)));
+            west.apply(Spec.single(west.target()).with("partitions", 16).requiringAuthentication(List.of(rule("Write"))).with("link", link(regions, "Secondary", east)));
+            writeCredentials(east, west);
+            writeCredentials(west, east);
+            east.awaitStatus("refused by west", _ -> east.condition("Linked").filter(linked -> linked.getMessage().contains("Replicate")).isPresent());
+            assertThat(east.nodes().getFirst().put("initial", "copied", QUORUM).status()).isEqualTo(200);
+
+            west.patchSpec(Serialization.asJson(Map.of("security", Map.of("access", List.of(rule("Replicate"))))));
+            regions.awaitInSync();
+            NodeClient primary = east.nodes().getFirst();
+            NodeClient secondary = west.nodes().getFirst();
+            assertThat(secondary.get("initial", QUORUM).value()).isEqualTo("copied");
+            assertThat(primary.put("sync", "from east", "replication=sync").status()).isEqualTo(200);
+            assertThat(secondary.get("sync", QUORUM).value()).isEqualTo("from east");
+            String cart = Regions.MULTI_WRITER_PREFIX + 1;
+            assertThat(secondary.put(cart, "from west", "replication=sync").status()).isEqualTo(200);
+            assertThat(primary.get(cart, QUORUM).value()).isEqualTo("from west");
+            leaks.assertNoLeak();
+            for (Cluster cluster : List.of(east, west)) {
+                cluster.target().client().secrets().inNamespace(cluster.target().namespace()).withName(secretOf(cluster)).delete();
+            }
+        }
+    }
+
+    private Map<String, Object> rule(String permission) { return Map.of("user", "link", "tokenSha256", List.of(token.sha256()), "allow", List.of(permission)); }
+
+    private static Map<String, Object> link(Regions regions, String role, Cluster remote) {
+        Map<String, Object> link = new HashMap<>(regions.link(role, remote, List.of(Regions.MULTI_WRITER_PREFIX)));
+        link.put("credentialsSecret", secretOf(remote.equals(regions.east()) ? regions.west() : regions.east()));
+        return link;
+    }
+
+    private static String secretOf(Cluster cluster) { return cluster.name() + "-" + SECRET; }
+
+    /** The remote cluster's CA exists only after the operator has seen its spec. */
+    private void writeCredentials(Cluster cluster, Cluster remote) {
+        Credentials admin = await("the CA of " + remote.name()).atMost(target.patience()).until(remote::admin, Optional::isPresent).orElseThrow();
+        Secrets.write(cluster.target(), secretOf(cluster), new Credentials(admin.trust(), admin.serverName(), Optional.of(token), Optional.empty()).files());
+    }
+}

@@ -1,0 +1,119 @@
+package io.kvcluster.e2e.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.client.Level;
+import io.kvcluster.crd.SecurityState.PeerTlsStage;
+import io.kvcluster.e2e.backup.FullLoad;
+import io.kvcluster.e2e.bench.BenchNodes;
+import io.kvcluster.e2e.bench.BenchReport;
+import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.testbed.Scenario;
+import io.kvcluster.e2e.testbed.Settings;
+import io.kvcluster.e2e.testbed.Target;
+import io.kvcluster.security.Credentials;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** Compares a protected cluster with one that has no TLS. See docs/results/security.md. */
+@Scenario
+final class SecurityBench {
+    private static final List<String> PARTS = List.of("start", "throughput", "reconnects");
+    private static final int ROUNDS = 3;
+    private static final double MIN_RATIO = 0.85;
+    private static final int KEYS = 10_000;
+    private static final int READ_PERCENT = 50;
+    private static final int RECONNECTING_CLIENTS = 500;
+
+    private final Duration warmUp = Duration.ofSeconds(BenchReport.setting("warm", "WARM", 40, 1));
+    private final Duration round = Duration.ofSeconds(BenchReport.setting("round", "ROUND", 12, 1));
+    private final Cluster plain;
+    private final Cluster tls;
+    private final User user = User.of("orders", "order/");
+
+    SecurityBench(Target target) {
+        this.plain = new Cluster(target, "plain");
+        this.tls = new Cluster(target, "tls");
+    }
+
+    @Test
+    void measure() throws IOException {
+        List<String> parts = Settings.text("bench.parts").map(text -> List.of(text.strip().split(" +"))).orElse(PARTS);
+        assertThat(parts).as("SECURITY_PARTS").isSubsetOf(PARTS);
+        plain.apply(BenchNodes.spec(plain.name()));
+        tls.apply(BenchNodes.spec(tls.name()).requiringAuthentication(List.of(user.rule())));
+        new SecuredCluster(plain).awaitStage(PeerTlsStage.OFF);
+        new SecuredCluster(tls).awaitStage(PeerTlsStage.STRICT);
+        Credentials credentials = new SecuredCluster(tls).credentials(user.token());
+
+        BenchReport report = new BenchReport("security");
+        if (parts.contains("start")) {
+            StartBench.run(plain, tls, report);
+        }
+        if (parts.contains("throughput")) {
+            report.line("%n| level | plaintext, op/s (rounds) | protected, op/s (rounds) | ratio | target | plaintext, µs of CPU time per operation (rounds) | protected, µs (rounds) |%n|---|---|---|---|---|---|---|");
+            // In this order, because Raft keeps the keys that it has taken over.
+            for (Level level : List.of(Level.QUORUM, Level.STRONG)) {
+                compareThroughput(level, credentials, report);
+            }
+        }
+        if (parts.contains("reconnects")) {
+            countElections(credentials, report);
+        }
+        plain.delete();
+        tls.delete();
+    }
+
+    private record Round(long perSecond, long cpuMicros) {}
+
+    private void compareThroughput(Level level, Credentials credentials, BenchReport report) throws IOException {
+        List<Round> without = new ArrayList<>();
+        List<Round> with = new ArrayList<>();
+        try (FullLoad plainLoad = new FullLoad(plain.connect(), level, KEYS); FullLoad tlsLoad = new FullLoad(tls.connect(credentials), level, KEYS)) {
+            run(plain, plainLoad, warmUp);
+            run(tls, tlsLoad, warmUp);
+            for (int i = 0; i < ROUNDS; i++) {
+                without.add(run(plain, plainLoad, round));
+                with.add(run(tls, tlsLoad, round));
+            }
+        }
+        double ratio = (double) median(with, Round::perSecond) / median(without, Round::perSecond);
+        report.line("| %s | %s | %s | %.2f | %.2f, %s | %s | %s |", level.label(), cell(without, Round::perSecond), cell(with, Round::perSecond),
+            ratio, MIN_RATIO, BenchReport.verdict(ratio >= MIN_RATIO), cell(without, Round::cpuMicros), cell(with, Round::cpuMicros));
+    }
+
+    private static Round run(Cluster cluster, FullLoad load, Duration duration) {
+        Duration before = BenchNodes.cpuTime(cluster);
+        double perSecond = load.run(duration, READ_PERCENT);
+        Duration used = BenchNodes.cpuTime(cluster).minus(before);
+        BenchNodes.awaitIdle(cluster);
+        return new Round(Math.round(perSecond), Math.round(used.toNanos() / 1e3 / (perSecond * duration.toSeconds())));
+    }
+
+    private static long median(List<Round> rounds, Function<Round, Long> value) { return BenchReport.median(rounds.stream().map(value).toList()); }
+
+    private static String cell(List<Round> rounds, Function<Round, Long> value) { return median(rounds, value) + " " + rounds.stream().map(value).toList(); }
+
+    private void countElections(Credentials credentials, BenchReport report) throws IOException {
+        SecuredCluster secured = new SecuredCluster(tls);
+        try (FullLoad load = new FullLoad(tls.connect(credentials), Level.STRONG, KEYS)) {
+            double quiet = load.run(round, READ_PERCENT);
+            long before = secured.elections();
+            assertThat(before).as("the elections of the first leaders").isPositive();
+            Duration duration = round.multipliedBy(ROUNDS);
+            ReconnectingClients clients = new ReconnectingClients(tls.seeds(), credentials, user.prefix(), RECONNECTING_CLIENTS);
+            double disturbed;
+            try (clients) {
+                disturbed = load.run(duration, READ_PERCENT);
+            }
+            long elections = secured.elections() - before;
+            report.line("%n| clients | seconds | connections served | connections failed | strong op/s before | strong op/s meanwhile | elections | target |%n|---|---|---|---|---|---|---|---|");
+            report.line("| %d | %d | %d | %s | %.0f | %.0f | %d | 0, %s |", RECONNECTING_CLIENTS, duration.toSeconds(), clients.served(), clients.failures(), quiet, disturbed, elections, BenchReport.verdict(elections == 0));
+            assertThat(clients.served()).as("connections for a meaningful run").isGreaterThanOrEqualTo(RECONNECTING_CLIENTS);
+        }
+    }
+}

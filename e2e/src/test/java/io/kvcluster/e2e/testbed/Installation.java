@@ -1,0 +1,40 @@
+package io.kvcluster.e2e.testbed;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The chart and the images of an operator release.
+ *
+ * @param values further chart values, each as for {@code helm --set}
+ */
+public record Installation(Path chart, String operatorImage, String nodeImage, List<String> values) {
+    private static final String EARLIER_COMMIT = "b0fcee6";
+
+    public Installation { values = List.copyOf(values); }
+
+    public static Installation current() {
+        return new Installation(Settings.chart(), Settings.operatorImage(), Settings.nodeImage(),
+            List.of("security.caRotationClientWait=" + Target.CA_ROTATION_CLIENT_WAIT.toSeconds() + "s"));
+    }
+
+    /**
+     * Returns release b0fcee6, which has no security features. Requires {@link Ability#EARLIER_IMAGES}.
+     *
+     * @param directory receives the chart from the Git history
+     */
+    public static Installation earlier(Path directory) {
+        Path chart = directory.resolve("chart.tar");
+        Hook.run(List.of("git", "-C", "..", "archive", "--output", chart.toString(), EARLIER_COMMIT, "helm/kvcluster"), Map.of());
+        Hook.run(List.of("tar", "-xf", chart.toString(), "-C", directory.toString()), Map.of());
+        return new Installation(directory.resolve("helm/kvcluster"), earlierImage(Settings.operatorImage()), earlierNodeImage(), List.of());
+    }
+
+    /** Requires {@link Ability#EARLIER_IMAGES}. */
+    public static String earlierNodeImage() { return earlierImage(Settings.nodeImage()); }
+
+    private static String earlierImage(String current) {
+        return current.replaceFirst(":[^:/]*$", "") + ":" + Settings.text("earlierTag").orElseThrow();
+    }
+}

@@ -1,0 +1,26 @@
+package io.kvcluster.operator.resources;
+
+import com.google.common.collect.ImmutableSortedMap;
+import java.util.Map;
+
+/**
+ * The effect of a cluster's security state on its StatefulSets, Services and NetworkPolicy.
+ *
+ * @param mounted whether the pod template mounts the security volume
+ * @param restartsPods whether pods without the volume are outdated
+ * @param https whether the nodes open their HTTPS ports
+ * @param delaysFirstPods whether the StatefulSets must wait for the Secrets
+ * @param annotations the modes and the stage to record on the StatefulSets
+ */
+public record SecuritySetup(
+        boolean mounted,
+        boolean restartsPods,
+        boolean https,
+        boolean delaysFirstPods,
+        Map<String, String> annotations) {
+    public static final SecuritySetup NONE = new SecuritySetup(false, false, false, false, Map.of());
+
+    public SecuritySetup {
+        annotations = ImmutableSortedMap.copyOf(annotations);
+    }
+}

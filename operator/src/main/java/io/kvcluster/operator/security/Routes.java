@@ -1,0 +1,67 @@
+package io.kvcluster.operator.security;
+
+import io.kvcluster.crd.Security;
+import io.kvcluster.operator.nodeadmin.OperatorTls;
+import io.kvcluster.operator.nodeadmin.Route;
+import io.kvcluster.operator.observation.PodView;
+import io.kvcluster.proto.security.PeerTlsStage;
+import io.kvcluster.security.CertificateAuthority;
+import io.kvcluster.security.KeyedCertificate;
+import io.kvcluster.security.TlsNames;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Decides how the operator connects to each pod. */
+final class Routes {
+    private Routes() {}
+
+    /**
+     * Returns the operator's certificate. <b>Must</b>: it comes from the CA that issues the node certificate, or the
+     * operator would lock itself out during a rotation. If that CA's key was lost, the certificate in memory stays in use.
+     */
+    static Optional<OperatorTls> identity(Situation situation, Optional<OperatorTls> before) {
+        if (situation.ca().content().isEmpty()) {
+            return before;
+        }
+        Authorities ca = situation.ca().content().get();
+        Instant now = situation.now();
+        Optional<CertificateAuthority> issuer = ca.issuer(now);
+        KeyedCertificate certificate = before.map(OperatorTls::certificate)
+                .filter(old -> issuer.isPresent()
+                        ? !Lifetimes.needsRenewal(old, issuer.get(), now)
+                        : Lifetimes.isValid(old, now) && Lifetimes.isIssuedByAny(old, ca.trust()))
+                .orElseGet(() -> issuer.orElse(ca.current())
+                        .issue(TlsNames.OPERATOR, List.of(TlsNames.OPERATOR), now, Lifetimes.CERTIFICATE));
+        return Optional.of(new OperatorTls(certificate, ca.trust()));
+    }
+
+    /** Returns the routes by pod UID. */
+    static Map<String, Route> of(Situation situation, Optional<OperatorTls> tls) {
+        boolean accept = !situation.hasVolume() || situation.stage() == PeerTlsStage.ACCEPT;
+        return situation.pods().views().stream()
+                .collect(Collectors.toMap(
+                        PodView::uid,
+                        pod -> new Route(
+                                tls.filter(_ -> Pods.mounts(pod)),
+                                plaintext(situation, pod, accept, tls.isPresent()))));
+    }
+
+    /**
+     * <b>Must</b>: a TLS failure leads to no plaintext call, except the status request to an image that has never
+     * responded over TLS. Otherwise causing a failure would disable TLS.
+     */
+    private static Route.Plaintext plaintext(Situation situation, PodView pod, boolean accept, boolean hasCertificate) {
+        Security.PeerTls policy = situation.policy().peerTls();
+        if (accept && (situation.lacksTls(pod) || policy == Security.PeerTls.DISABLED || !hasCertificate)) {
+            return Route.Plaintext.ALWAYS;
+        }
+        // Without the Secret, the images that have responded over TLS are unknown.
+        boolean mayLackTls = situation.lastNode().isPresent()
+                && !situation.hasTlsImage(pod)
+                && (accept || policy != Security.PeerTls.REQUIRED);
+        return !Pods.mounts(pod) || mayLackTls ? Route.Plaintext.STATUS : Route.Plaintext.NEVER;
+    }
+}

@@ -1,0 +1,132 @@
+package io.kvcluster.operator.security;
+
+import io.kvcluster.crd.Security;
+import io.kvcluster.operator.resources.Names;
+import io.kvcluster.security.Credentials;
+import io.kvcluster.security.TlsNames;
+import io.kvcluster.security.Token;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Decides the next write. It performs no I/O and keeps no state; only new keys and tokens are random.
+ */
+final class SecurityPlanner {
+    private SecurityPlanner() {}
+
+    /** @param failed the objects that could not be written, which must not block the others */
+    static Optional<Write<?>> next(Situation situation, Set<Part<?>> failed) {
+        if (!situation.hasVolume()
+                && (situation.isFrozen() || !situation.policy().wantsVolume())) {
+            return Optional.empty();
+        }
+        Supplier<Optional<? extends Write<?>>> volume = () -> new VolumePlan(situation).next();
+        boolean onlyInMemory =
+                situation.node().content().isEmpty() && situation.lastNode().isPresent();
+        List<Supplier<Optional<? extends Write<?>>>> plans = List.of(
+                () -> onlyInMemory ? volume.get() : Optional.empty(),
+                () -> new CaPlan(situation).next(),
+                () -> admin(situation),
+                volume,
+                () -> trust(situation));
+        for (var plan : plans) {
+            Optional<? extends Write<?>> write =
+                    plan.get().filter(each -> !failed.contains(each.part()) && isAllowed(situation, each.part()));
+            if (write.isPresent()) {
+                return Optional.of(write.get());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether the annotation kvcluster.io/renew has taken effect and can be removed. */
+    static boolean hasRecordedRequest(Situation situation) {
+        return situation.isRequested(Security.RENEW_NODE)
+                ? VolumePlan.hasFulfilledRequest(situation)
+                : situation.isRequested(Security.RENEW_CA)
+                        && situation
+                                .ca()
+                                .content()
+                                .filter(ca -> ca.isAt(Authorities.Step.TRUSTING_NEW_CA))
+                                .flatMap(Authorities::rotation)
+                                .filter(Authorities.Rotation::requested)
+                                .isPresent();
+    }
+
+    /** While the cluster is being deleted, the garbage collector removes its objects, and they are not recreated. */
+    private static boolean isAllowed(Situation situation, Part<?> part) {
+        Map<Part<?>, Slot<?>> slots = Map.of(
+                Part.CA,
+                situation.ca(),
+                Part.NODE,
+                situation.node(),
+                Part.ADMIN,
+                situation.admin(),
+                Part.TRUST,
+                situation.trust());
+        return situation.cluster().getMetadata().getDeletionTimestamp() == null
+                || Objects.requireNonNull(slots.get(part)).metadata().isPresent();
+    }
+
+    /** The Secret outlives a change to Disabled, because the operator may not delete Secrets. */
+    private static Optional<Write<Credentials>> admin(Situation situation) {
+        Optional<Token> token = situation.admin().content().flatMap(Credentials::token);
+        if (token.isEmpty() && situation.policy().clientAuth() == Security.ClientAuth.DISABLED) {
+            return Optional.empty();
+        }
+        List<SecurityEvent> events = token.isPresent()
+                ? List.of()
+                : List.of(SecurityEvent.normal(
+                        "AdminTokenCreated",
+                        "stored a new token of the user admin in Secret/"
+                                + Names.adminSecret(situation.key().name())));
+        return clusterCas(situation)
+                .map(trust -> new Credentials(
+                        trust, TlsNames.NODE, token.or(() -> Optional.of(Token.generate())), Optional.empty()))
+                .filter(situation.admin()::needsWrite)
+                .map(credentials -> new Write<>(Part.ADMIN, credentials, events));
+    }
+
+    /**
+     * The name of a user-provided certificate is published once every pod presents that certificate. Without its CA, the
+     * fixed name stays, because a client could not verify the other.
+     */
+    private static Optional<Write<Credentials>> trust(Situation situation) {
+        return situation.node().content().flatMap(secret -> {
+            List<X509Certificate> serverCas = secret.serverTrust();
+            boolean published = situation
+                    .trust()
+                    .content()
+                    .filter(old -> old.serverName().equals(secret.serverName()))
+                    .isPresent();
+            boolean ownName =
+                    !serverCas.isEmpty() && (published || situation.pods().all(situation::isUpdated));
+            return clusterCas(situation)
+                    .map(cas -> new Credentials(
+                            Stream.concat(cas.stream(), serverCas.stream())
+                                    .distinct()
+                                    .toList(),
+                            ownName ? secret.serverName() : TlsNames.NODE,
+                            Optional.empty(),
+                            Optional.empty()))
+                    .filter(situation.trust()::needsWrite)
+                    .map(credentials -> new Write<>(Part.TRUST, credentials, List.of()));
+        });
+    }
+
+    /** Includes the CAs of the published volume, in case that could not be updated. */
+    private static Optional<List<X509Certificate>> clusterCas(Situation situation) {
+        List<X509Certificate> cas = Stream.concat(
+                        situation.ca().content().stream().flatMap(ca -> ca.trust().stream()),
+                        situation.lastNode().stream().flatMap(secret -> secret.volume().trust().stream()))
+                .distinct()
+                .toList();
+        return Optional.of(cas).filter(_ -> !cas.isEmpty());
+    }
+}

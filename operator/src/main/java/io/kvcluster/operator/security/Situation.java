@@ -1,0 +1,133 @@
+package io.kvcluster.operator.security;
+
+import io.kvcluster.crd.Access;
+import io.kvcluster.crd.KvCluster;
+import io.kvcluster.crd.KvClusterSpec;
+import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.crd.Security;
+import io.kvcluster.crd.SecurityState;
+import io.kvcluster.operator.nodeadmin.SecurityReport;
+import io.kvcluster.operator.observation.PodView;
+import io.kvcluster.operator.resources.ClusterKey;
+import io.kvcluster.proto.security.PeerTlsStage;
+import io.kvcluster.security.Credentials;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The input of all decisions in this package.
+ *
+ * @param spec the effective spec; empty if none was ever valid, or the cluster is being deleted
+ * @param lastNode the content of the Secret NAME-node; if that was lost, the last content that this process saw
+ * @param signingKeys present if a rule names a ServiceAccount
+ * @param request the value of the annotation kvcluster.io/renew
+ */
+record Situation(
+        KvCluster cluster,
+        Optional<KvClusterSpec> spec,
+        Policy policy,
+        Pods pods,
+        Slot<Authorities> ca,
+        Slot<NodeSecret> node,
+        Slot<Credentials> admin,
+        Slot<Credentials> trust,
+        Optional<NodeSecret> lastNode,
+        References references,
+        Optional<ServiceAccountKeys.Result> signingKeys,
+        Optional<String> request,
+        SecurityDefaults defaults,
+        Instant now) {
+    private static final int MAX_TLS_IMAGES = 32;
+
+    static Optional<String> renewalRequest(KvCluster cluster) {
+        return Optional.ofNullable(cluster.getMetadata().getAnnotations())
+                .map(annotations -> annotations.get(Security.RENEW_ANNOTATION));
+    }
+
+    static List<Access> rules(Optional<KvClusterSpec> spec) {
+        return spec.map(KvClusterSpec::security).map(Security::access).orElse(List.of());
+    }
+
+    ClusterKey key() {
+        return ClusterKey.of(cluster);
+    }
+
+    /** Returns whether modes, stage and rules must stay as they are. Certificates are renewed regardless. */
+    boolean isFrozen() {
+        return spec.map(KvClusterSpec::paused).orElse(true);
+    }
+
+    boolean isRequested(String renewal) {
+        return request.equals(Optional.of(renewal));
+    }
+
+    /** Once a cluster has the volume, it keeps it. */
+    boolean hasVolume() {
+        return lastNode.isPresent() || pods.anyMounts();
+    }
+
+    /** Returns the stage that the pods use or are about to load. */
+    PeerTlsStage stage() {
+        return lastNode.map(secret -> secret.settings().getPeerTls())
+                .orElseGet(() -> Stages.of(this).toPublish());
+    }
+
+    Optional<SecurityState> previousStatus() {
+        return Optional.ofNullable(cluster.getStatus()).map(KvClusterStatus::security);
+    }
+
+    /** Returns whether the pod is up and uses the published revision. */
+    boolean isUpdated(PodView pod) {
+        return currentReport(pod).isPresent();
+    }
+
+    Optional<SecurityReport> currentReport(PodView pod) {
+        return node.content()
+                .flatMap(secret -> Pods.reportAt(pod, secret.settings().getRevision()));
+    }
+
+    /** Returns the pods that a change of certificates must wait for. Those without TLS use no certificates. */
+    SortedSet<String> outdatedPods() {
+        return pods.except(pod -> lacksTls(pod) || isUpdated(pod));
+    }
+
+    /** Returns whether the pod has no volume, or runs an image that ignores it. */
+    boolean lacksTls(PodView pod) {
+        return !Pods.mounts(pod)
+                || (Pods.lastReport(pod).filter(report -> !report.supportsTls()).isPresent() && !hasTlsImage(pod));
+    }
+
+    /** Returns whether the pod's image has ever responded over TLS. An image's ID decides, because a tag can be moved. */
+    boolean hasTlsImage(PodView pod) {
+        List<String> image = Pods.image(pod);
+        return !image.isEmpty() && tlsImages().contains(image.getLast());
+    }
+
+    List<String> tlsImages() {
+        Set<String> running = pods.views().stream()
+                .filter(pod ->
+                        Pods.lastReport(pod).filter(SecurityReport::overTls).isPresent())
+                .flatMap(pod -> Pods.image(pod).stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> known =
+                new LinkedHashSet<>(lastNode.map(NodeSecret::tlsImages).orElse(List.of()));
+        known.addAll(running);
+        known.stream()
+                .filter(image -> !running.contains(image))
+                .limit(Math.max(0, known.size() - MAX_TLS_IMAGES))
+                .toList()
+                .forEach(known::remove);
+        return List.copyOf(known);
+    }
+
+    @Override
+    public String toString() {
+        return key() + " at " + now;
+    }
+}

@@ -1,0 +1,66 @@
+package io.kvcluster.security;
+
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The content of a client's credentials directory.
+ *
+ * @param trust the CAs that may issue the server's certificate; empty for the JVM's default CAs
+ * @param serverName the name that the server's certificate must have
+ */
+public record Credentials(
+        List<X509Certificate> trust, String serverName, Optional<Token> token, Optional<KeyedCertificate> certificate) {
+    public static final String CA = "ca.crt";
+    public static final String SERVER_NAME = "server-name";
+    public static final String TOKEN = "token";
+    public static final String CERTIFICATE = "tls.crt";
+    public static final String KEY = "tls.key";
+    public static final List<String> FILES = List.of(CA, SERVER_NAME, TOKEN, CERTIFICATE, KEY);
+
+    private static final Pattern HOST_NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?");
+
+    public Credentials {
+        trust = List.copyOf(trust);
+    }
+
+    /** @param files the content of the {@link #FILES} that exist; others are ignored */
+    public static Credentials parse(Map<String, String> files) throws InvalidSecurityFileException {
+        String serverName = MountedFiles.required(files, SERVER_NAME).strip();
+        if (!HOST_NAME.matcher(serverName).matches()) {
+            throw new InvalidSecurityFileException(
+                    SERVER_NAME, "must contain only a DNS name, such as " + TlsNames.NODE);
+        }
+        String ca = files.get(CA);
+        String token = files.get(TOKEN);
+        boolean hasCertificate = files.containsKey(CERTIFICATE) || files.containsKey(KEY);
+        if (token != null && hasCertificate) {
+            throw new InvalidSecurityFileException(
+                    TOKEN, "cannot be combined with " + CERTIFICATE + " and " + KEY + "; a client has one identity");
+        }
+        return new Credentials(
+                ca == null ? List.of() : Pem.certificates(CA, ca),
+                serverName,
+                token == null ? Optional.empty() : Optional.of(Token.parse(TOKEN, token)),
+                hasCertificate ? Optional.of(KeyedCertificate.parse(files, CERTIFICATE, KEY)) : Optional.empty());
+    }
+
+    /** The inverse of {@link #parse}. */
+    public Map<String, String> files() {
+        Map<String, String> files = new TreeMap<>();
+        if (!trust.isEmpty()) {
+            files.put(CA, Pem.write(trust));
+        }
+        files.put(SERVER_NAME, serverName);
+        token.ifPresent(present -> files.put(TOKEN, present.reveal()));
+        certificate.ifPresent(present -> {
+            files.put(CERTIFICATE, Pem.write(present.chain()));
+            files.put(KEY, Pem.write(present.key()));
+        });
+        return files;
+    }
+}

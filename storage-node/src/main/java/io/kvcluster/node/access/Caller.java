@@ -1,0 +1,74 @@
+package io.kvcluster.node.access;
+
+import io.kvcluster.node.command.Outcome;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** The sender of one request or stream. Every check uses the current rules and time. Thread-safe. */
+public abstract sealed class Caller permits CheckedCaller, Caller.Unchecked {
+    /** May do everything, for a node without a security volume. */
+    public static final Caller UNCHECKED = new Unchecked();
+
+    /**
+     * Checks access to an endpoint, and records the result in the audit log.
+     *
+     * @param operation the method or route for the audit log; never text from the request
+     * @return the error for the client, or null if the request may proceed
+     */
+    public abstract Outcome.@Nullable NotApplied check(Requirement requirement, String operation);
+
+    /** Returns true if the credential expires within the given time. */
+    public abstract boolean expiresWithin(Duration time);
+
+    /**
+     * Runs {@code recheck} every second and after each change of the rules, on a thread that it must not block.
+     *
+     * @return a task that ends this, to run when the stream has ended
+     */
+    public abstract Runnable monitor(Runnable recheck);
+
+    /** As {@link #check}, for a stream that is already open: records only a rejection that is enforced. */
+    public final Outcome.@Nullable NotApplied recheck(String operation) {
+        return authorize(Need.RULE, new byte[0], operation, false);
+    }
+
+    /** @param recordIfServed whether to record a rejection that Permissive does not enforce */
+    abstract Outcome.@Nullable NotApplied authorize(Need need, byte[] prefix, String operation, boolean recordIfServed);
+
+    /** Returns true if the caller has a rule, but no permission to read the key. */
+    abstract boolean isKnownButCannotRead(byte[] key);
+
+    abstract boolean isEnforced();
+
+    static final class Unchecked extends Caller {
+        @Override
+        public Outcome.@Nullable NotApplied check(Requirement requirement, String operation) {
+            return null;
+        }
+
+        @Override
+        public boolean expiresWithin(Duration time) {
+            return false;
+        }
+
+        @Override
+        public Runnable monitor(Runnable recheck) {
+            return () -> {};
+        }
+
+        @Override
+        Outcome.@Nullable NotApplied authorize(Need need, byte[] prefix, String operation, boolean recordIfServed) {
+            return null;
+        }
+
+        @Override
+        boolean isKnownButCannotRead(byte[] key) {
+            return false;
+        }
+
+        @Override
+        boolean isEnforced() {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.kvcluster.node.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.kvcluster.node.command.KeyRange;
+import io.kvcluster.node.command.Limits;
+import io.kvcluster.proto.security.AccessRule;
+import io.kvcluster.proto.security.Permission;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The permissions of one identity, from all of its rules. */
+record Grants(List<KeyRange> read, List<KeyRange> write, boolean replicate, boolean admin) {
+    private static final List<KeyRange> ALL_KEYS = List.of(KeyRange.withPrefix(new byte[0]));
+
+    /** For the calls that another node relays: reads, and the start of a repair. */
+    static final Grants RELAY = new Grants(ALL_KEYS, List.of(), false, true);
+
+    static Grants of(AccessRule rule) {
+        List<Permission> allow = rule.getAllowList();
+        if (allow.contains(Permission.ADMIN)) {
+            return new Grants(ALL_KEYS, ALL_KEYS, true, true);
+        }
+        List<KeyRange> ranges = rule.getPrefixesCount() == 0
+                ? ALL_KEYS
+                : rule.getPrefixesList().stream()
+                        .map(prefix -> prefix.getBytes(UTF_8))
+                        .filter(prefix -> prefix.length <= Limits.KEY_BYTES)
+                        .map(KeyRange::withPrefix)
+                        .toList();
+        return new Grants(
+                allow.contains(Permission.READ) ? ranges : List.of(),
+                allow.contains(Permission.WRITE) ? ranges : List.of(),
+                allow.contains(Permission.REPLICATE),
+                false);
+    }
+
+    Grants plus(Grants other) {
+        return new Grants(
+                Stream.concat(read.stream(), other.read.stream()).toList(),
+                Stream.concat(write.stream(), other.write.stream()).toList(),
+                replicate || other.replicate,
+                admin || other.admin);
+    }
+
+    /** @param prefix for Read and Write, a key, or the prefix of all keys concerned */
+    boolean allow(Need need, byte[] prefix) {
+        return switch (need) {
+            case RULE -> true;
+            case READ, READ_FOR_CONDITION, READ_ALL -> covers(read, prefix);
+            case WRITE -> covers(write, prefix);
+            case REPLICATE -> replicate;
+            case ADMIN -> admin;
+        };
+    }
+
+    private static boolean covers(List<KeyRange> ranges, byte[] prefix) {
+        for (KeyRange range : ranges) {
+            if (range.contains(prefix, 0, prefix.length)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,118 @@
+package io.kvcluster.node.security;
+
+import io.grpc.ServerCredentials;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.shaded.io.grpc.netty.InternalNettyServerCredentials;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
+import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves TLS and plaintext gRPC on one port, by inspecting the first byte of each connection. A call over TLS has the
+ * attribute {@code Grpc.TRANSPORT_ATTR_SSL_SESSION}. This is the only class that uses internal gRPC API.
+ */
+public final class TlsDetection {
+    /** The content type of a TLS handshake record. HTTP/2 starts with "PRI". */
+    private static final byte TLS_HANDSHAKE = 0x16;
+
+    private static final Duration FIRST_BYTE_TIMEOUT = Duration.ofSeconds(10);
+
+    private TlsDetection() {}
+
+    /**
+     * @param tls called on an event loop for each TLS connection, which is closed if the result is empty. The context
+     *     must be configured with {@code GrpcSslContexts}.
+     */
+    public static ServerCredentials credentials(Supplier<Optional<SslContext>> tls) {
+        return credentials(tls, FIRST_BYTE_TIMEOUT);
+    }
+
+    static ServerCredentials credentials(Supplier<Optional<SslContext>> tls, Duration firstByteTimeout) {
+        return InternalNettyServerCredentials.create(new ProtocolNegotiator() {
+            @Override
+            public AsciiString scheme() {
+                return AsciiString.of("https");
+            }
+
+            @Override
+            public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+                return new Detector(tls, firstByteTimeout, grpc);
+            }
+
+            @Override
+            public void close() {}
+        });
+    }
+
+    /** Holds back the negotiation event until the first bytes arrive, then replays both to the chosen negotiator. */
+    private static final class Detector extends ChannelInboundHandlerAdapter {
+        private final Supplier<Optional<SslContext>> tls;
+        private final Duration firstByteTimeout;
+        private final GrpcHttp2ConnectionHandler grpc;
+        private @Nullable ProtocolNegotiationEvent negotiation;
+        private @Nullable Future<?> timeout;
+
+        Detector(Supplier<Optional<SslContext>> tls, Duration firstByteTimeout, GrpcHttp2ConnectionHandler grpc) {
+            this.tls = tls;
+            this.firstByteTimeout = firstByteTimeout;
+            this.grpc = grpc;
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            timeout = context.executor()
+                    .schedule(() -> disconnect(context), firstByteTimeout.toMillis(), TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public void handlerRemoved(ChannelHandlerContext context) {
+            if (timeout != null) {
+                timeout.cancel(false);
+            }
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof ProtocolNegotiationEvent started) {
+                negotiation = started;
+            } else {
+                context.fireUserEventTriggered(event);
+            }
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            Optional<ProtocolNegotiator> chosen = bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE
+                    ? tls.get().map(InternalProtocolNegotiators::serverTls)
+                    : Optional.of(InternalProtocolNegotiators.serverPlaintext());
+            if (chosen.isEmpty()) {
+                bytes.release();
+                disconnect(context);
+                return;
+            }
+            context.pipeline().addAfter(context.name(), null, chosen.get().newHandler(grpc));
+            context.fireUserEventTriggered(Objects.requireNonNull(negotiation));
+            context.fireChannelRead(bytes);
+            context.pipeline().remove(this);
+        }
+
+        @SuppressWarnings("FutureReturnValueIgnored") // Nothing can be done about a failure to close.
+        private static void disconnect(ChannelHandlerContext context) {
+            context.close();
+        }
+    }
+}
