@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "11"
+    kvcluster.io/revision: "12"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -744,7 +744,7 @@ spec:
                     description: Rules that grant permissions. An identity has the
                       permissions of all rules that name it, and no others. Requires
                       clientAuth, and has no effect while that is Disabled. At most
-                      256 rules.
+                      256 rules, with 100 KiB of JSON in total.
                     items:
                       properties:
                         allow:

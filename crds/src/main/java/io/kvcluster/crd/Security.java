@@ -39,7 +39,7 @@ public record Security(
         @Nullable PeerTls peerTls,
 
         @JsonPropertyDescription(
-                "Rules that grant permissions. An identity has the permissions of all rules that name it, and no others. Requires clientAuth, and has no effect while that is Disabled. At most 256 rules.")
+                "Rules that grant permissions. An identity has the permissions of all rules that name it, and no others. Requires clientAuth, and has no effect while that is Disabled. At most 256 rules, with 100 KiB of JSON in total.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         @Size(max = Security.MAX_RULES) List<Access> access,
 

@@ -144,7 +144,10 @@ final class Node {
         OperationTelemetry operations = new OperationTelemetry(metrics, tracing);
         EventLoops eventLoops = environment.network(config.loops());
         transport = new GrpcTransport(
-                new GrpcTransport.Config(config.bindAddress(), config.peerPort(), config.peerPort()), eventLoops, security.volume(), environment.clock());
+                new GrpcTransport.Config(config.bindAddress(), config.peerPort(), config.peerPort()),
+                eventLoops,
+                security.volume(),
+                environment.clock());
         Optional<Archiver.Target> backup = config.backup().map(settings -> settings.target(heap, metrics.archive()));
         LinkSettings link = LinkSettings.forHeap(heap);
         // The change feed and synchronous writes each have the link's budget, which one large record may exceed.
@@ -237,15 +240,17 @@ final class Node {
                         core.backups(),
                         core.links(),
                         () -> security.status(transport)));
-        transport.start(List.of(
-                new NodeAdminService(
-                        core.keeper(),
-                        core.addresses(),
-                        core.peerLoop(),
-                        status,
-                        core.moves()::progress,
-                        repairs::startRepair),
-                new BackupService(core.backups())), security.peerPortAudit());
+        transport.start(
+                List.of(
+                        new NodeAdminService(
+                                core.keeper(),
+                                core.addresses(),
+                                core.peerLoop(),
+                                status,
+                                core.moves()::progress,
+                                repairs::startRepair),
+                        new BackupService(core.backups())),
+                security.peerPortAudit());
         mounted.ifPresent(MountedRing::start);
         security.follow();
         core.peerLoop().post(this::awaitClockComparison);

@@ -5,6 +5,7 @@ import io.kvcluster.node.telemetry.Logging;
 import java.io.IOException;
 import java.security.Security;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +83,7 @@ public final class NodeMain {
     private static void run(NodeConfig config) throws StoreException, IOException, InterruptedException {
         Thread.UncaughtExceptionHandler original = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler(NodeMain::uncaughtDuringStart);
+        Optional.ofNullable(config.securityDir()).ifPresent(TlsPreload::start);
         Node node = Node.start(config);
         Thread.setDefaultUncaughtExceptionHandler(original);
         CountDownLatch stopped = new CountDownLatch(1);

@@ -99,8 +99,6 @@ final class SecurityComponents {
         return new ClientSecurity(volume, access);
     }
 
-    
-
     PeerPortListener peerPortAudit() {
         return new PeerPortListener() {
             @Override

@@ -21,27 +21,29 @@ import org.jspecify.annotations.Nullable;
 
 /** A closed loop of reads and writes of {@link Documents}. */
 public final class FullLoad implements AutoCloseable {
-    
+
     private static final int IN_FLIGHT = 50;
-    
+
     private static final List<ByteString> VALUES = LongStream.range(0, 20_000)
             .mapToObj(index -> ByteString.copyFromUtf8(Documents.of(index)))
             .toList();
 
     private final KvClient client;
-private final RequestOptions options;
-private final int keys;
+    private final RequestOptions options;
+    private final int keys;
     private final Random random = new Random(1);
 
     /** Uses 100,000 keys at quorum. */
-FullLoad(Cluster cluster) { this(cluster.connect(), Level.QUORUM, 100_000); }
+    FullLoad(Cluster cluster) {
+        this(cluster.connect(), Level.QUORUM, 100_000);
+    }
 
-/** @param client is closed with the load */
-public FullLoad(KvClient client, Level level, int keys) {
-this.client = client;
-this.options = RequestOptions.DEFAULT.at(level).within(Duration.ofSeconds(30));
-this.keys = keys;
-}
+    /** @param client is closed with the load */
+    public FullLoad(KvClient client, Level level, int keys) {
+        this.client = client;
+        this.options = RequestOptions.DEFAULT.at(level).within(Duration.ofSeconds(30));
+        this.keys = keys;
+    }
 
     /** Returns the operations per second, and fails if an operation does. */
     public double run(Duration duration, int readPercent) {

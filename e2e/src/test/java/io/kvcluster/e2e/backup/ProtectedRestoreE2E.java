@@ -21,15 +21,20 @@ import org.junit.jupiter.api.Test;
 final class ProtectedRestoreE2E {
     private final Target target;
 
-    ProtectedRestoreE2E(Target target) { this.target = target; }
+    ProtectedRestoreE2E(Target target) {
+        this.target = target;
+    }
 
     @Test
     void aProtectedClusterIsRestoredIntoAnother() {
-        try (SharedVolume volume = new SharedVolume(target); Backups backups = new Backups(target, volume.location())) {
-            Cluster source = backups.source("protected-source", Backups.threeMembers(target).requiringAuthentication(List.of()));
+        try (SharedVolume volume = new SharedVolume(target);
+                Backups backups = new Backups(target, volume.location())) {
+            Cluster source = backups.source(
+                    "protected-source", Backups.threeMembers(target).requiringAuthentication(List.of()));
             Instant backedUp;
             List<Write> history;
-            try (LeakCheck leaks = new LeakCheck(source); Workload workload = new Workload(source)) {
+            try (LeakCheck leaks = new LeakCheck(source);
+                    Workload workload = new Workload(source)) {
                 workload.run(Duration.ZERO, 400);
                 backedUp = backups.backUp(source, "protected-last");
                 history = workload.stop();
@@ -38,9 +43,17 @@ final class ProtectedRestoreE2E {
             }
             backups.destroy(source);
 
-            Cluster restored = backups.create("protected-restored", backups.restoring(Backups.threeMembers(target).requiringAuthentication(List.of()), source, Map.of()));
+            Cluster restored = backups.create(
+                    "protected-restored",
+                    backups.restoring(
+                            Backups.threeMembers(target).requiringAuthentication(List.of()), source, Map.of()));
             new Restore(restored, history).assertCovers(backedUp, Instant.now());
-            assertThat(restored.nodes().getFirst().plaintext().get(Workload.key(0), "").reason()).isEqualTo("TLS_REQUIRED");
+            assertThat(restored.nodes()
+                            .getFirst()
+                            .plaintext()
+                            .get(Workload.key(0), "")
+                            .reason())
+                    .isEqualTo("TLS_REQUIRED");
         }
     }
 }

@@ -32,9 +32,12 @@ public final class BenchNodes {
                 "resources", Map.of("limits", Map.of("memory", "512Mi")),
                 "env", List.of(Map.of("name", "JAVA_OPTS", "value", MARKER + cluster)));
         return new Spec(Map.of(
-                "storage", Map.of("size", "10Gi", "reclaim", "Delete"),
-"security", Map.of("peerTls", "Disabled"),
-                "podTemplate", Map.of("spec", Map.of("containers", List.of(container)))));
+                "storage",
+                Map.of("size", "10Gi", "reclaim", "Delete"),
+                "security",
+                Map.of("peerTls", "Disabled"),
+                "podTemplate",
+                Map.of("spec", Map.of("containers", List.of(container)))));
     }
 
     public static List<ProcessHandle> processes(Cluster cluster) {

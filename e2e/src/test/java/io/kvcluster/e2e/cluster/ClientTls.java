@@ -18,8 +18,11 @@ public final class ClientTls {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                credentials.certificate().stream().map(TlsManagers::keyManager).toArray(KeyManager[]::new),
-                new TrustManager[] {TlsManagers.trustManager(credentials.trust())}, null);
+                    credentials.certificate().stream()
+                            .map(TlsManagers::keyManager)
+                            .toArray(KeyManager[]::new),
+                    new TrustManager[] {TlsManagers.trustManager(credentials.trust())},
+                    null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("failed to create a TLS context", e);

@@ -23,10 +23,10 @@ import io.kvcluster.crd.Blocker;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.MemberStatus;
+import io.kvcluster.crd.Security;
 import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.security.Credentials;
 import java.nio.file.Path;
-import io.kvcluster.crd.Security;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -304,8 +304,8 @@ public final class Cluster {
     }
 
     /** Returns a client for every pod that has an IP address. It is the admin user if the cluster requires authentication. */
-public List<NodeClient> nodes() {
-Optional<Credentials> credentials = requiredCredentials();
+    public List<NodeClient> nodes() {
+        Optional<Credentials> credentials = requiredCredentials();
         return pods().stream()
                 .filter(pod -> pod.getStatus() != null && pod.getStatus().getPodIP() != null)
                 .map(pod -> new NodeClient(pod.getMetadata().getName(), target.reach(pod), credentials))
@@ -351,37 +351,54 @@ Optional<Credentials> credentials = requiredCredentials();
     }
 
     /** Returns the decoded files of the Secret {@code NAME-suffix}. */
-public Optional<Map<String, String>> secret(String suffix) {
- return Optional.ofNullable(target.client().secrets().inNamespace(target.namespace()).withName(name + "-" + suffix).get()).map(Secrets::files);
-}
+    public Optional<Map<String, String>> secret(String suffix) {
+        return Optional.ofNullable(target.client()
+                        .secrets()
+                        .inNamespace(target.namespace())
+                        .withName(name + "-" + suffix)
+                        .get())
+                .map(Secrets::files);
+    }
 
-/** Returns the credentials of the generated admin user. */
-public Optional<Credentials> admin() { return secret("admin").map(CredentialsFiles::parse); }
+    /** Returns the credentials of the generated admin user. */
+    public Optional<Credentials> admin() {
+        return secret("admin").map(CredentialsFiles::parse);
+    }
 
-private Optional<Credentials> requiredCredentials() {
- return find().map(cluster -> cluster.getSpec().security()).filter(security -> security.clientAuth() == Security.ClientAuth.REQUIRED).flatMap(_ -> admin());
-}
+    private Optional<Credentials> requiredCredentials() {
+        return find().map(cluster -> cluster.getSpec().security())
+                .filter(security -> security.clientAuth() == Security.ClientAuth.REQUIRED)
+                .flatMap(_ -> admin());
+    }
 
-/** Returns a connected client whose seeds are the current nodes. It is the admin user if the cluster requires authentication. */
-public KvClient connect() {
- return requiredCredentials().map(this::connect).orElseGet(() -> connect(clientConfig()));
-}
+    /** Returns a connected client whose seeds are the current nodes. It is the admin user if the cluster requires authentication. */
+    public KvClient connect() {
+        return requiredCredentials().map(this::connect).orElseGet(() -> connect(clientConfig()));
+    }
 
-public KvClient connect(Credentials credentials) { return connect(clientConfig().withCredentials(credentials)); }
+    public KvClient connect(Credentials credentials) {
+        return connect(clientConfig().withCredentials(credentials));
+    }
 
-/** Returns a connected client that uses this credentials directory. */
-public KvClient connect(Path credentials) { return connect(clientConfig().withCredentials(credentials)); }
+    /** Returns a connected client that uses this credentials directory. */
+    public KvClient connect(Path credentials) {
+        return connect(clientConfig().withCredentials(credentials));
+    }
 
-private KvClientConfig clientConfig() { return KvClientConfig.of(seeds().toArray(Address[]::new)); }
+    private KvClientConfig clientConfig() {
+        return KvClientConfig.of(seeds().toArray(Address[]::new));
+    }
 
-private static KvClient connect(KvClientConfig config) {
- KvClient client = KvClient.connect(config);
- client.awaitConnected(Duration.ofSeconds(5));
- return client;
-}
+    private static KvClient connect(KvClientConfig config) {
+        KvClient client = KvClient.connect(config);
+        client.awaitConnected(Duration.ofSeconds(5));
+        return client;
+    }
 
-/** Returns the gRPC addresses of the current nodes. */
-public List<Address> seeds() { return nodes().stream().map(node -> node.address().grpc()).toList(); }
+    /** Returns the gRPC addresses of the current nodes. */
+    public List<Address> seeds() {
+        return nodes().stream().map(node -> node.address().grpc()).toList();
+    }
 
     /** Deletes the KvCluster and waits until it and its pods are gone. */
     public void delete() {

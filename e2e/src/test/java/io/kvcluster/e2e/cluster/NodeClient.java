@@ -34,15 +34,21 @@ public record NodeClient(String name, PodAddress address, Optional<Credentials> 
 
     private static final Map<Credentials, HttpClient> HTTPS = new ConcurrentHashMap<>();
 
-public NodeClient(String name, PodAddress address) { this(name, address, Optional.empty()); }
+    public NodeClient(String name, PodAddress address) {
+        this(name, address, Optional.empty());
+    }
 
-/** Returns a client of the same node that uses HTTPS with these credentials. */
-public NodeClient as(Credentials other) { return new NodeClient(name, address, Optional.of(other)); }
+    /** Returns a client of the same node that uses HTTPS with these credentials. */
+    public NodeClient as(Credentials other) {
+        return new NodeClient(name, address, Optional.of(other));
+    }
 
-/** Returns a client of the same node that uses plaintext. */
-public NodeClient plaintext() { return new NodeClient(name, address); }
+    /** Returns a client of the same node that uses plaintext. */
+    public NodeClient plaintext() {
+        return new NodeClient(name, address);
+    }
 
-/** An HTTP response. */
+    /** An HTTP response. */
     public record Response(int status, byte[] body, java.net.http.HttpHeaders headers) {
         public JsonNode json() {
             try {
@@ -174,17 +180,21 @@ public NodeClient plaintext() { return new NodeClient(name, address); }
     }
 
     private static HttpClient httpsClient(Credentials credentials) {
- return HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).sslContext(ClientTls.context(credentials)).sslParameters(ClientTls.parameters(credentials)).build();
-}
+        return HttpClient.newBuilder()
+                .connectTimeout(Duration.ofSeconds(2))
+                .sslContext(ClientTls.context(credentials))
+                .sslParameters(ClientTls.parameters(credentials))
+                .build();
+    }
 
-private static String kv(String key, String parameters) {
+    private static String kv(String key, String parameters) {
         String encoded = URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20");
         return "/kv/" + encoded + (parameters.isEmpty() ? "" : "?" + parameters);
     }
 
     private Response send(String method, String path, byte[] body, Map<String, String> headers) {
         URI base = credentials.isPresent() ? address.https() : address.http();
-HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path))
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path))
                 .timeout(LIMIT)
                 .method(
                         method,
@@ -192,8 +202,12 @@ HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path))
                                 ? BodyPublishers.noBody()
                                 : BodyPublishers.ofByteArray(body));
         headers.forEach(request::header);
-credentials.flatMap(Credentials::token).ifPresent(token -> request.header("Authorization", "Bearer " + token.reveal()));
-HttpClient client = credentials.map(present -> HTTPS.computeIfAbsent(present, NodeClient::httpsClient)).orElse(HTTP);
+        credentials
+                .flatMap(Credentials::token)
+                .ifPresent(token -> request.header("Authorization", "Bearer " + token.reveal()));
+        HttpClient client = credentials
+                .map(present -> HTTPS.computeIfAbsent(present, NodeClient::httpsClient))
+                .orElse(HTTP);
         try {
             HttpResponse<byte[]> response = client.send(request.build(), BodyHandlers.ofByteArray());
             return new Response(response.statusCode(), response.body(), response.headers());

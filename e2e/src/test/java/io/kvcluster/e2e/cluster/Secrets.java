@@ -14,14 +14,22 @@ public final class Secrets {
     private Secrets() {}
 
     public static Map<String, String> files(Secret secret) {
-        return Map.copyOf(Maps.transformValues(secret.getData(), value -> new String(Base64.getDecoder().decode(value), UTF_8)));
+        return Map.copyOf(Maps.transformValues(
+                secret.getData(), value -> new String(Base64.getDecoder().decode(value), UTF_8)));
     }
 
     /** Creates or replaces a Secret in the target's namespace, and returns it. */
     public static Secret write(Target target, String name, Map<String, String> files) {
-        return target.client().secrets().inNamespace(target.namespace())
-            .resource(new SecretBuilder().withNewMetadata().withName(name).endMetadata()
-                .addToData(Maps.transformValues(files, value -> Base64.getEncoder().encodeToString(value.getBytes(UTF_8)))).build())
-            .createOr(existing -> existing.update());
+        return target.client()
+                .secrets()
+                .inNamespace(target.namespace())
+                .resource(new SecretBuilder()
+                        .withNewMetadata()
+                        .withName(name)
+                        .endMetadata()
+                        .addToData(Maps.transformValues(
+                                files, value -> Base64.getEncoder().encodeToString(value.getBytes(UTF_8))))
+                        .build())
+                .createOr(existing -> existing.update());
     }
 }

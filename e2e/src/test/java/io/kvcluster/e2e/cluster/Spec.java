@@ -46,11 +46,11 @@ public record Spec(Map<String, Object> fields) {
     }
 
     /** Requires client authentication, with these access rules. */
-public Spec requiringAuthentication(List<Map<String, Object>> access) {
- return with("security", Map.of("clientAuth", "Required", "access", access));
-}
+    public Spec requiringAuthentication(List<Map<String, Object>> access) {
+        return with("security", Map.of("clientAuth", "Required", "access", access));
+    }
 
-public Spec without(String field) {
+    public Spec without(String field) {
         Map<String, Object> less = new LinkedHashMap<>(fields);
         less.remove(field);
         return new Spec(less);

@@ -40,7 +40,6 @@ import java.util.stream.Collectors;
 final class RingOperator {
     static final int PARTITIONS = 8;
 
-    
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Members members;

@@ -1,7 +1,7 @@
 package io.kvcluster.e2e.link;
-import static org.awaitility.Awaitility.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.e2e.cluster.Cluster;
@@ -30,39 +30,62 @@ final class ProtectedLinkE2E {
     private final Target target;
     private final Token token = Token.generate();
 
-    ProtectedLinkE2E(Target target) { this.target = target; }
+    ProtectedLinkE2E(Target target) {
+        this.target = target;
+    }
 
     @Test
     void aLinkNeedsThePermissionReplicate() {
-        try (Regions regions = Regions.direct(target); LeakCheck leaks = new LeakCheck(regions.east())) {
+        try (Regions regions = Regions.direct(target);
+                LeakCheck leaks = new LeakCheck(regions.east())) {
             Cluster east = regions.east();
             Cluster west = regions.west();
             leaks.addSecret("link", token);
-            east.apply(Spec.of(target).with("partitions", 16).requiringAuthentication(List.of(rule("Replicate"))).with("link", link(regions, "Primary", west)));
-            west.apply(Spec.single(west.target()).with("partitions", 16).requiringAuthentication(List.of(rule("Write"))).with("link", link(regions, "Secondary", east)));
+            east.apply(Spec.of(target)
+                    .with("partitions", 16)
+                    .requiringAuthentication(List.of(rule("Replicate")))
+                    .with("link", link(regions, "Primary", west)));
+            west.apply(Spec.single(west.target())
+                    .with("partitions", 16)
+                    .requiringAuthentication(List.of(rule("Write")))
+                    .with("link", link(regions, "Secondary", east)));
             writeCredentials(east, west);
             writeCredentials(west, east);
-            east.awaitStatus("refused by west", _ -> east.condition("Linked").filter(linked -> linked.getMessage().contains("Replicate")).isPresent());
-            assertThat(east.nodes().getFirst().put("initial", "copied", QUORUM).status()).isEqualTo(200);
+            east.awaitStatus(
+                    "refused by west",
+                    _ -> east.condition("Linked")
+                            .filter(linked -> linked.getMessage().contains("Replicate"))
+                            .isPresent());
+            assertThat(east.nodes().getFirst().put("initial", "copied", QUORUM).status())
+                    .isEqualTo(200);
 
             west.patchSpec(Serialization.asJson(Map.of("security", Map.of("access", List.of(rule("Replicate"))))));
             regions.awaitInSync();
             NodeClient primary = east.nodes().getFirst();
             NodeClient secondary = west.nodes().getFirst();
             assertThat(secondary.get("initial", QUORUM).value()).isEqualTo("copied");
-            assertThat(primary.put("sync", "from east", "replication=sync").status()).isEqualTo(200);
+            assertThat(primary.put("sync", "from east", "replication=sync").status())
+                    .isEqualTo(200);
             assertThat(secondary.get("sync", QUORUM).value()).isEqualTo("from east");
             String cart = Regions.MULTI_WRITER_PREFIX + 1;
-            assertThat(secondary.put(cart, "from west", "replication=sync").status()).isEqualTo(200);
+            assertThat(secondary.put(cart, "from west", "replication=sync").status())
+                    .isEqualTo(200);
             assertThat(primary.get(cart, QUORUM).value()).isEqualTo("from west");
             leaks.assertNoLeak();
             for (Cluster cluster : List.of(east, west)) {
-                cluster.target().client().secrets().inNamespace(cluster.target().namespace()).withName(secretOf(cluster)).delete();
+                cluster.target()
+                        .client()
+                        .secrets()
+                        .inNamespace(cluster.target().namespace())
+                        .withName(secretOf(cluster))
+                        .delete();
             }
         }
     }
 
-    private Map<String, Object> rule(String permission) { return Map.of("user", "link", "tokenSha256", List.of(token.sha256()), "allow", List.of(permission)); }
+    private Map<String, Object> rule(String permission) {
+        return Map.of("user", "link", "tokenSha256", List.of(token.sha256()), "allow", List.of(permission));
+    }
 
     private static Map<String, Object> link(Regions regions, String role, Cluster remote) {
         Map<String, Object> link = new HashMap<>(regions.link(role, remote, List.of(Regions.MULTI_WRITER_PREFIX)));
@@ -70,11 +93,19 @@ final class ProtectedLinkE2E {
         return link;
     }
 
-    private static String secretOf(Cluster cluster) { return cluster.name() + "-" + SECRET; }
+    private static String secretOf(Cluster cluster) {
+        return cluster.name() + "-" + SECRET;
+    }
 
     /** The remote cluster's CA exists only after the operator has seen its spec. */
     private void writeCredentials(Cluster cluster, Cluster remote) {
-        Credentials admin = await("the CA of " + remote.name()).atMost(target.patience()).until(remote::admin, Optional::isPresent).orElseThrow();
-        Secrets.write(cluster.target(), secretOf(cluster), new Credentials(admin.trust(), admin.serverName(), Optional.of(token), Optional.empty()).files());
+        Credentials admin = await("the CA of " + remote.name())
+                .atMost(target.patience())
+                .until(remote::admin, Optional::isPresent)
+                .orElseThrow();
+        Secrets.write(
+                cluster.target(),
+                secretOf(cluster),
+                new Credentials(admin.trust(), admin.serverName(), Optional.of(token), Optional.empty()).files());
     }
 }

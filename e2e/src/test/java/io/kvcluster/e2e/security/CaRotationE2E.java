@@ -1,9 +1,8 @@
 package io.kvcluster.e2e.security;
-import javax.net.ssl.SSLHandshakeException;
-import static org.awaitility.Awaitility.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.kvcluster.crd.SecurityState.PeerTlsStage;
 import io.kvcluster.e2e.cluster.Cluster;
@@ -14,6 +13,7 @@ import io.kvcluster.security.Credentials;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class CaRotationE2E {
     private final Target target;
 
-    CaRotationE2E(Target target) { this.target = target; }
+    CaRotationE2E(Target target) {
+        this.target = target;
+    }
 
     @Test
     void theCaIsReplacedWithoutAFailedOperation(@TempDir Path directory) {
@@ -39,15 +41,17 @@ final class CaRotationE2E {
             leaks.collect();
 
             try (MountedCredentials mounted = new MountedCredentials(secured, user.token(), directory);
-                 MixedLoad load = new MixedLoad(target, "ca-rotation", () -> cluster.connect(mounted.directory()))) {
+                    MixedLoad load = new MixedLoad(target, "ca-rotation", () -> cluster.connect(mounted.directory()))) {
                 Map<String, String> pods = cluster.incarnations();
                 load.during("rotation", secured::rotateCa);
                 assertThat(cluster.incarnations()).isEqualTo(pods);
                 assertThat(secured.servedCertificates(secured.anonymous())).hasSize(1);
-                assertThatThrownBy(() -> secured.servedCertificates(before)).hasCauseInstanceOf(SSLHandshakeException.class);
+                assertThatThrownBy(() -> secured.servedCertificates(before))
+                        .hasCauseInstanceOf(SSLHandshakeException.class);
                 leaks.collect();
 
-                // Open connections outlive a rotation. Only new ones show that the clients and the operator trust the new CA.
+                // Open connections outlive a rotation. Only new ones show that the clients and the operator trust the
+                // new CA.
                 load.during("restart", () -> cluster.podNames().forEach(pod -> restart(cluster, pod)));
                 load.assertNoFailure();
             }
@@ -59,8 +63,11 @@ final class CaRotationE2E {
     private void restart(Cluster cluster, String pod) {
         String before = cluster.incarnations().get(pod);
         target.client().pods().inNamespace(target.namespace()).withName(pod).delete();
-        await(pod + " is replaced").atMost(target.patience()).pollInterval(Cluster.POLL)
-            .until(() -> !cluster.incarnations().getOrDefault(pod, before).equals(before) && cluster.pod(pod).filter(Cluster::isReady).isPresent());
+        await(pod + " is replaced")
+                .atMost(target.patience())
+                .pollInterval(Cluster.POLL)
+                .until(() -> !cluster.incarnations().getOrDefault(pod, before).equals(before)
+                        && cluster.pod(pod).filter(Cluster::isReady).isPresent());
         cluster.awaitSettled();
     }
 }

@@ -53,7 +53,8 @@ final class ClientAuthMigrationE2E {
             releasedClientWorks();
 
             try (MixedLoad anonymous = new MixedLoad(target, "permissive", cluster::connect)) {
-                anonymous.during("permissive", () -> secured.setClientAuth(ClientAuth.PERMISSIVE, List.of(user.rule())));
+                anonymous.during(
+                        "permissive", () -> secured.setClientAuth(ClientAuth.PERMISSIVE, List.of(user.rule())));
                 anonymous.assertNoFailure();
             }
             long counted = secured.sum(REJECTIONS, "enforced=\"false\"");
@@ -66,7 +67,9 @@ final class ClientAuthMigrationE2E {
                 load.during("renewal", secured::renewCertificate);
                 load.assertNoFailure();
             }
-            assertThat(secured.sum(REJECTIONS, "reason=\"FORBIDDEN\"")).as("forbidden requests of the updated clients").isZero();
+            assertThat(secured.sum(REJECTIONS, "reason=\"FORBIDDEN\""))
+                    .as("forbidden requests of the updated clients")
+                    .isZero();
             assertThat(secured.condition().getStatus()).isEqualTo("True");
             onlyTheRuleIsServed(leaks);
             assertThat(cluster.incarnations()).isEqualTo(pods);
@@ -92,7 +95,8 @@ final class ClientAuthMigrationE2E {
             NodeClient authenticated = node.as(secured.credentials(user.token()));
             assertServed(authenticated.put(user.prefix() + "key", "value", QUORUM));
             NodeClient.Response forbidden = authenticated.get("released", QUORUM);
-            NodeClient.Response unauthenticated = node.as(secured.credentials(unknown)).get("released", QUORUM);
+            NodeClient.Response unauthenticated =
+                    node.as(secured.credentials(unknown)).get("released", QUORUM);
             assertRefused(forbidden, 403, "FORBIDDEN");
             assertRefused(unauthenticated, 401, "UNAUTHENTICATED");
             assertRefused(node.as(secured.anonymous()).get("released", QUORUM), 401, "UNAUTHENTICATED");

@@ -22,7 +22,10 @@ final class InProcessLog extends AppenderBase<ILoggingEvent> implements AutoClos
 
     @Override
     protected synchronized void append(ILoggingEvent event) {
-        text.append(event.getFormattedMessage()).append(event.getMDCPropertyMap()).append(ThrowableProxyUtil.asString(event.getThrowableProxy())).append('\n');
+        text.append(event.getFormattedMessage())
+                .append(event.getMDCPropertyMap())
+                .append(ThrowableProxyUtil.asString(event.getThrowableProxy()))
+                .append('\n');
     }
 
     /** Returns the lines since the previous call. */
@@ -33,5 +36,7 @@ final class InProcessLog extends AppenderBase<ILoggingEvent> implements AutoClos
     }
 
     @Override
-    public void close() { root.detachAppender(this); }
+    public void close() {
+        root.detachAppender(this);
+    }
 }

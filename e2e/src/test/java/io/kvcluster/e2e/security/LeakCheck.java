@@ -1,9 +1,9 @@
 package io.kvcluster.e2e.security;
-import com.google.common.collect.Maps;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -35,6 +35,7 @@ public final class LeakCheck implements AutoCloseable {
     private final SecretSearch search = new SecretSearch();
     /** The collected texts, by source. */
     private final Map<String, StringBuilder> outputs = new TreeMap<>();
+
     private final InProcessLog inProcessLog = new InProcessLog();
 
     public LeakCheck(Cluster cluster) {
@@ -42,19 +43,31 @@ public final class LeakCheck implements AutoCloseable {
         this.target = cluster.target();
     }
 
-    public void addSecret(String name, Token token) { search.add(name, token); }
+    public void addSecret(String name, Token token) {
+        search.add(name, token);
+    }
 
     /** Adds the output of another program. */
-    public void addOutput(String source, String text) { outputs.computeIfAbsent(source, _ -> new StringBuilder()).append(text).append('\n'); }
+    public void addOutput(String source, String text) {
+        outputs.computeIfAbsent(source, _ -> new StringBuilder()).append(text).append('\n');
+    }
 
     /** Call it before each step that replaces a secret or a pod. */
     public void collect() {
         for (String suffix : List.of("ca", "node", "admin")) {
             cluster.secret(suffix).ifPresent(files -> search.addFiles(cluster.name() + "-" + suffix, files));
         }
-        addOutput("KvCluster", Serialization.asJson(Cluster.generic(target).withName(cluster.name()).require()));
+        addOutput(
+                "KvCluster",
+                Serialization.asJson(
+                        Cluster.generic(target).withName(cluster.name()).require()));
         for (Class<? extends HasMetadata> kind : List.of(Event.class, Pod.class, StatefulSet.class, ConfigMap.class)) {
-            addOutput(kind.getSimpleName(), Serialization.asJson(target.client().resources(kind).inNamespace(target.namespace()).list()));
+            addOutput(
+                    kind.getSimpleName(),
+                    Serialization.asJson(target.client()
+                            .resources(kind)
+                            .inNamespace(target.namespace())
+                            .list()));
         }
         for (NodeClient node : cluster.nodes()) {
             addOutput("node log", pod(node.name()).getLog());
@@ -87,28 +100,54 @@ public final class LeakCheck implements AutoCloseable {
         }
     }
 
-    private PodResource pod(String name) { return target.client().pods().inNamespace(target.namespace()).withName(name); }
+    private PodResource pod(String name) {
+        return target.client().pods().inNamespace(target.namespace()).withName(name);
+    }
 
     /** Collects again and asserts that no secret was published. It then publishes one, which the same search must find. */
     public void assertNoLeak() {
         collect();
-        Map.of("node log", "event=started", "node metrics", "kvstore_", "node status", cluster.name(), "operator log", cluster.name(),
-               "operator metrics", cluster.name(), "console", cluster.name() + "-", "Event", cluster.name(), "Pod", Cluster.CONTAINER)
-            .forEach((source, expected) -> assertThat(String.valueOf(outputs.get(source)).contains(expected)).as("the collected %s contains %s", source, expected).isTrue());
+        Map.of(
+                        "node log",
+                        "event=started",
+                        "node metrics",
+                        "kvstore_",
+                        "node status",
+                        cluster.name(),
+                        "operator log",
+                        cluster.name(),
+                        "operator metrics",
+                        cluster.name(),
+                        "console",
+                        cluster.name() + "-",
+                        "Event",
+                        cluster.name(),
+                        "Pod",
+                        Cluster.CONTAINER)
+                .forEach((source, expected) -> assertThat(
+                                String.valueOf(outputs.get(source)).contains(expected))
+                        .as("the collected %s contains %s", source, expected)
+                        .isTrue());
         assertThat(leaks()).as("secrets by the output that contains them").isEmpty();
 
         Token planted = Token.generate();
         search.add("planted", planted);
         // Only the encoded form, which has no marker and so does not fail the check of a concurrent scenario.
-        cluster.annotate("example.com/planted", Base64.getEncoder().encodeToString(planted.reveal().getBytes(UTF_8)));
+        cluster.annotate(
+                "example.com/planted",
+                Base64.getEncoder().encodeToString(planted.reveal().getBytes(UTF_8)));
         collect();
         assertThat(leaks()).containsEntry("KvCluster", Set.of("planted"));
     }
 
     private Map<String, Set<String>> leaks() {
-        return Maps.filterValues(new TreeMap<>(Maps.transformValues(outputs, text -> search.find(text.toString()))), found -> !found.isEmpty());
+        return Maps.filterValues(
+                new TreeMap<>(Maps.transformValues(outputs, text -> search.find(text.toString()))),
+                found -> !found.isEmpty());
     }
 
     @Override
-    public void close() { inProcessLog.close(); }
+    public void close() {
+        inProcessLog.close();
+    }
 }

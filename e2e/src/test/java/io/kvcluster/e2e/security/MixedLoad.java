@@ -27,8 +27,18 @@ final class MixedLoad implements AutoCloseable {
         this.target = target;
         this.results = Results.of(name, target);
         this.quorum = Traffic.start(clients.get(), TrafficPlan.steady(name + "-quorum"));
-        this.strong = Traffic.start(clients.get(),
-            new TrafficPlan(name + "-strong", 6, 60, Duration.ofMillis(50), Level.STRONG, Duration.ofSeconds(5), 50, 5).withCompareAndSet(30));
+        this.strong = Traffic.start(
+                clients.get(),
+                new TrafficPlan(
+                                name + "-strong",
+                                6,
+                                60,
+                                Duration.ofMillis(50),
+                                Level.STRONG,
+                                Duration.ofSeconds(5),
+                                50,
+                                5)
+                        .withCompareAndSet(30));
         awaitProgress();
     }
 
@@ -38,13 +48,16 @@ final class MixedLoad implements AutoCloseable {
         change.run();
         long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
         results.with(step + "Seconds", seconds);
-        System.out.println("e2e " + step + " took " + seconds + " s; failed operations so far: " + (quorum.failed() + strong.failed()));
+        System.out.println("e2e " + step + " took " + seconds + " s; failed operations so far: "
+                + (quorum.failed() + strong.failed()));
         awaitProgress();
     }
 
-    void record(String name, long value) { results.with(name, value); }
+    void record(String name, long value) {
+        results.with(name, value);
+    }
 
-private void awaitProgress() {
+    private void awaitProgress() {
         quorum.awaitMore(OPERATIONS_PER_STEP, target.patience());
         strong.awaitMore(OPERATIONS_PER_STEP, target.patience());
     }
@@ -54,10 +67,16 @@ private void awaitProgress() {
         TrafficReport quorumReport = quorum.stop();
         TrafficReport strongReport = strong.stop();
         results.with("quorumOperations", quorumReport.operations().size())
-            .with("strongOperations", strongReport.operations().size())
-            .with("failed", quorumReport.failures().size() + strongReport.failures().size())
-            .with("longestGapMillis", Math.max(quorumReport.longestGap().toMillis(), strongReport.longestGap().toMillis()))
-            .publish();
+                .with("strongOperations", strongReport.operations().size())
+                .with(
+                        "failed",
+                        quorumReport.failures().size() + strongReport.failures().size())
+                .with(
+                        "longestGapMillis",
+                        Math.max(
+                                quorumReport.longestGap().toMillis(),
+                                strongReport.longestGap().toMillis()))
+                .publish();
         assertThat(quorumReport.failures()).isEmpty();
         assertThat(strongReport.failures()).isEmpty();
         var checked = HistoryChecker.linearizable().check(strongReport.history());

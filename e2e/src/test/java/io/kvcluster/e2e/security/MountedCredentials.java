@@ -18,10 +18,14 @@ final class MountedCredentials implements AutoCloseable {
         this.token = token;
         this.informer = secured.trustMap().inform(new ResourceEventHandler<>() {
             @Override
-            public void onAdd(ConfigMap trust) { update(trust); }
+            public void onAdd(ConfigMap trust) {
+                update(trust);
+            }
 
             @Override
-            public void onUpdate(ConfigMap before, ConfigMap trust) { update(trust); }
+            public void onUpdate(ConfigMap before, ConfigMap trust) {
+                update(trust);
+            }
 
             @Override
             public void onDelete(ConfigMap trust, boolean finalStateUnknown) {
@@ -30,12 +34,16 @@ final class MountedCredentials implements AutoCloseable {
         });
     }
 
-    Path directory() { return directory; }
+    Path directory() {
+        return directory;
+    }
 
     private void update(ConfigMap trust) {
         CredentialsFiles.write(SecuredCluster.withToken(CredentialsFiles.parse(trust.getData()), token), directory);
     }
 
     @Override
-    public void close() { informer.close(); }
+    public void close() {
+        informer.close();
+    }
 }

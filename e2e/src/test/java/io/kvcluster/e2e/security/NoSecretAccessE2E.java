@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 final class NoSecretAccessE2E {
     private final Target target;
 
-    NoSecretAccessE2E(Target target) { this.target = target; }
+    NoSecretAccessE2E(Target target) {
+        this.target = target;
+    }
 
     @Test
     void aDefaultClusterServesInPlaintextAndAProtectedOneWaits() {
@@ -44,7 +46,9 @@ final class NoSecretAccessE2E {
                 assertThat(new SecuredCluster(cluster).condition().getMessage()).containsIgnoringCase("secret");
                 assertThat(cluster.secret("node")).isEmpty();
             }
-            assertThat(waiting.nodes()).as("nodes of the cluster that requires authentication").noneMatch(NodeClient::isReady);
+            assertThat(waiting.nodes())
+                    .as("nodes of the cluster that requires authentication")
+                    .noneMatch(NodeClient::isReady);
             open.delete();
 
             // Helm restores the rules.
@@ -56,11 +60,19 @@ final class NoSecretAccessE2E {
     }
 
     private static void removeSecretRules(Target restricted) {
-        List<Role> roles = restricted.client().rbac().roles().inNamespace(restricted.namespace()).list().getItems().stream()
-            .filter(role -> role.getRules().stream().anyMatch(rule -> rule.getResources().contains("secrets"))).toList();
+        List<Role> roles =
+                restricted.client().rbac().roles().inNamespace(restricted.namespace()).list().getItems().stream()
+                        .filter(role -> role.getRules().stream()
+                                .anyMatch(rule -> rule.getResources().contains("secrets")))
+                        .toList();
         assertThat(roles).as("Roles with access to Secrets").isNotEmpty();
         for (Role role : roles) {
-            restricted.client().resource(new RoleBuilder(role).removeMatchingFromRules(rule -> rule.getResources().contains("secrets")).build()).update();
+            restricted
+                    .client()
+                    .resource(new RoleBuilder(role)
+                            .removeMatchingFromRules(rule -> rule.getResources().contains("secrets"))
+                            .build())
+                    .update();
         }
     }
 }

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 final class PeerTlsE2E {
     private final Target target;
 
-    PeerTlsE2E(Target target) { this.target = target; }
+    PeerTlsE2E(Target target) {
+        this.target = target;
+    }
 
     @Test
     void theStagesRunInBothDirectionsWithoutAFailedOperation() {
@@ -34,7 +36,9 @@ final class PeerTlsE2E {
                 load.during("acceptToStrict", () -> change(secured, "Auto", PeerTlsStage.STRICT));
                 load.record("electionsAfterRollout", secured.elections() - elections);
                 load.assertNoFailure();
-                assertThat(cluster.incarnations()).as("only adding the volume restarts pods").isEqualTo(pods);
+                assertThat(cluster.incarnations())
+                        .as("only adding the volume restarts pods")
+                        .isEqualTo(pods);
             }
             leaks.assertNoLeak();
         }

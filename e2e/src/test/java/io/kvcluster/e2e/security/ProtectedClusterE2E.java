@@ -77,7 +77,9 @@ final class ProtectedClusterE2E {
     void commandsLocksWatchesAndOwnCertificatesWork() throws Exception {
         try (LeakCheck leaks = new LeakCheck(cluster)) {
             List.of(shop, revoked).forEach(user -> leaks.addSecret(user.name(), user.token()));
-            cluster.apply(Spec.of(target).with("partitions", 16).requiringAuthentication(List.of(shop.rule(), revoked.rule())));
+            cluster.apply(Spec.of(target)
+                    .with("partitions", 16)
+                    .requiringAuthentication(List.of(shop.rule(), revoked.rule())));
             cluster.awaitSettled();
             exportAndImportWork(leaks);
             locksNeedARuleForTheirKey();
@@ -96,9 +98,13 @@ final class ProtectedClusterE2E {
             assertServed(node.put("shop/" + i, "value " + i, QUORUM));
         }
         assertServed(node.put("other", "hidden", QUORUM));
-        Shell kv = new Shell(Release.current(), cluster.seeds().stream().map(Address::toString).collect(Collectors.joining(",")));
-        String admin = "--credentials=" + CredentialsFiles.write(cluster.admin().orElseThrow(), directory.resolve("admin"));
-        String user = "--credentials=" + CredentialsFiles.write(secured.credentials(shop.token()), directory.resolve("shop"));
+        Shell kv = new Shell(
+                Release.current(),
+                cluster.seeds().stream().map(Address::toString).collect(Collectors.joining(",")));
+        String admin =
+                "--credentials=" + CredentialsFiles.write(cluster.admin().orElseThrow(), directory.resolve("admin"));
+        String user =
+                "--credentials=" + CredentialsFiles.write(secured.credentials(shop.token()), directory.resolve("shop"));
         Path exported = directory.resolve("all.jsonl");
         Path refused = directory.resolve("refused.jsonl");
 
@@ -124,24 +130,30 @@ final class ProtectedClusterE2E {
     private void locksNeedARuleForTheirKey() {
         LockOptions once = LockOptions.of(Duration.ofSeconds(30)).withMaxWait(Duration.ZERO);
         ByteString name = ByteString.copyFromUtf8("shop/lock");
-        try (KvClient client = cluster.connect(secured.credentials(shop.token())); KvClient admin = cluster.connect()) {
+        try (KvClient client = cluster.connect(secured.credentials(shop.token()));
+                KvClient admin = cluster.connect()) {
             LockOutcome outcome = client.lock(name, once);
             assertThat(outcome).isInstanceOf(LockOutcome.Acquired.class);
             try (KvLock _ = ((LockOutcome.Acquired) outcome).lock()) {
                 assertThat(admin.lock(name, once)).isInstanceOf(LockOutcome.Busy.class);
             }
-            assertThat(admin.lock(name, once)).isInstanceOfSatisfying(LockOutcome.Acquired.class, acquired -> acquired.lock().close());
+            assertThat(admin.lock(name, once))
+                    .isInstanceOfSatisfying(
+                            LockOutcome.Acquired.class,
+                            acquired -> acquired.lock().close());
             assertThat(client.lock(ByteString.copyFromUtf8("other-lock"), once))
-                .isInstanceOfSatisfying(LockOutcome.Failed.class, failed -> assertThat(failed.reason()).isEqualTo("FORBIDDEN"));
+                    .isInstanceOfSatisfying(
+                            LockOutcome.Failed.class,
+                            failed -> assertThat(failed.reason()).isEqualTo("FORBIDDEN"));
         }
     }
 
     private void revocationEndsAWatch() throws InterruptedException {
         WatchOptions options = WatchOptions.prefix(ByteString.copyFromUtf8("shop/watched/"));
         try (KvClient revokedClient = cluster.connect(secured.credentials(revoked.token()));
-             KvClient keptClient = cluster.connect(secured.credentials(shop.token()));
-             Watch revokedWatch = revokedClient.watch(options);
-             Watch keptWatch = keptClient.watch(options)) {
+                KvClient keptClient = cluster.connect(secured.credentials(shop.token()));
+                Watch revokedWatch = revokedClient.watch(options);
+                Watch keptWatch = keptClient.watch(options)) {
             assertServed(cluster.nodes().getFirst().put("shop/watched/before", "value", QUORUM));
             assertThat(nextPut(revokedWatch)).isEqualTo("shop/watched/before");
             assertThat(nextPut(keptWatch)).isEqualTo("shop/watched/before");
@@ -150,7 +162,9 @@ final class ProtectedClusterE2E {
             assertServed(cluster.nodes().getFirst().put("shop/watched/after", "value", QUORUM));
             assertThat(nextPut(keptWatch)).isEqualTo("shop/watched/after");
             assertThatThrownBy(() -> nextPut(revokedWatch))
-                .isInstanceOfSatisfying(WatchException.class, ended -> assertThat(ended.reason()).isEqualTo("UNAUTHENTICATED"));
+                    .isInstanceOfSatisfying(
+                            WatchException.class,
+                            ended -> assertThat(ended.reason()).isEqualTo("UNAUTHENTICATED"));
         }
     }
 
@@ -169,23 +183,44 @@ final class ProtectedClusterE2E {
         KeyedCertificate server = company.issue("kv", List.of("kv.example.com"), Instant.now(), DAY.multipliedBy(90));
         List<X509Certificate> trust = List.of(company.certificate());
         Credentials existing = secured.credentials(shop.token());
-        Secret secret = Secrets.write(target, "company-tls", Map.of("tls.crt", Pem.write(server.chain()), "tls.key", Pem.write(server.key()), "ca.crt", Pem.write(trust)));
-        ConfigMap clientCa = target.client().configMaps().inNamespace(target.namespace())
-            .resource(new ConfigMapBuilder().withNewMetadata().withName("company-ca").endMetadata().addToData("ca.crt", Pem.write(trust)).build())
-            .createOr(found -> found.update());
+        Secret secret = Secrets.write(
+                target,
+                "company-tls",
+                Map.of(
+                        "tls.crt",
+                        Pem.write(server.chain()),
+                        "tls.key",
+                        Pem.write(server.key()),
+                        "ca.crt",
+                        Pem.write(trust)));
+        ConfigMap clientCa = target.client()
+                .configMaps()
+                .inNamespace(target.namespace())
+                .resource(new ConfigMapBuilder()
+                        .withNewMetadata()
+                        .withName("company-ca")
+                        .endMetadata()
+                        .addToData("ca.crt", Pem.write(trust))
+                        .build())
+                .createOr(found -> found.update());
         secured.change(Map.of(
-            "tls", Map.of("secretName", "company-tls", "serverName", "kv.example.com"),
-            "clientCa", "company-ca",
-            "access", List.of(shop.rule(), Map.of("certificate", "edge", "allow", List.of("Read")))));
+                "tls", Map.of("secretName", "company-tls", "serverName", "kv.example.com"),
+                "clientCa", "company-ca",
+                "access", List.of(shop.rule(), Map.of("certificate", "edge", "allow", List.of("Read")))));
 
-        Credentials edge = new Credentials(trust, "kv.example.com", Optional.empty(), Optional.of(company.issue("edge", List.of(), Instant.now(), DAY)));
+        Credentials edge = new Credentials(
+                trust,
+                "kv.example.com",
+                Optional.empty(),
+                Optional.of(company.issue("edge", List.of(), Instant.now(), DAY)));
         assertThat(secured.servedCertificates(secured.anonymous())).containsExactly(server.certificate());
         NodeClient node = cluster.nodes().getFirst();
         assertThat(node.as(edge).get("other", QUORUM).value()).isEqualTo("hidden");
         assertRefused(node.as(edge).put("other", "changed", QUORUM), 403, "FORBIDDEN");
         for (Credentials credentials : List.of(edge, existing)) {
             try (KvClient client = cluster.connect(credentials)) {
-                assertThat(client.get(ByteString.copyFromUtf8("shop/7"), RequestOptions.DEFAULT.at(Level.QUORUM))).isInstanceOf(GetOutcome.Found.class);
+                assertThat(client.get(ByteString.copyFromUtf8("shop/7"), RequestOptions.DEFAULT.at(Level.QUORUM)))
+                        .isInstanceOf(GetOutcome.Found.class);
             }
         }
 
@@ -195,9 +230,15 @@ final class ProtectedClusterE2E {
 
     private void deletingTheAdminSecretReplacesTheToken() {
         NodeClient before = cluster.nodes().getFirst();
-        target.client().secrets().inNamespace(target.namespace()).withName(cluster.name() + "-admin").delete();
-        await("the old admin token is refused").atMost(target.patience()).pollInterval(Duration.ofMillis(500))
-            .until(() -> before.get("other", QUORUM).status() == 401);
+        target.client()
+                .secrets()
+                .inNamespace(target.namespace())
+                .withName(cluster.name() + "-admin")
+                .delete();
+        await("the old admin token is refused")
+                .atMost(target.patience())
+                .pollInterval(Duration.ofMillis(500))
+                .until(() -> before.get("other", QUORUM).status() == 401);
         assertThat(cluster.node(before.name()).get("other", QUORUM).value()).isEqualTo("hidden");
     }
 }

@@ -1,8 +1,8 @@
 package io.kvcluster.e2e.security;
-import static org.awaitility.Awaitility.await;
 
 import static io.kvcluster.e2e.security.SecuredCluster.assertServed;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.kvcluster.crd.Security.ClientAuth;
 import io.kvcluster.e2e.cluster.Cluster;
@@ -49,7 +49,8 @@ final class ProtectedStoreE2E {
 
         new SecuredCluster(cluster).setClientAuth(ClientAuth.PERMISSIVE, List.of());
         assertThat(startOnTheStore(earlier)).contains(STARTED);
-        assertThat(cluster.nodes().getFirst().get("key", "consistency=quorum").value()).isEqualTo("value");
+        assertThat(cluster.nodes().getFirst().get("key", "consistency=quorum").value())
+                .isEqualTo("value");
         cluster.delete();
     }
 
@@ -58,15 +59,40 @@ final class ProtectedStoreE2E {
         NodeClient node = cluster.nodes().getFirst();
         target.killNode(node.name());
         Path log = directory.resolve("node.log");
-        ProcessBuilder program = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx160m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", release.nodeClassPath(), "io.kvcluster.node.NodeMain")
-            .redirectErrorStream(true).redirectOutput(log.toFile());
-        program.environment().putAll(Map.of("KV_CLUSTER", cluster.name(), "KV_NODE_NAME", node.name(), "KV_ADDRESS", node.address().host(),
-            "KV_BIND_ADDRESS", node.address().host(), "KV_PEER_PORT", "0", "KV_PARTITIONS", "8",
-            "KV_DATA_DIR", target.diskFaults().orElseThrow().dataDirectory(node.name()).toString()));
+        ProcessBuilder program = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx160m",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        release.nodeClassPath(),
+                        "io.kvcluster.node.NodeMain")
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        program.environment()
+                .putAll(Map.of(
+                        "KV_CLUSTER",
+                        cluster.name(),
+                        "KV_NODE_NAME",
+                        node.name(),
+                        "KV_ADDRESS",
+                        node.address().host(),
+                        "KV_BIND_ADDRESS",
+                        node.address().host(),
+                        "KV_PEER_PORT",
+                        "0",
+                        "KV_PARTITIONS",
+                        "8",
+                        "KV_DATA_DIR",
+                        target.diskFaults()
+                                .orElseThrow()
+                                .dataDirectory(node.name())
+                                .toString()));
         Process process = program.start();
         try {
-            await(release.name() + " starts or exits").atMost(target.patience()).until(() -> !process.isAlive() || Files.readString(log).contains(STARTED));
+            await(release.name() + " starts or exits")
+                    .atMost(target.patience())
+                    .until(() -> !process.isAlive() || Files.readString(log).contains(STARTED));
         } finally {
             process.destroyForcibly().onExit().join();
         }

@@ -36,8 +36,11 @@ final class ReconnectingClients implements AutoCloseable {
     /** @param key must not exist */
     ReconnectingClients(List<Address> nodes, Credentials credentials, String key, int clients) {
         this.credentials = credentials;
-        this.request = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
-        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + credentials.token().orElseThrow().reveal());
+        this.request =
+                GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+        headers.put(
+                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+                "Bearer " + credentials.token().orElseThrow().reveal());
         for (int i = 0; i < clients; i++) {
             Address node = nodes.get(i % nodes.size());
             threads.execute(() -> {
@@ -50,12 +53,20 @@ final class ReconnectingClients implements AutoCloseable {
 
     /** Each channel has its own TLS context, so no session is resumed. */
     private void connectOnce(Address node) {
-        ManagedChannel channel = NettyChannelBuilder.forAddress(node.host(), node.port(),
-                TlsChannelCredentials.newBuilder().trustManager(TlsManagers.trustManager(credentials.trust())).build())
-            .overrideAuthority(credentials.serverName()).directExecutor().build();
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        node.host(),
+                        node.port(),
+                        TlsChannelCredentials.newBuilder()
+                                .trustManager(TlsManagers.trustManager(credentials.trust()))
+                                .build())
+                .overrideAuthority(credentials.serverName())
+                .directExecutor()
+                .build();
         try {
-            var _ = KvServiceGrpc.newBlockingStub(channel).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS).get(request);
+            var _ = KvServiceGrpc.newBlockingStub(channel)
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                    .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
+                    .get(request);
             served.increment();
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() == Status.Code.NOT_FOUND) {
@@ -68,9 +79,13 @@ final class ReconnectingClients implements AutoCloseable {
         }
     }
 
-    long served() { return served.sum(); }
+    long served() {
+        return served.sum();
+    }
 
-    Map<Status.Code, Long> failures() { return Map.copyOf(failures); }
+    Map<Status.Code, Long> failures() {
+        return Map.copyOf(failures);
+    }
 
     @Override
     public void close() {

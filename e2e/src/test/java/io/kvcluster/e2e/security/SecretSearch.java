@@ -1,4 +1,5 @@
 package io.kvcluster.e2e.security;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.kvcluster.security.InvalidSecurityFileException;
@@ -20,7 +21,8 @@ import java.util.stream.IntStream;
 
 /** Searches text for known tokens and private keys in their usual encodings, and for the markers of unknown ones. */
 public final class SecretSearch {
-    private static final Pattern MARKERS = Pattern.compile("kvt_[\\w-]{20}|BEGIN [A-Z ]*PRIVATE KEY|eyJ[\\w-]{10,}\\.eyJ");
+    private static final Pattern MARKERS =
+            Pattern.compile("kvt_[\\w-]{20}|BEGIN [A-Z ]*PRIVATE KEY|eyJ[\\w-]{10,}\\.eyJ");
     /** A fragment of this length reveals enough to count as a leak. */
     private static final int FRAGMENT_LENGTH = 24;
 
@@ -66,8 +68,9 @@ public final class SecretSearch {
     /** Returns the characters that the bytes become inside a longer Base64 text, for each of the three alignments. */
     private static List<String> base64Forms(byte[] bytes) {
         return IntStream.range(0, 3)
-            .mapToObj(from -> Base64.getEncoder().encodeToString(Arrays.copyOfRange(bytes, from, from + (bytes.length - from) / 3 * 3)))
-            .toList();
+                .mapToObj(from -> Base64.getEncoder()
+                        .encodeToString(Arrays.copyOfRange(bytes, from, from + (bytes.length - from) / 3 * 3)))
+                .toList();
     }
 
     /** Returns the names of the secrets in the text, but never their content. */
@@ -78,7 +81,10 @@ public final class SecretSearch {
                 found.add(name);
             }
         });
-        MARKERS.matcher(text).results().forEach(marker -> found.add("text that starts with " + marker.group().substring(0, 4)));
+        MARKERS.matcher(text)
+                .results()
+                .forEach(marker ->
+                        found.add("text that starts with " + marker.group().substring(0, 4)));
         return found;
     }
 }

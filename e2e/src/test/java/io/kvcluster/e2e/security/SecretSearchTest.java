@@ -1,6 +1,6 @@
 package io.kvcluster.e2e.security;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -22,7 +22,9 @@ class SecretSearchTest {
     private final KeyedCertificate certificate = newCertificate();
     private final SecretSearch search = new SecretSearch();
 
-    SecretSearchTest() { search.addFiles("demo", Map.of("token", token.reveal(), "tls.key", Pem.write(certificate.key()))); }
+    SecretSearchTest() {
+        search.addFiles("demo", Map.of("token", token.reveal(), "tls.key", Pem.write(certificate.key())));
+    }
 
     @Test
     void findsATokenInHeadersAndSecrets() {
@@ -36,8 +38,15 @@ class SecretSearchTest {
     void findsAPrivateKeyInEachEncoding() {
         String body = Base64.getEncoder().encodeToString(certificate.key().getEncoded());
         BigInteger scalar = ((ECPrivateKey) certificate.key()).getS();
-        for (String text : List.of(body, base64(body), scalar.toString(), scalar.toString(16), new String(certificate.key().getEncoded(), ISO_8859_1),
-                Pem.write(certificate.key()), Serialization.asJson(Pem.write(certificate.key())), base64(Pem.write(certificate.key())))) {
+        for (String text : List.of(
+                body,
+                base64(body),
+                scalar.toString(),
+                scalar.toString(16),
+                new String(certificate.key().getEncoded(), ISO_8859_1),
+                Pem.write(certificate.key()),
+                Serialization.asJson(Pem.write(certificate.key())),
+                base64(Pem.write(certificate.key())))) {
             assertThat(search.find("key=" + text)).as(text).contains("demo/tls.key");
         }
     }
@@ -50,9 +59,16 @@ class SecretSearchTest {
     }
 
     @Test
-    void ignoresCertificatesAndHashes() { assertThat(search.find(Pem.write(certificate.chain()) + token.sha256())).isEmpty(); }
+    void ignoresCertificatesAndHashes() {
+        assertThat(search.find(Pem.write(certificate.chain()) + token.sha256())).isEmpty();
+    }
 
-    private static KeyedCertificate newCertificate() { return CertificateAuthority.create("test", Instant.now(), Duration.ofDays(1)).root(); }
+    private static KeyedCertificate newCertificate() {
+        return CertificateAuthority.create("test", Instant.now(), Duration.ofDays(1))
+                .root();
+    }
 
-    private static String base64(String text) { return Base64.getEncoder().encodeToString(text.getBytes(ISO_8859_1)); }
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(ISO_8859_1));
+    }
 }

@@ -42,7 +42,9 @@ final class SecurityBench {
 
     @Test
     void measure() throws IOException {
-        List<String> parts = Settings.text("bench.parts").map(text -> List.of(text.strip().split(" +"))).orElse(PARTS);
+        List<String> parts = Settings.text("bench.parts")
+                .map(text -> List.of(text.strip().split(" +")))
+                .orElse(PARTS);
         assertThat(parts).as("SECURITY_PARTS").isSubsetOf(PARTS);
         plain.apply(BenchNodes.spec(plain.name()));
         tls.apply(BenchNodes.spec(tls.name()).requiringAuthentication(List.of(user.rule())));
@@ -55,7 +57,8 @@ final class SecurityBench {
             StartBench.run(plain, tls, report);
         }
         if (parts.contains("throughput")) {
-            report.line("%n| level | plaintext, op/s (rounds) | protected, op/s (rounds) | ratio | target | plaintext, µs of CPU time per operation (rounds) | protected, µs (rounds) |%n|---|---|---|---|---|---|---|");
+            report.line(
+                    "%n| level | plaintext, op/s (rounds) | protected, op/s (rounds) | ratio | target | plaintext, µs of CPU time per operation (rounds) | protected, µs (rounds) |%n|---|---|---|---|---|---|---|");
             // In this order, because Raft keeps the keys that it has taken over.
             for (Level level : List.of(Level.QUORUM, Level.STRONG)) {
                 compareThroughput(level, credentials, report);
@@ -73,7 +76,8 @@ final class SecurityBench {
     private void compareThroughput(Level level, Credentials credentials, BenchReport report) throws IOException {
         List<Round> without = new ArrayList<>();
         List<Round> with = new ArrayList<>();
-        try (FullLoad plainLoad = new FullLoad(plain.connect(), level, KEYS); FullLoad tlsLoad = new FullLoad(tls.connect(credentials), level, KEYS)) {
+        try (FullLoad plainLoad = new FullLoad(plain.connect(), level, KEYS);
+                FullLoad tlsLoad = new FullLoad(tls.connect(credentials), level, KEYS)) {
             run(plain, plainLoad, warmUp);
             run(tls, tlsLoad, warmUp);
             for (int i = 0; i < ROUNDS; i++) {
@@ -82,8 +86,16 @@ final class SecurityBench {
             }
         }
         double ratio = (double) median(with, Round::perSecond) / median(without, Round::perSecond);
-        report.line("| %s | %s | %s | %.2f | %.2f, %s | %s | %s |", level.label(), cell(without, Round::perSecond), cell(with, Round::perSecond),
-            ratio, MIN_RATIO, BenchReport.verdict(ratio >= MIN_RATIO), cell(without, Round::cpuMicros), cell(with, Round::cpuMicros));
+        report.line(
+                "| %s | %s | %s | %.2f | %.2f, %s | %s | %s |",
+                level.label(),
+                cell(without, Round::perSecond),
+                cell(with, Round::perSecond),
+                ratio,
+                MIN_RATIO,
+                BenchReport.verdict(ratio >= MIN_RATIO),
+                cell(without, Round::cpuMicros),
+                cell(with, Round::cpuMicros));
     }
 
     private static Round run(Cluster cluster, FullLoad load, Duration duration) {
@@ -94,9 +106,13 @@ final class SecurityBench {
         return new Round(Math.round(perSecond), Math.round(used.toNanos() / 1e3 / (perSecond * duration.toSeconds())));
     }
 
-    private static long median(List<Round> rounds, Function<Round, Long> value) { return BenchReport.median(rounds.stream().map(value).toList()); }
+    private static long median(List<Round> rounds, Function<Round, Long> value) {
+        return BenchReport.median(rounds.stream().map(value).toList());
+    }
 
-    private static String cell(List<Round> rounds, Function<Round, Long> value) { return median(rounds, value) + " " + rounds.stream().map(value).toList(); }
+    private static String cell(List<Round> rounds, Function<Round, Long> value) {
+        return median(rounds, value) + " " + rounds.stream().map(value).toList();
+    }
 
     private void countElections(Credentials credentials, BenchReport report) throws IOException {
         SecuredCluster secured = new SecuredCluster(tls);
@@ -105,15 +121,28 @@ final class SecurityBench {
             long before = secured.elections();
             assertThat(before).as("the elections of the first leaders").isPositive();
             Duration duration = round.multipliedBy(ROUNDS);
-            ReconnectingClients clients = new ReconnectingClients(tls.seeds(), credentials, user.prefix(), RECONNECTING_CLIENTS);
+            ReconnectingClients clients =
+                    new ReconnectingClients(tls.seeds(), credentials, user.prefix(), RECONNECTING_CLIENTS);
             double disturbed;
             try (clients) {
                 disturbed = load.run(duration, READ_PERCENT);
             }
             long elections = secured.elections() - before;
-            report.line("%n| clients | seconds | connections served | connections failed | strong op/s before | strong op/s meanwhile | elections | target |%n|---|---|---|---|---|---|---|---|");
-            report.line("| %d | %d | %d | %s | %.0f | %.0f | %d | 0, %s |", RECONNECTING_CLIENTS, duration.toSeconds(), clients.served(), clients.failures(), quiet, disturbed, elections, BenchReport.verdict(elections == 0));
-            assertThat(clients.served()).as("connections for a meaningful run").isGreaterThanOrEqualTo(RECONNECTING_CLIENTS);
+            report.line(
+                    "%n| clients | seconds | connections served | connections failed | strong op/s before | strong op/s meanwhile | elections | target |%n|---|---|---|---|---|---|---|---|");
+            report.line(
+                    "| %d | %d | %d | %s | %.0f | %.0f | %d | 0, %s |",
+                    RECONNECTING_CLIENTS,
+                    duration.toSeconds(),
+                    clients.served(),
+                    clients.failures(),
+                    quiet,
+                    disturbed,
+                    elections,
+                    BenchReport.verdict(elections == 0));
+            assertThat(clients.served())
+                    .as("connections for a meaningful run")
+                    .isGreaterThanOrEqualTo(RECONNECTING_CLIENTS);
         }
     }
 }

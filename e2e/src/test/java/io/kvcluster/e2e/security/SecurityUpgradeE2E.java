@@ -29,7 +29,9 @@ final class SecurityUpgradeE2E {
 
     private final Target target;
 
-    SecurityUpgradeE2E(Target target) { this.target = target; }
+    SecurityUpgradeE2E(Target target) {
+        this.target = target;
+    }
 
     @Test
     void anUpgradeReachesStrictPeerTlsAndTheImageRollsBackWithoutAFailedOperation(@TempDir Path directory) {
@@ -41,13 +43,17 @@ final class SecurityUpgradeE2E {
             cluster.apply(Spec.of(upgraded).with("partitions", 16));
             awaitImage(cluster, earlier.nodeImage());
 
-            try (LeakCheck leaks = new LeakCheck(cluster); MixedLoad load = new MixedLoad(upgraded, "security-upgrade", cluster::connect)) {
+            try (LeakCheck leaks = new LeakCheck(cluster);
+                    MixedLoad load = new MixedLoad(upgraded, "security-upgrade", cluster::connect)) {
                 Map<String, String> pods = cluster.incarnations();
                 load.during("operatorUpgrade", () -> {
-                    upgraded.upgradeOperator(new Installation(current.chart(), current.operatorImage(), earlier.nodeImage(), current.values()));
+                    upgraded.upgradeOperator(new Installation(
+                            current.chart(), current.operatorImage(), earlier.nodeImage(), current.values()));
                     secured.awaitStage(PeerTlsStage.ACCEPT);
                 });
-                assertThat(cluster.incarnations()).as("an operator upgrade restarts no pod").isEqualTo(pods);
+                assertThat(cluster.incarnations())
+                        .as("an operator upgrade restarts no pod")
+                        .isEqualTo(pods);
 
                 load.during("nodeUpgrade", () -> {
                     upgraded.upgradeOperator(current);
@@ -90,7 +96,14 @@ final class SecurityUpgradeE2E {
     private static void awaitImage(Cluster cluster, String image) {
         cluster.awaitStatus("running " + image, ROLLOUT_LIMIT, _ -> {
             List<Pod> pods = cluster.pods();
-            return pods.size() == 3 && pods.stream().allMatch(pod -> Cluster.isReady(pod) && pod.getSpec().getContainers().getFirst().getImage().equals(image));
+            return pods.size() == 3
+                    && pods.stream()
+                            .allMatch(pod -> Cluster.isReady(pod)
+                                    && pod.getSpec()
+                                            .getContainers()
+                                            .getFirst()
+                                            .getImage()
+                                            .equals(image));
         });
         cluster.awaitSettled();
     }

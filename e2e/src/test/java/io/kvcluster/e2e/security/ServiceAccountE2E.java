@@ -53,7 +53,8 @@ final class ServiceAccountE2E {
                   - serviceAccountToken: {path: other-cluster, audience: kvcluster.io/%2$s/other}
             """;
     private static final String OWN = "/credentials/token";
-    private static final List<String> OTHER_AUDIENCES = List.of("/credentials/other-cluster", "/var/run/secrets/kubernetes.io/serviceaccount/token");
+    private static final List<String> OTHER_AUDIENCES =
+            List.of("/credentials/other-cluster", "/var/run/secrets/kubernetes.io/serviceaccount/token");
 
     private final Target target;
     private final Cluster cluster;
@@ -66,17 +67,32 @@ final class ServiceAccountE2E {
     @Test
     void onlyATokenForThisClusterIsAccepted(@TempDir Path directory) throws Exception {
         Kubectl kubectl = Kubectl.of(target);
-        String manifest = Files.writeString(directory.resolve("pod.yaml"), MANIFEST.formatted(Settings.text("curlImage").orElseThrow(), target.namespace())).toString();
+        String manifest = Files.writeString(
+                        directory.resolve("pod.yaml"),
+                        MANIFEST.formatted(Settings.text("curlImage").orElseThrow(), target.namespace()))
+                .toString();
         try (LeakCheck leaks = new LeakCheck(cluster)) {
-            cluster.apply(Spec.of(target).with("partitions", 16).requiringAuthentication(List.of(
-                Map.of("serviceAccount", target.namespace() + "/" + POD, "allow", List.of("Read", "Write"), "prefixes", List.of("service-account")))));
+            cluster.apply(Spec.of(target)
+                    .with("partitions", 16)
+                    .requiringAuthentication(List.of(Map.of(
+                            "serviceAccount",
+                            target.namespace() + "/" + POD,
+                            "allow",
+                            List.of("Read", "Write"),
+                            "prefixes",
+                            List.of("service-account")))));
             cluster.awaitSettled();
             kubectl.run("apply", "-f", manifest);
             kubectl.run("wait", "--for=condition=Ready", "--timeout=100s", "pod/" + POD);
 
-            assertThat(curl(kubectl, OWN, "service-account", "-X PUT -d '{\"value\":\"from a pod\"}'")).endsWith(" 200");
-            assertThat(curl(kubectl, OWN, "service-account", "")).contains("from a pod").endsWith(" 200");
-            assertThat(curl(kubectl, OWN, "other", "")).contains("FORBIDDEN", "serviceaccount:" + target.namespace() + "/" + POD).endsWith(" 403");
+            assertThat(curl(kubectl, OWN, "service-account", "-X PUT -d '{\"value\":\"from a pod\"}'"))
+                    .endsWith(" 200");
+            assertThat(curl(kubectl, OWN, "service-account", ""))
+                    .contains("from a pod")
+                    .endsWith(" 200");
+            assertThat(curl(kubectl, OWN, "other", ""))
+                    .contains("FORBIDDEN", "serviceaccount:" + target.namespace() + "/" + POD)
+                    .endsWith(" 403");
             for (String file : OTHER_AUDIENCES) {
                 String response = curl(kubectl, file, "service-account", "");
                 assertThat(response).contains("UNAUTHENTICATED", "audience").endsWith(" 401");
@@ -86,7 +102,8 @@ final class ServiceAccountE2E {
 
             Token token = read(kubectl, OWN);
             leaks.addSecret(OWN, token);
-            try (MixedLoad load = new MixedLoad(target, "service-account", () -> cluster.connect(new SecuredCluster(cluster).credentials(token)))) {
+            try (MixedLoad load = new MixedLoad(
+                    target, "service-account", () -> cluster.connect(new SecuredCluster(cluster).credentials(token)))) {
                 load.assertNoFailure();
             }
             leaks.assertNoLeak();
@@ -101,8 +118,18 @@ final class ServiceAccountE2E {
 
     /** Returns the body, a space and the status. */
     private String curl(Kubectl kubectl, String tokenFile, String key, String options) {
-        return kubectl.run("exec", POD, "--", "sh", "-c",
-            "echo \"Authorization: Bearer $(cat %s)\" | curl -sS -H @- --cacert /credentials/ca.crt -w ' %%{http_code}' %s 'https://%s:%d/kv/%s?consistency=strong'"
-                .formatted(tokenFile, options, target.serviceHost(cluster.name()).orElseThrow(), PodAddress.HTTPS_PORT, key));
+        return kubectl.run(
+                "exec",
+                POD,
+                "--",
+                "sh",
+                "-c",
+                "echo \"Authorization: Bearer $(cat %s)\" | curl -sS -H @- --cacert /credentials/ca.crt -w ' %%{http_code}' %s 'https://%s:%d/kv/%s?consistency=strong'"
+                        .formatted(
+                                tokenFile,
+                                options,
+                                target.serviceHost(cluster.name()).orElseThrow(),
+                                PodAddress.HTTPS_PORT,
+                                key));
     }
 }

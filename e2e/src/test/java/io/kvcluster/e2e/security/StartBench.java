@@ -1,4 +1,5 @@
 package io.kvcluster.e2e.security;
+
 import static org.awaitility.Awaitility.await;
 
 import io.kvcluster.e2e.bench.BenchNodes;
@@ -20,6 +21,7 @@ final class StartBench {
     private static final double MAX_INCREASE_PERCENT = 20;
     /** The index of starttime in /proc/PID/stat, counted from the field after the command name. */
     private static final int START_TIME_FIELD = 19;
+
     private static final long MILLIS_PER_TICK = 10;
 
     private StartBench() {}
@@ -32,9 +34,17 @@ final class StartBench {
             with.add(restart(tls));
         }
         double increase = 100.0 * BenchReport.median(with) / BenchReport.median(without) - 100;
-        report.line("| without the volume, ms (rounds) | with the volume, ms (rounds) | increase | target |%n|---|---|---|---|");
-        report.line("| %d %s | %d %s | %.0f%% | at most %.0f%%, %s |", BenchReport.median(without), without, BenchReport.median(with), with,
-            increase, MAX_INCREASE_PERCENT, BenchReport.verdict(increase <= MAX_INCREASE_PERCENT));
+        report.line(
+                "| without the volume, ms (rounds) | with the volume, ms (rounds) | increase | target |%n|---|---|---|---|");
+        report.line(
+                "| %d %s | %d %s | %.0f%% | at most %.0f%%, %s |",
+                BenchReport.median(without),
+                without,
+                BenchReport.median(with),
+                with,
+                increase,
+                MAX_INCREASE_PERCENT,
+                BenchReport.verdict(increase <= MAX_INCREASE_PERCENT));
     }
 
     private static long restart(Cluster cluster) throws IOException {
@@ -43,11 +53,24 @@ final class StartBench {
         List<ProcessHandle> before = BenchNodes.processes(cluster);
         String pod = cluster.podNames().getFirst();
         target.client().pods().inNamespace(target.namespace()).withName(pod).delete();
-        ProcessHandle process = await("a new process").atMost(target.patience()).pollInterval(Cluster.POLL)
-            .until(() -> BenchNodes.processes(cluster).stream().filter(running -> !before.contains(running)).findFirst(), Optional::isPresent).orElseThrow();
-        NodeClient node = await("an address").atMost(target.patience()).pollInterval(Cluster.POLL).ignoreException(IllegalStateException.class)
-            .until(() -> cluster.node(pod).plaintext(), _ -> true);
-        await(pod + " is ready").atMost(target.patience()).pollInterval(Duration.ofMillis(20)).until(node::isReady);
+        ProcessHandle process = await("a new process")
+                .atMost(target.patience())
+                .pollInterval(Cluster.POLL)
+                .until(
+                        () -> BenchNodes.processes(cluster).stream()
+                                .filter(running -> !before.contains(running))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+        NodeClient node = await("an address")
+                .atMost(target.patience())
+                .pollInterval(Cluster.POLL)
+                .ignoreException(IllegalStateException.class)
+                .until(() -> cluster.node(pod).plaintext(), _ -> true);
+        await(pod + " is ready")
+                .atMost(target.patience())
+                .pollInterval(Duration.ofMillis(20))
+                .until(node::isReady);
         long millis = ageMillis(process);
         cluster.awaitSettled();
         return millis;
@@ -55,7 +78,8 @@ final class StartBench {
 
     /** {@link ProcessHandle.Info#startInstant} is off by up to a second, because the boot time is rounded. */
     private static long ageMillis(ProcessHandle process) throws IOException {
-        double uptimeSeconds = Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0]);
+        double uptimeSeconds =
+                Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0]);
         String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
         long ticks = Long.parseLong(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[START_TIME_FIELD]);
         return Math.round(uptimeSeconds * 1_000) - ticks * MILLIS_PER_TICK;

@@ -44,14 +44,14 @@ public enum Ability {
     S3,
     /** Run a TCP proxy on this machine that the pods can reach. */
     PROXY,
-/** Install further operators with Helm, each in its own namespace. */
-HELM,
-/** Run the chart and the images of release b0fcee6. */
-EARLIER_IMAGES,
-/** Run curl in a pod with a projected ServiceAccount token. */
-CURL_POD;
+    /** Install further operators with Helm, each in its own namespace. */
+    HELM,
+    /** Run the chart and the images of release b0fcee6. */
+    EARLIER_IMAGES,
+    /** Run curl in a pod with a projected ServiceAccount token. */
+    CURL_POD;
 
-public static final String NEEDS_KILL_9 = "needs-kill-9";
+    public static final String NEEDS_KILL_9 = "needs-kill-9";
     public static final String NEEDS_PAUSE = "needs-pause";
     public static final String NEEDS_STOP_OPERATOR = "needs-stop-operator";
     public static final String NEEDS_KILL_OPERATOR = "needs-kill-operator";
@@ -69,9 +69,9 @@ public static final String NEEDS_KILL_9 = "needs-kill-9";
     public static final String NEEDS_SHARED_VOLUME = "needs-shared-volume";
     public static final String NEEDS_S3 = "needs-s3";
     public static final String NEEDS_PROXY = "needs-proxy";
-public static final String NEEDS_HELM = "needs-helm";
-public static final String NEEDS_EARLIER_IMAGES = "needs-earlier-images";
-public static final String NEEDS_CURL_POD = "needs-curl-pod";
+    public static final String NEEDS_HELM = "needs-helm";
+    public static final String NEEDS_EARLIER_IMAGES = "needs-earlier-images";
+    public static final String NEEDS_CURL_POD = "needs-curl-pod";
 
     public String tag() {
         return "needs-" + name().toLowerCase(Locale.ROOT).replace('_', '-');

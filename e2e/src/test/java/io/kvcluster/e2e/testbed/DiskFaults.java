@@ -18,6 +18,6 @@ public interface DiskFaults {
      */
     int damageLog(String pod, String text);
 
-/** Returns the data directory of a pod whose machine is stopped. */
-Path dataDirectory(String pod);
+    /** Returns the data directory of a pod whose machine is stopped. */
+    Path dataDirectory(String pod);
 }

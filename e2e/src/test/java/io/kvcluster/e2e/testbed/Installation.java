@@ -12,11 +12,16 @@ import java.util.Map;
 public record Installation(Path chart, String operatorImage, String nodeImage, List<String> values) {
     private static final String EARLIER_COMMIT = "b0fcee6";
 
-    public Installation { values = List.copyOf(values); }
+    public Installation {
+        values = List.copyOf(values);
+    }
 
     public static Installation current() {
-        return new Installation(Settings.chart(), Settings.operatorImage(), Settings.nodeImage(),
-            List.of("security.caRotationClientWait=" + Target.CA_ROTATION_CLIENT_WAIT.toSeconds() + "s"));
+        return new Installation(
+                Settings.chart(),
+                Settings.operatorImage(),
+                Settings.nodeImage(),
+                List.of("security.caRotationClientWait=" + Target.CA_ROTATION_CLIENT_WAIT.toSeconds() + "s"));
     }
 
     /**
@@ -26,15 +31,24 @@ public record Installation(Path chart, String operatorImage, String nodeImage, L
      */
     public static Installation earlier(Path directory) {
         Path chart = directory.resolve("chart.tar");
-        Hook.run(List.of("git", "-C", "..", "archive", "--output", chart.toString(), EARLIER_COMMIT, "helm/kvcluster"), Map.of());
+        Hook.run(
+                List.of("git", "-C", "..", "archive", "--output", chart.toString(), EARLIER_COMMIT, "helm/kvcluster"),
+                Map.of());
         Hook.run(List.of("tar", "-xf", chart.toString(), "-C", directory.toString()), Map.of());
-        return new Installation(directory.resolve("helm/kvcluster"), earlierImage(Settings.operatorImage()), earlierNodeImage(), List.of());
+        return new Installation(
+                directory.resolve("helm/kvcluster"),
+                earlierImage(Settings.operatorImage()),
+                earlierNodeImage(),
+                List.of());
     }
 
     /** Requires {@link Ability#EARLIER_IMAGES}. */
-    public static String earlierNodeImage() { return earlierImage(Settings.nodeImage()); }
+    public static String earlierNodeImage() {
+        return earlierImage(Settings.nodeImage());
+    }
 
     private static String earlierImage(String current) {
-        return current.replaceFirst(":[^:/]*$", "") + ":" + Settings.text("earlierTag").orElseThrow();
+        return current.replaceFirst(":[^:/]*$", "") + ":"
+                + Settings.text("earlierTag").orElseThrow();
     }
 }

@@ -90,10 +90,14 @@ class KubernetesTarget implements Target {
         if (Settings.installOperator()) {
             abilities.add(Ability.STOP_OPERATOR);
             abilities.add(Ability.KILL_OPERATOR);
-abilities.add(Ability.HELM);
-}
-if (Settings.text("earlierTag").isPresent()) { abilities.add(Ability.EARLIER_IMAGES); }
-if (Settings.text("curlImage").isPresent()) { abilities.add(Ability.CURL_POD); }
+            abilities.add(Ability.HELM);
+        }
+        if (Settings.text("earlierTag").isPresent()) {
+            abilities.add(Ability.EARLIER_IMAGES);
+        }
+        if (Settings.text("curlImage").isPresent()) {
+            abilities.add(Ability.CURL_POD);
+        }
         if (hook("apiDown").isPresent()
                 && hook("apiUp").isPresent()
                 && hook("kill9").isPresent()) {
@@ -134,13 +138,19 @@ if (Settings.text("curlImage").isPresent()) { abilities.add(Ability.CURL_POD); }
     @Override
     public Optional<Target> openSecondNamespace() {
         return Settings.installOperator()
-                ? Optional.of(openNamespace("-second", Installation.current())) : Optional.empty(); }
+                ? Optional.of(openNamespace("-second", Installation.current()))
+                : Optional.empty();
+    }
 
-@Override
-public Target openNamespace(String suffix, Installation installation) { return new KubernetesTarget(name, kubeconfig, suffix, installation); }
+    @Override
+    public Target openNamespace(String suffix, Installation installation) {
+        return new KubernetesTarget(name, kubeconfig, suffix, installation);
+    }
 
-@Override
-public void upgradeOperator(Installation installation) { operator.install(installation); }
+    @Override
+    public void upgradeOperator(Installation installation) {
+        operator.install(installation);
+    }
 
     @Override
     public Optional<String> serviceHost(String service) {
@@ -282,10 +292,12 @@ public void upgradeOperator(Installation installation) { operator.install(instal
     }
 
     @Override
-    public List<Pod> operatorPods() { return operator.readyPods(); }
+    public List<Pod> operatorPods() {
+        return operator.readyPods();
+    }
 
-@Override
-public Optional<String> otherNodeImage() {
+    @Override
+    public Optional<String> otherNodeImage() {
         return Settings.text("otherNodeImage");
     }
 

@@ -80,15 +80,29 @@ final class LocalTarget implements Target {
             return program;
         }
         operator = Operator.start(operatorConfig(), access);
-return operator;
-}
+        return operator;
+    }
 
-/** Unlike {@code kv local}, the scenarios use the chart's default of peer TLS. */
-private static OperatorConfig operatorConfig() {
- OperatorConfig local = OperatorConfig.inProcess(StorageNodes.IMAGE);
- return new OperatorConfig(local.namespaces(), local.nodeImage(), local.pullSecrets(), local.leaderElection(), local.httpAddress(), local.httpPort(), local.console(), local.consoleAnywhere(), local.operatorNamespace(), local.privilegedPods(), local.nodeImagePullPolicy(),
-   new SecurityDefaults(SecurityDefaults.STANDARD.peerTls(), SecurityDefaults.STANDARD.clientAuth(), CA_ROTATION_CLIENT_WAIT));
-}
+    /** Unlike {@code kv local}, the scenarios use the chart's default of peer TLS. */
+    private static OperatorConfig operatorConfig() {
+        OperatorConfig local = OperatorConfig.inProcess(StorageNodes.IMAGE);
+        return new OperatorConfig(
+                local.namespaces(),
+                local.nodeImage(),
+                local.pullSecrets(),
+                local.leaderElection(),
+                local.httpAddress(),
+                local.httpPort(),
+                local.console(),
+                local.consoleAnywhere(),
+                local.operatorNamespace(),
+                local.privilegedPods(),
+                local.nodeImagePullPolicy(),
+                new SecurityDefaults(
+                        SecurityDefaults.STANDARD.peerTls(),
+                        SecurityDefaults.STANDARD.clientAuth(),
+                        CA_ROTATION_CLIENT_WAIT));
+    }
 
     private static boolean isOperatorSeparateProcess() {
         return switch (Settings.text("local.operator").orElse("inside")) {
@@ -150,11 +164,15 @@ private static OperatorConfig operatorConfig() {
         return Optional.empty();
     }
 
-@Override
-public Target openNamespace(String suffix, Installation installation) { throw new UnsupportedOperationException("local mode does not use Helm"); }
+    @Override
+    public Target openNamespace(String suffix, Installation installation) {
+        throw new UnsupportedOperationException("local mode does not use Helm");
+    }
 
-@Override
-public void upgradeOperator(Installation installation) { throw new UnsupportedOperationException("local mode does not use Helm"); }
+    @Override
+    public void upgradeOperator(Installation installation) {
+        throw new UnsupportedOperationException("local mode does not use Helm");
+    }
 
     @Override
     public Optional<String> serviceHost(String service) {
@@ -308,8 +326,10 @@ public void upgradeOperator(Installation installation) { throw new UnsupportedOp
             return DataDirectory.of(client, namespace(), pod).damageLog(text);
         }
 
-@Override
-public Path dataDirectory(String pod) { return DataDirectory.of(client, namespace(), pod).path(); }
+        @Override
+        public Path dataDirectory(String pod) {
+            return DataDirectory.of(client, namespace(), pod).path();
+        }
     }
 
     @Override
@@ -331,10 +351,12 @@ public Path dataDirectory(String pod) { return DataDirectory.of(client, namespac
     }
 
     @Override
-    public List<Pod> operatorPods() { return List.of(); }
+    public List<Pod> operatorPods() {
+        return List.of();
+    }
 
-@Override
-public Optional<String> otherNodeImage() {
+    @Override
+    public Optional<String> otherNodeImage() {
         return Optional.of(StorageNodes.IMAGE + "-other");
     }
 

@@ -51,7 +51,7 @@ final class OperatorRelease {
         command.addAll(List.of("--wait", "--timeout", START.toSeconds() + "s"));
         command.addAll(image("image", installation.operatorImage()));
         command.addAll(image("nodeImage", installation.nodeImage()));
-installation.values().forEach(value -> command.addAll(List.of("--set", value)));
+        installation.values().forEach(value -> command.addAll(List.of("--set", value)));
         command.addAll(List.of("--set", "watchNamespaces={" + namespace + "}", "--set", "replicas=" + REPLICAS));
         Target.FAST_START_ENV.forEach(
                 (field, value) -> command.addAll(List.of("--set-string", "extraEnv[0]." + field + "=" + value)));
@@ -90,9 +90,11 @@ installation.values().forEach(value -> command.addAll(List.of("--set", value)));
                 .ifPresent(pod -> client.resource(pod).withGracePeriod(0).delete());
     }
 
-    boolean isReady() { return !readyPods().isEmpty(); }
+    boolean isReady() {
+        return !readyPods().isEmpty();
+    }
 
-List<Pod> readyPods() {
+    List<Pod> readyPods() {
         return client
                 .pods()
                 .inNamespace(namespace)
@@ -100,9 +102,11 @@ List<Pod> readyPods() {
                 .list()
                 .getItems()
                 .stream()
-                .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null && pod.getStatus().getConditions().stream()
+                .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null
+                        && pod.getStatus().getConditions().stream()
                                 .anyMatch(condition -> condition.getType().equals("Ready")
-                                        && condition.getStatus().equals("True"))).toList();
+                                        && condition.getStatus().equals("True")))
+                .toList();
     }
 
     void start() {

@@ -37,7 +37,12 @@ final class PodAccess implements AutoCloseable {
         if (!forwarding) {
             return PodAddress.of(address);
         }
-        return new PodAddress("127.0.0.1", forwarded(pod, PodAddress.HTTP_PORT), forwarded(pod, PodAddress.GRPC_PORT), forwarded(pod, PodAddress.HTTPS_PORT), forwarded(pod, PodAddress.PEER_PORT));
+        return new PodAddress(
+                "127.0.0.1",
+                forwarded(pod, PodAddress.HTTP_PORT),
+                forwarded(pod, PodAddress.GRPC_PORT),
+                forwarded(pod, PodAddress.HTTPS_PORT),
+                forwarded(pod, PodAddress.PEER_PORT));
     }
 
     private int forwarded(Pod pod, int port) {

@@ -25,9 +25,9 @@ public interface Target extends AutoCloseable {
     Map<String, String> FAST_START_ENV = Map.of("name", "JAVA_OPTS", "value", "-XX:TieredStopAtLevel=1");
 
     /** Replaces the operator's wait of 10 minutes for clients in a requested CA rotation. */
-Duration CA_ROTATION_CLIENT_WAIT = Duration.ofSeconds(15);
+    Duration CA_ROTATION_CLIENT_WAIT = Duration.ofSeconds(15);
 
-/** Returns the contents of a kubeconfig for kubectl and Helm. */
+    /** Returns the contents of a kubeconfig for kubectl and Helm. */
     String kubeconfig();
 
     /** Returns the namespace of the test clusters, which the operator watches. */
@@ -39,11 +39,11 @@ Duration CA_ROTATION_CLIENT_WAIT = Duration.ofSeconds(15);
      */
     Optional<Target> openSecondNamespace();
 
-/** Like {@link #openSecondNamespace}, with another installation. Requires {@link Ability#HELM}. */
-Target openNamespace(String suffix, Installation installation);
+    /** Like {@link #openSecondNamespace}, with another installation. Requires {@link Ability#HELM}. */
+    Target openNamespace(String suffix, Installation installation);
 
-/** Runs {@code helm upgrade} on the operator of this namespace. Requires {@link Ability#HELM}. */
-void upgradeOperator(Installation installation);
+    /** Runs {@code helm upgrade} on the operator of this namespace. Requires {@link Ability#HELM}. */
+    void upgradeOperator(Installation installation);
 
     /** Returns the name by which pods reach a Service of this namespace, or empty if the target has no DNS. */
     Optional<String> serviceHost(String service);
@@ -104,8 +104,8 @@ void upgradeOperator(Installation installation);
     /** Returns the operator's console and metrics endpoint, or empty if this process cannot reach it. */
     Optional<URI> operatorConsole();
 
-/** Returns the operator's ready pods, or none if it does not run in a pod. */
-List<Pod> operatorPods();
+    /** Returns the operator's ready pods, or none if it does not run in a pod. */
+    List<Pod> operatorPods();
 
     /** Returns a second node image for running mixed templates. It may contain the same program. */
     Optional<String> otherNodeImage();

@@ -11,8 +11,10 @@ import java.util.concurrent.TimeUnit;
 
 /** A JVM with the agent attached and none of its instrumentation or exporters disabled. */
 final class TracedProcess implements AutoCloseable {
-    static final Path AGENT = Path.of("target", "agent", "opentelemetry-javaagent.jar").toAbsolutePath();
-static final Path LOG_CONFIGURATION = Path.of("../storage-node/src/main/resources/logback.xml").toAbsolutePath();
+    static final Path AGENT =
+            Path.of("target", "agent", "opentelemetry-javaagent.jar").toAbsolutePath();
+    static final Path LOG_CONFIGURATION =
+            Path.of("../storage-node/src/main/resources/logback.xml").toAbsolutePath();
 
     private final Process process;
     private final Path log;
@@ -27,8 +29,7 @@ static final Path LOG_CONFIGURATION = Path.of("../storage-node/src/main/resource
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-javaagent:" + AGENT,
-                        "-Dlogback.configurationFile="
-                                + LOG_CONFIGURATION,
+                        "-Dlogback.configurationFile=" + LOG_CONFIGURATION,
                         "-cp",
                         System.getProperty("java.class.path"),
                         main.getName()))

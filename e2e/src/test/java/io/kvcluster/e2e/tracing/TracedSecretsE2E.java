@@ -1,7 +1,7 @@
 package io.kvcluster.e2e.tracing;
-import static org.awaitility.Awaitility.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -61,17 +61,32 @@ final class TracedSecretsE2E {
     @Test
     void noSecretIsExported(@TempDir Path directory) throws Exception {
         ImageCommand nodes = StorageNodes.of(Release.current().nodeClassPath())
-            .withJavaFlag("-XX:TieredStopAtLevel=1").withJavaFlag("-javaagent:" + TracedProcess.AGENT)
-            .withJavaFlag("-Dlogback.configurationFile=" + TracedProcess.LOG_CONFIGURATION);
+                .withJavaFlag("-XX:TieredStopAtLevel=1")
+                .withJavaFlag("-javaagent:" + TracedProcess.AGENT)
+                .withJavaFlag("-Dlogback.configurationFile=" + TracedProcess.LOG_CONFIGURATION);
         SecretSearch search = new SecretSearch();
         try (OtlpReceiver receiver = new OtlpReceiver();
-             LocalCluster local = LocalCluster.start(LocalConfig.of(directory.resolve("cluster"), LocalConfig.Ports.FREE, List.of(nodes), OperatorLauncher.NONE));
-             KubernetesClient api = local.client();
-             TracedProcess operator = new TracedProcess(OperatorMain.class,
-                 Map.of("KUBECONFIG", local.kubeconfig().toString(), "KV_NODE_IMAGE", StorageNodes.IMAGE, "KV_LEADER_ELECTION", "false", "KV_HTTP_ADDRESS", "127.0.0.1", "KV_HTTP_PORT", "0"),
-                 receiver, directory)) {
+                LocalCluster local = LocalCluster.start(LocalConfig.of(
+                        directory.resolve("cluster"), LocalConfig.Ports.FREE, List.of(nodes), OperatorLauncher.NONE));
+                KubernetesClient api = local.client();
+                TracedProcess operator = new TracedProcess(
+                        OperatorMain.class,
+                        Map.of(
+                                "KUBECONFIG",
+                                local.kubeconfig().toString(),
+                                "KV_NODE_IMAGE",
+                                StorageNodes.IMAGE,
+                                "KV_LEADER_ELECTION",
+                                "false",
+                                "KV_HTTP_ADDRESS",
+                                "127.0.0.1",
+                                "KV_HTTP_PORT",
+                                "0"),
+                        receiver,
+                        directory)) {
             api.resource(MANIFEST.formatted(receiver.endpoint())).create();
-            await().atMost(PATIENCE).until(() -> local.pod("traced-0").filter(RunningPod::ready).isPresent());
+            await().atMost(PATIENCE)
+                    .until(() -> local.pod("traced-0").filter(RunningPod::ready).isPresent());
             for (String name : List.of("traced-ca", "traced-node", "traced-admin")) {
                 search.addFiles(name, files(api, name));
             }
@@ -79,12 +94,18 @@ final class TracedSecretsE2E {
             Token unknown = Token.generate();
             search.add("unknown", unknown);
             NodeClient node = new NodeClient("traced-0", PodAddress.of(local.podIp("traced-0")));
-            await().atMost(PATIENCE).until(() -> node.as(admin).put("key", "value", "").status() == 200);
+            await().atMost(PATIENCE)
+                    .until(() -> node.as(admin).put("key", "value", "").status() == 200);
             sendRequests(node, admin, true);
-            sendRequests(node, new Credentials(admin.trust(), admin.serverName(), Optional.of(unknown), Optional.empty()), false);
+            sendRequests(
+                    node,
+                    new Credentials(admin.trust(), admin.serverName(), Optional.of(unknown), Optional.empty()),
+                    false);
 
             await("the spans and the audit log").atMost(PATIENCE).untilAsserted(() -> {
-                assertThat(receiver.spans()).extracting(OtlpReceiver.Span::name).contains("PUT /kv/{key}", "kv get", "kvcluster.v1.KvService/Get");
+                assertThat(receiver.spans())
+                        .extracting(OtlpReceiver.Span::name)
+                        .contains("PUT /kv/{key}", "kv get", "kvcluster.v1.KvService/Get");
                 assertThat(Stream.of("event=rejected", "/secrets")).allMatch(receiver.raw()::contains);
             });
             operator.stop();
@@ -92,18 +113,23 @@ final class TracedSecretsE2E {
 
             // The agent exports the header User-Agent, which shows that the search finds a token in a span.
             node.as(admin).getPath("/kv/key", Map.of("User-Agent", unknown.reveal()));
-            await("the planted token").atMost(PATIENCE).until(() -> search.find(receiver.raw()).contains("unknown"));
+            await("the planted token")
+                    .atMost(PATIENCE)
+                    .until(() -> search.find(receiver.raw()).contains("unknown"));
         }
     }
 
     private static Map<String, String> files(KubernetesClient api, String secret) {
-        return Secrets.files(api.secrets().inNamespace("default").withName(secret).require());
+        return Secrets.files(
+                api.secrets().inNamespace("default").withName(secret).require());
     }
 
     private static void sendRequests(NodeClient node, Credentials credentials, boolean valid) {
         assertThat(node.as(credentials).get("key", "").status()).isEqualTo(valid ? 200 : 401);
-        try (KvClient client = KvClient.connect(KvClientConfig.of(node.address().grpc()).withCredentials(credentials))) {
-            assertThat(client.get(ByteString.copyFromUtf8("key"), RequestOptions.DEFAULT)).isInstanceOf(valid ? GetOutcome.Found.class : GetOutcome.Failed.class);
+        try (KvClient client =
+                KvClient.connect(KvClientConfig.of(node.address().grpc()).withCredentials(credentials))) {
+            assertThat(client.get(ByteString.copyFromUtf8("key"), RequestOptions.DEFAULT))
+                    .isInstanceOf(valid ? GetOutcome.Found.class : GetOutcome.Failed.class);
         }
     }
 }

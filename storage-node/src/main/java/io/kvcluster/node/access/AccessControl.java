@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 /** Authenticates the callers of the client ports. Thread-safe. */
 public interface AccessControl {
     /** For a node without a security volume. */
-    AccessControl NONE = (_, done) -> done.accept(Caller.UNCHECKED);
+    AccessControl NONE = (_, done) -> done.accept(Caller.unchecked());
 
     /**
      * Calls {@code done} once: before returning, or on another thread if a signature must be verified. A failed

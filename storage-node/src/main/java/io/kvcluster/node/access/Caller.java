@@ -6,8 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The sender of one request or stream. Every check uses the current rules and time. Thread-safe. */
 public abstract sealed class Caller permits CheckedCaller, Caller.Unchecked {
-    /** May do everything, for a node without a security volume. */
-    public static final Caller UNCHECKED = new Unchecked();
+    /** Returns the caller that may do everything, for a node without a security volume. */
+    public static Caller unchecked() {
+        return Unchecked.INSTANCE;
+    }
 
     /**
      * Checks access to an endpoint, and records the result in the audit log.
@@ -41,6 +43,8 @@ public abstract sealed class Caller permits CheckedCaller, Caller.Unchecked {
     abstract boolean isEnforced();
 
     static final class Unchecked extends Caller {
+        private static final Caller INSTANCE = new Unchecked();
+
         @Override
         public Outcome.@Nullable NotApplied check(Requirement requirement, String operation) {
             return null;

@@ -85,8 +85,6 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
         security.listen(streams::adopt);
     }
 
-    
-
     /**
      * Returns the number of plaintext connections to and from other nodes. Thread-safe, and up to date with the volume
      * that {@link NodeSecurity#current} returned before the call.
@@ -137,8 +135,6 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
         otherServices.forEach(builder::addService);
         server = builder.build().start();
     }
-
-    
 
     /** Returns the bound port. */
     public int port() {

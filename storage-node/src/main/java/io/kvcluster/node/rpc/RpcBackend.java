@@ -38,7 +38,7 @@ public record RpcBackend(
 
     /** Returns the backend for one request or stream, which checks the caller's permission for each key. */
     public RpcBackend forCaller(Caller caller) {
-        if (caller.equals(Caller.UNCHECKED)) {
+        if (caller.equals(Caller.unchecked())) {
             return this;
         }
         KeyAccess access = new KeyAccess(caller);

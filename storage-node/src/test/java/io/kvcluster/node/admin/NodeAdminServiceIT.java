@@ -82,7 +82,11 @@ class NodeAdminServiceIT {
                 request -> RepairResponse.newBuilder()
                         .setPartitions(request.getPartitionsCount())
                         .build());
-        transport = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), environment.network(1), NodeSecurity.none(), environment.clock());
+        transport = new GrpcTransport(
+                new GrpcTransport.Config("127.0.0.1", 0, 1),
+                environment.network(1),
+                NodeSecurity.none(),
+                environment.clock());
         transport.start(List.of(service), PeerPortListener.NONE);
         channel = NettyChannelBuilder.forAddress("127.0.0.1", transport.port())
                 .usePlaintext()

@@ -61,8 +61,9 @@ class GrpcLinkTest {
     void aCallbackOnTheEventLoopDoesNotOvertakeOneFromAnotherThread() throws Exception {
         try (EventLoops loops = new EventLoops("link", 1, ended::completeExceptionally)) {
             EventLoop eventLoop = loops.current();
-            PeerPortStreams.Entry stream = new PeerPortStreams(new SystemClock()).addAccepted(ConnectionIdentity.PLAINTEXT, TlsNames.NODE, _ -> {});
- GrpcLink link = new AcceptedLink(new IdleCall(), stream, eventLoop);
+            PeerPortStreams.Entry stream = new PeerPortStreams(new SystemClock())
+                    .addAccepted(ConnectionIdentity.PLAINTEXT, TlsNames.NODE, _ -> {});
+            GrpcLink link = new AcceptedLink(new IdleCall(), stream, eventLoop);
             CompletableFuture<Void> queued = new CompletableFuture<>();
             eventLoop.execute(() -> {
                 queued.join();
@@ -83,7 +84,8 @@ class GrpcLinkTest {
     private List<String> eventsAfterFirstFrame(boolean dialled, BiConsumer<Loop, Transport.Link<PeerFrame>> work)
             throws Exception {
         try (EventLoops loops = new EventLoops("link", 1, ended::completeExceptionally);
-                GrpcTransport transport = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), loops, NodeSecurity.none(), new SystemClock())) {
+                GrpcTransport transport = new GrpcTransport(
+                        new GrpcTransport.Config("127.0.0.1", 0, 1), loops, NodeSecurity.none(), new SystemClock())) {
             Loop loop = loops.loops(16).getFirst();
             Transport.Listener<PeerFrame> watched = new RecordingListener(link -> work.accept(loop, link));
             transport.accept(_ -> dialled ? new FirstFrameSender() : watched);

@@ -92,7 +92,10 @@ class GrpcPeersIT {
         GrpcNode a = node("a", "127.0.0.1", 1);
         AtomicReference<String> remote = new AtomicReference<>();
         GrpcTransport dialler = new GrpcTransport(
-                new GrpcTransport.Config("127.0.0.1", 0, a.transport.port()), a.environment.network(1), NodeSecurity.none(), a.clock);
+                new GrpcTransport.Config("127.0.0.1", 0, a.transport.port()),
+                a.environment.network(1),
+                NodeSecurity.none(),
+                a.clock);
         dialler.connect("localhost", false, new Transport.Listener<>() {
             @Override
             public void opened(Transport.Link<PeerFrame> link) {
@@ -208,7 +211,8 @@ class GrpcPeersIT {
     void linksAreRefusedUntilThePeerNetworkStarts() throws Exception {
         GrpcNode a = node("a", "127.0.0.1", 1);
         try (EventLoops loops = new EventLoops("early", 1, Throwable::printStackTrace);
-                GrpcTransport early = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), loops, NodeSecurity.none(), new SystemClock())) {
+                GrpcTransport early = new GrpcTransport(
+                        new GrpcTransport.Config("127.0.0.1", 0, 1), loops, NodeSecurity.none(), new SystemClock())) {
             early.start(List.of(), PeerPortListener.NONE);
             a.peerNetwork.setTargets(
                     List.of(new PeerTarget(PeerCluster.storeIdOf("b"), "b", List.of("127.0.0.1:" + early.port()), 1)));

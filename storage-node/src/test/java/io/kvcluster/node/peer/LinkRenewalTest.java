@@ -55,7 +55,8 @@ class LinkRenewalTest {
                 sent.add("one-way " + millis);
                 for (Node from : List.of(a, b)) {
                     String to = from == a ? "b" : "a";
-                    assertThat(from.peerNetwork.sendOneWay(storeIdOf(to), read(sent.getLast()))).isTrue();
+                    assertThat(from.peerNetwork.sendOneWay(storeIdOf(to), read(sent.getLast())))
+                            .isTrue();
                     assertThat(from.peerNetwork.isUp(storeIdOf(to))).isTrue();
                     outcomes.add(from.request(to, read("key"), millis % 2, 10_000));
                     outcomes.add(bulkRequest(from, to, "key"));
@@ -120,7 +121,8 @@ class LinkRenewalTest {
         AtomicInteger frames = new AtomicInteger();
         cluster.network.watch((link, _, _, frame) -> {
             connections.putIfAbsent(frame.getHello().hasRenews() ? "new" : "old", link);
-            if ((frame.getHello().hasRenews() || frame.getRenewalStepValue() != 0) && frames.incrementAndGet() == frameNumber) {
+            if ((frame.getHello().hasRenews() || frame.getRenewalStepValue() != 0)
+                    && frames.incrementAndGet() == frameNumber) {
                 cluster.network.breakLink(connections.get(lost));
             }
         });
@@ -148,7 +150,9 @@ class LinkRenewalTest {
         cluster.network.outdateLinks("a");
         cluster.world.runForMillis(9_000);
 
-        assertThat(a.tap.dialled.size() - dials).as("one attempt per two seconds").isEqualTo(5);
+        assertThat(a.tap.dialled.size() - dials)
+                .as("one attempt per two seconds")
+                .isEqualTo(5);
         assertWorks();
         b.tap.accept(acceptor);
         awaitRenewed();

@@ -362,7 +362,7 @@ public final class PeerCluster {
         @Override
         public void accept(Acceptor<PeerFrame> acceptor) {
             this.acceptor = acceptor;
- real.accept(link -> new WrappingListener(acceptor.accepted(new RecordingLink(link))));
+            real.accept(link -> new WrappingListener(acceptor.accepted(new RecordingLink(link))));
         }
 
         private PeerFrame withEditedHello(PeerFrame frame) {

@@ -114,7 +114,10 @@ class PeerPortAccessTest {
 
         private static KeyedCertificate dated(Duration fromNow) {
             return CA.issue(
-                    "dated", List.of(TlsNames.NODE, TlsNames.OPERATOR), Instant.now().plus(fromNow), Duration.ofDays(1));
+                    "dated",
+                    List.of(TlsNames.NODE, TlsNames.OPERATOR),
+                    Instant.now().plus(fromNow),
+                    Duration.ofDays(1));
         }
 
         /** OK if the call reaches its service, and UNAVAILABLE if the handshake fails. */
@@ -141,7 +144,8 @@ class PeerPortAccessTest {
     @EnumSource(names = {"ACCEPT", "CONNECT", "STRICT"})
     void everyCallerAgainstEveryMethod(PeerTlsStage stage) throws Exception {
         start(stage);
-        List<MethodDescriptor<?, ?>> methods = new ArrayList<>(PeerServiceGrpc.getServiceDescriptor().getMethods());
+        List<MethodDescriptor<?, ?>> methods =
+                new ArrayList<>(PeerServiceGrpc.getServiceDescriptor().getMethods());
         OTHER_SERVICES.forEach(service -> methods.addAll(service.getMethods()));
         for (Caller caller : Caller.values()) {
             ManagedChannel channel = connect(caller);
@@ -152,7 +156,10 @@ class PeerPortAccessTest {
 
                 String what = caller + " calls " + method.getFullMethodName() + ": " + status;
                 assertThat(status.getCode()).as(what).isEqualTo(expected);
-                await(what).pollDelay(Duration.ZERO).until(() -> serverCalls.size() + Collections.frequency(events, "link opened") == served + (expected == Code.OK ? 1 : 0));
+                await(what)
+                        .pollDelay(Duration.ZERO)
+                        .until(() -> serverCalls.size() + Collections.frequency(events, "link opened")
+                                == served + (expected == Code.OK ? 1 : 0));
             }
         }
     }
@@ -191,7 +198,9 @@ class PeerPortAccessTest {
         Call watch = open(Caller.PLAINTEXT, WATCH);
         ServerCall<?, ?> watchOnServer = serverCalls.getLast();
         Call kept = open(Caller.OPERATOR, WATCH);
-        assertThat(transport.plaintextConnections()).as("the operator's are not counted").isOne();
+        assertThat(transport.plaintextConnections())
+                .as("the operator's are not counted")
+                .isOne();
 
         security.adopt(PeerVolumes.inStage(security.current().orElseThrow(), STRICT));
 
@@ -267,9 +276,13 @@ class PeerPortAccessTest {
             }
         };
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(new KeyManager[] {TlsManagers.keyManager(Caller.NODE.certificate)}, new TrustManager[] {counting}, null);
+        context.init(
+                new KeyManager[] {TlsManagers.keyManager(Caller.NODE.certificate)},
+                new TrustManager[] {counting},
+                null);
         for (int i = 0; i < 3; i++) {
-            try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", transport.port())) {
+            try (SSLSocket socket =
+                    (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", transport.port())) {
                 SSLParameters parameters = socket.getSSLParameters();
                 parameters.setApplicationProtocols(new String[] {"h2"});
                 socket.setSSLParameters(parameters);
@@ -283,7 +296,12 @@ class PeerPortAccessTest {
     private void start(PeerTlsStage stage) throws IOException {
         SecurityVolume plain = TestVolumes.volume(CA, stage, ClientAuthMode.PERMISSIVE);
         security = NodeSecurity.of(new SecurityVolume(
-                plain.settings(), plain.node(), plain.trust(), Optional.empty(), List.of(CLIENT_CA.certificate()), Optional.empty()));
+                plain.settings(),
+                plain.node(),
+                plain.trust(),
+                Optional.empty(),
+                List.of(CLIENT_CA.certificate()),
+                Optional.empty()));
         Clock system = new SystemClock();
         transport = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), loops, security, new Clock() {
             @Override
@@ -327,13 +345,17 @@ class PeerPortAccessTest {
     }
 
     private BindableService holdingCallsOpen(ServiceDescriptor service) {
-        ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(service);
+        ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(service.getName());
         service.getMethods().forEach(method -> holdOpen(definition, method));
         return definition::build;
     }
 
     private <Q, R> void holdOpen(ServerServiceDefinition.Builder definition, MethodDescriptor<Q, R> method) {
-        definition.addMethod(method, (call, _) -> {
+        // gRPC does not flush the headers of a unary call before its response.
+        MethodDescriptor<Q, R> streaming = method.toBuilder()
+                .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                .build();
+        definition.addMethod(streaming, (call, _) -> {
             serverCalls.add(call);
             call.sendHeaders(new Metadata());
             return new ServerCall.Listener<>() {
@@ -374,7 +396,9 @@ class PeerPortAccessTest {
             MethodDescriptor.Marshaller<Empty> empty = ProtoUtils.marshaller(Empty.getDefaultInstance());
             // The headers of a streaming call are sent without waiting for a request.
             ClientCall<Empty, Empty> call = channel.newCall(
-                    method.toBuilder(empty, empty).setType(MethodDescriptor.MethodType.BIDI_STREAMING).build(),
+                    method.toBuilder(empty, empty)
+                            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                            .build(),
                     CallOptions.DEFAULT);
             call.start(this, new Metadata());
             call.request(1);

@@ -74,7 +74,8 @@ class PeerTlsTest {
         if (expected.equals("plaintext") || expected.equals("tls")) {
             await().atMost(PATIENCE).until(() -> a.isLinkedWith("b"));
             assertThat(a.requestAndWait("b", "key")).isEqualTo("key");
-            assertThat(nodes).allMatch(node -> node.transport.plaintextConnections() == (expected.equals("tls") ? 0 : 1));
+            assertThat(nodes)
+                    .allMatch(node -> node.transport.plaintextConnections() == (expected.equals("tls") ? 0 : 1));
         } else {
             assertNoLink(a, expected);
         }
@@ -85,14 +86,13 @@ class PeerTlsTest {
     void doesNotLinkWithAnInvalidServer(String defect) throws Exception {
         Duration day = Duration.ofDays(1);
         List<String> name = List.of(TlsNames.NODE);
-        KeyedCertificate invalid =
-                switch (defect) {
-                    case "foreign CA" -> TestVolumes.issue(TestVolumes.newCa(), "node", TlsNames.NODE);
-                    case "operator" -> TestVolumes.issue(CA, "operator", TlsNames.OPERATOR);
-                    case "address" -> TestVolumes.issue(CA, "node", "localhost", "127.0.0.1");
-                    case "expired" -> CA.issue("node", name, Instant.now().minus(day.multipliedBy(3)), day);
-                    default -> CA.issue("node", name, Instant.now().plus(day), day);
-                };
+        KeyedCertificate invalid = switch (defect) {
+            case "foreign CA" -> TestVolumes.issue(TestVolumes.newCa(), "node", TlsNames.NODE);
+            case "operator" -> TestVolumes.issue(CA, "operator", TlsNames.OPERATOR);
+            case "address" -> TestVolumes.issue(CA, "node", "localhost", "127.0.0.1");
+            case "expired" -> CA.issue("node", name, Instant.now().minus(day.multipliedBy(3)), day);
+            default -> CA.issue("node", name, Instant.now().plus(day), day);
+        };
         // Both accept plaintext, so a fallback would succeed.
         GrpcNode a = node("a", PeerVolumes.inStage(VOLUME, CONNECT));
         GrpcNode b = node("b", PeerVolumes.with(PeerVolumes.inStage(VOLUME, CONNECT), invalid, CA));
@@ -110,7 +110,9 @@ class PeerTlsTest {
 
     @Test
     void explainsThatAnOlderReleaseHasNoTls() throws Exception {
-        Server old = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)).build().start();
+        Server old = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .build()
+                .start();
         try {
             GrpcNode a = node("a", VOLUME);
             a.peerNetwork.setTargets(
@@ -145,7 +147,11 @@ class PeerTlsTest {
                     .toList();
             a.peerNetwork.setTargets(List.of(new PeerTarget(third.storeId(), "b", addresses, 1)));
             await().atMost(PATIENCE).until(() -> a.isLinkedWith("b"));
-            assertThat(lines).filteredOn(line -> line.contains("TLS failed")).singleElement().asString().contains("node Secret");
+            assertThat(lines)
+                    .filteredOn(line -> line.contains("TLS failed"))
+                    .singleElement()
+                    .asString()
+                    .contains("node Secret");
         } finally {
             logger.detachAppender(appender);
             logger.setLevel(null);
@@ -172,8 +178,10 @@ class PeerTlsTest {
         SecurityVolume connect = PeerVolumes.inStage(VOLUME, CONNECT);
         GrpcNode[] all = {node("a", accept), node("b", accept), node("c", accept)};
         nodes.forEach(node -> node.linkWith(all));
-        await().atMost(PATIENCE).until(() -> nodes.stream().allMatch(node -> node.transport.plaintextConnections() == 2
-                && nodes.stream().allMatch(other -> other == node || node.isLinkedWith(other.name))));
+        await().atMost(PATIENCE)
+                .until(() -> nodes.stream()
+                        .allMatch(node -> node.transport.plaintextConnections() == 2
+                                && nodes.stream().allMatch(other -> other == node || node.isLinkedWith(other.name))));
         long linksOpened = sum(node -> node.peerNetwork.counters().linksOpened.sum());
         Traffic traffic = new Traffic();
 
@@ -202,8 +210,10 @@ class PeerTlsTest {
             await().atMost(PATIENCE)
                     .until(() -> node.transport.outdatedConnections() == 0 && traffic.completed.get() > before + 50);
         }
-        await().atMost(PATIENCE).until(() -> nodes.stream().allMatch(node ->
-                node.transport.plaintextConnections() == plaintextPerNode && node.transport.outdatedConnections() == 0));
+        await().atMost(PATIENCE)
+                .until(() -> nodes.stream()
+                        .allMatch(node -> node.transport.plaintextConnections() == plaintextPerNode
+                                && node.transport.outdatedConnections() == 0));
     }
 
     /** Keeps requests in flight in both directions between all nodes. */
@@ -226,17 +236,18 @@ class PeerTlsTest {
 
         @SuppressWarnings("FutureReturnValueIgnored") // The outcome is recorded in the fields.
         private void send(GrpcNode from, GrpcNode to, int loop) {
-            from.request(to.name, PeerCluster.read("key"), loop, PATIENCE.toMillis()).thenAccept(outcome -> {
-                completed.incrementAndGet();
-                if (!outcome.equals("key")) {
-                    failures.add(from.name + " to " + to.name + ": " + outcome);
-                }
-                if (stopped || !outcome.equals("key")) {
-                    running.decrementAndGet();
-                } else {
-                    send(from, to, loop);
-                }
-            });
+            from.request(to.name, PeerCluster.read("key"), loop, PATIENCE.toMillis())
+                    .thenAccept(outcome -> {
+                        completed.incrementAndGet();
+                        if (!outcome.equals("key")) {
+                            failures.add(from.name + " to " + to.name + ": " + outcome);
+                        }
+                        if (stopped || !outcome.equals("key")) {
+                            running.decrementAndGet();
+                        } else {
+                            send(from, to, loop);
+                        }
+                    });
         }
 
         void stop() {
@@ -250,7 +261,8 @@ class PeerTlsTest {
     }
 
     private void assertNoLink(GrpcNode dialler, String reason) {
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(dialler.report("b").linkError()).contains(reason));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(dialler.report("b").linkError()).contains(reason));
         assertThat(sum(node -> node.peerNetwork.counters().linksOpened.sum())).isZero();
     }
 

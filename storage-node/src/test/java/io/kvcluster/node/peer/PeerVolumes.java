@@ -11,7 +11,8 @@ final class PeerVolumes {
     private PeerVolumes() {}
 
     static SecurityVolume inStage(SecurityVolume volume, PeerTlsStage stage) {
-        return volume.withSettings(volume.settings().toBuilder().setPeerTls(stage).build());
+        return volume.withSettings(
+                volume.settings().toBuilder().setPeerTls(stage).build());
     }
 
     static SecurityVolume with(SecurityVolume volume, KeyedCertificate node, CertificateAuthority... trusted) {

@@ -42,14 +42,16 @@ class LinkRenewalSimTest {
         for (SimMachine machine : cluster.machines) {
             PeerCounters counters = StrongScript.core(machine).peers().counters();
             assertThat(counters.linksRenewed.sum()).isGreaterThanOrEqualTo(12);
-            assertThat(counters.requestsLost.sum() + counters.requestsTimedOut.sum()).isZero();
+            assertThat(counters.requestsLost.sum() + counters.requestsTimedOut.sum())
+                    .isZero();
         }
     }
 
     private static List<String> terms(SimCluster cluster) {
         return cluster.machines.stream()
                 .flatMap(machine -> StrongScript.core(machine).groups().led().stream()
-                        .map(group -> machine.name + " leads " + group.partition() + " in " + group.epoch() + "." + group.election()))
+                        .map(group -> machine.name + " leads " + group.partition() + " in " + group.epoch() + "."
+                                + group.election()))
                 .toList();
     }
 
@@ -85,7 +87,8 @@ class LinkRenewalSimTest {
         public void finish(List<SimMachine> serving, Function<List<SimOperation>, Optional<String>> checks) {
             serving.stream()
                     .flatMap(machine -> Stream.ofNullable(machine.core()))
-                    .forEach(core -> renewed.add(core.peers().counters().linksRenewed.sum()));
+                    .forEach(core ->
+                            renewed.add(core.peers().counters().linksRenewed.sum()));
         }
     }
 }

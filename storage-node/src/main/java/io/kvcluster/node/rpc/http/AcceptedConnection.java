@@ -20,7 +20,8 @@ final class AcceptedConnection implements ServerConnection {
     private static final byte TLS_HANDSHAKE_RECORD = 0x16;
 
     /** TLS clients recognize an HTTP response, and most report that the port does not use TLS. */
-    private static final String NOT_A_TLS_PORT = "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
+    private static final String NOT_A_TLS_PORT =
+            "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
 
     private final ConnectionContext socket;
     private final Optional<TlsAcceptor> acceptor;
@@ -36,7 +37,12 @@ final class AcceptedConnection implements ServerConnection {
      *
      * @param acceptor empty on a plaintext port
      */
-    AcceptedConnection(ConnectionContext socket, Optional<TlsAcceptor> acceptor, ServerConnectionSelector http1, Router router, Clock clock) {
+    AcceptedConnection(
+            ConnectionContext socket,
+            Optional<TlsAcceptor> acceptor,
+            ServerConnectionSelector http1,
+            Router router,
+            Clock clock) {
         this.socket = socket;
         this.acceptor = acceptor;
         this.http1 = http1;
@@ -75,7 +81,8 @@ final class AcceptedConnection implements ServerConnection {
         }
     }
 
-    private void serveTls(TlsAcceptor tls, CompletableFuture<Boolean> handshake, Limit limit) throws InterruptedException {
+    private void serveTls(TlsAcceptor tls, CompletableFuture<Boolean> handshake, Limit limit)
+            throws InterruptedException {
         TlsConnection connection = tls.newConnection(socket);
         try {
             tls.handshake(connection);

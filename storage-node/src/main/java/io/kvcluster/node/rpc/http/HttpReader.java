@@ -31,7 +31,9 @@ final class HttpReader extends DataReader {
     private boolean afterLastChunk;
 
     @SuppressWarnings("removal") // subclassing DataReader is deprecated; the Helidon version is pinned
-    HttpReader(Supplier<byte[]> input) { super(input); }
+    HttpReader(Supplier<byte[]> input) {
+        super(input);
+    }
 
     /** Returns true if the last request line was HTTP/1.0. */
     boolean isHttp10() {

@@ -38,16 +38,27 @@ class HttpKeyIsolationTest {
     /** Its key is outside shop/, but its text starts with the granted prefix "shop-". */
     private static final String BASE64_LOOKALIKE = "shop-AAA";
 
-    private static final List<String> CONDITIONS = List.of("\r\nIf-Match: *", "\r\nIf-Match: \"1\", \"2\"", "\r\nIf-Match: W/\"1\"", "\r\nIf-None-Match: *", "\r\nIf-None-Match: \"1\"");
+    private static final List<String> CONDITIONS = List.of(
+            "\r\nIf-Match: *",
+            "\r\nIf-Match: \"1\", \"2\"",
+            "\r\nIf-Match: W/\"1\"",
+            "\r\nIf-None-Match: *",
+            "\r\nIf-None-Match: \"1\"");
 
     private SecureHttpFixture node;
     private final AtomicInteger watches = new AtomicInteger();
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        node = new SecureHttpFixture(directory, volume(ClientAuthMode.REQUIRED,
-                user("shop", SHOP, Permission.READ, Permission.WRITE).addPrefixes("shop/").addPrefixes("shop-").build(),
-                user("writer", WRITER, Permission.WRITE).build()));
+        node = new SecureHttpFixture(
+                directory,
+                volume(
+                        ClientAuthMode.REQUIRED,
+                        user("shop", SHOP, Permission.READ, Permission.WRITE)
+                                .addPrefixes("shop/")
+                                .addPrefixes("shop-")
+                                .build(),
+                        user("writer", WRITER, Permission.WRITE).build()));
         node.watcher.onOpen(sink -> {
             watches.incrementAndGet();
             sink.fail(new Outcome.NotApplied(Reason.NO_RING, true, "no ring yet"));
@@ -87,7 +98,14 @@ class HttpKeyIsolationTest {
     @MethodSource("keysInUrls")
     void aKeyInTheUrlIsCheckedAfterDecoding(String key, String encoding) throws IOException {
         String parameter = encoding.equals("utf-8") ? "" : "keyEncoding=" + encoding;
-        for (String target : List.of("/kv/%s?", "/read/%s?", "/kv?key=%s&", "/keys?prefix=%s&", "/keys?values=true&prefix=%s&", "/watch?key=%s&", "/watch?list=true&prefix=%s&")) {
+        for (String target : List.of(
+                "/kv/%s?",
+                "/read/%s?",
+                "/kv?key=%s&",
+                "/keys?prefix=%s&",
+                "/keys?values=true&prefix=%s&",
+                "/watch?key=%s&",
+                "/watch?list=true&prefix=%s&")) {
             for (String method : List.of("GET ", "HEAD ")) {
                 assertForbidden(SHOP, method + target.replace("%s", key) + parameter, "", "");
             }
@@ -102,7 +120,10 @@ class HttpKeyIsolationTest {
     }
 
     static Stream<String> keysInJson() {
-        return Stream.of("\"key\":\"bank/a\"", "\"key\":\"\\u0062ank\\/a\"", "\"key\":\"shop%2Fa\"",
+        return Stream.of(
+                "\"key\":\"bank/a\"",
+                "\"key\":\"\\u0062ank\\/a\"",
+                "\"key\":\"shop%2Fa\"",
                 "\"keyEncoding\":\"base64url\",\"key\":\"" + base64("bank/a") + "\"",
                 "\"keyEncoding\":\"base64url\",\"key\":\"" + BASE64_LOOKALIKE + "\"");
     }
@@ -125,14 +146,23 @@ class HttpKeyIsolationTest {
 
     @Test
     void dotSegmentsAreNotResolvedAfterTheCheck() throws IOException {
-        assertThat(node.request(TLS, "GET /kv/shop/../bank/a", bearer(SHOP), "").status()).isEqualTo(404);
+        assertThat(node.request(TLS, "GET /kv/shop/../bank/a", bearer(SHOP), "").status())
+                .isEqualTo(404);
         assertThat(reachedKeys()).containsExactly("shop/../bank/a");
     }
 
     @Test
     void listsAndWatchesCannotBeWidened() throws IOException {
-        for (String target : List.of("/keys", "/keys?prefix=", "/keys?prefix=s", "/keys?after=shop/", "/keys?next=" + base64("shop/"),
-                "/keys?partition=0", "/keys?partition=0&after=shop/", "/watch?prefix=", "/watch?prefix=s&resume=t0")) {
+        for (String target : List.of(
+                "/keys",
+                "/keys?prefix=",
+                "/keys?prefix=s",
+                "/keys?after=shop/",
+                "/keys?next=" + base64("shop/"),
+                "/keys?partition=0",
+                "/keys?partition=0&after=shop/",
+                "/watch?prefix=",
+                "/watch?prefix=s&resume=t0")) {
             assertForbidden(SHOP, "GET " + target, "", "");
         }
         assertForbidden(SHOP, "GET /watch?key=bank/a", "\r\nAccept: text/event-stream\r\nLast-Event-ID: t0", "");
@@ -140,7 +170,8 @@ class HttpKeyIsolationTest {
 
     @Test
     void anErrorIsTheSameWhetherOrNotTheKeyExists() throws IOException {
-        for (String request : List.of("GET /kv/bank/a", "GET /read/bank/a", "DELETE /kv/bank/a?if-version=1", "GET /keys?prefix=bank/")) {
+        for (String request : List.of(
+                "GET /kv/bank/a", "GET /read/bank/a", "DELETE /kv/bank/a?if-version=1", "GET /keys?prefix=bank/")) {
             node.put("bank/a", "secret");
             RawHttp.Response present = node.request(TLS, request, bearer(SHOP), "");
             node.store.values.clear();
@@ -158,7 +189,11 @@ class HttpKeyIsolationTest {
             assertForbidden(WRITER, "POST /write", condition, "{\"key\":\"bank/a\",\"value\":\"v\"}");
             assertForbidden(WRITER, "PUT /kv", condition, "{\"key\":\"bank/a\",\"value\":\"v\"}");
         }
-        RawHttp.Response batch = node.request(TLS, "POST /batch", bearer(WRITER), "{\"operations\":[{\"type\":\"DELETE\",\"key\":\"bank/a\",\"ifVersion\":0}]}");
+        RawHttp.Response batch = node.request(
+                TLS,
+                "POST /batch",
+                bearer(WRITER),
+                "{\"operations\":[{\"type\":\"DELETE\",\"key\":\"bank/a\",\"ifVersion\":0}]}");
         assertThat(batch.json().at("/results/0/permission").textValue()).isEqualTo("Read");
         assertThat(reachedKeys()).isEmpty();
     }
@@ -173,7 +208,9 @@ class HttpKeyIsolationTest {
     }
 
     private List<String> reachedKeys() {
-        return node.store.receivedCommands.stream().map(command -> new String(command.key().bytes(), UTF_8)).toList();
+        return node.store.receivedCommands.stream()
+                .map(command -> new String(command.key().bytes(), UTF_8))
+                .toList();
     }
 
     private static String base64(String key) {

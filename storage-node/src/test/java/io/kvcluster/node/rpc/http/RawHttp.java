@@ -21,18 +21,18 @@ final class RawHttp implements AutoCloseable {
     private final InputStream in;
 
     RawHttp(int port) throws IOException {
-this(new Socket(InetAddress.getLoopbackAddress(), port));
-}
+        this(new Socket(InetAddress.getLoopbackAddress(), port));
+    }
 
-RawHttp(Socket connected) throws IOException {
-socket = connected;
+    RawHttp(Socket connected) throws IOException {
+        socket = connected;
         socket.setSoTimeout(10_000);
         socket.setTcpNoDelay(true);
         in = new BufferedInputStream(socket.getInputStream());
     }
 
     /** @param headers the lines of a repeated header are joined with a line feed */
-record Response(int status, Map<String, String> headers, byte[] body) {
+    record Response(int status, Map<String, String> headers, byte[] body) {
         String text() {
             return new String(body, StandardCharsets.UTF_8);
         }
@@ -88,23 +88,28 @@ record Response(int status, Map<String, String> headers, byte[] body) {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (String line = line(); !line.isEmpty(); line = line()) {
             int colon = line.indexOf(':');
-            headers.merge(line.substring(0, colon), line.substring(colon + 1).strip(), (first, next) -> first + "\n" + next);
+            headers.merge(
+                    line.substring(0, colon), line.substring(colon + 1).strip(), (first, next) -> first + "\n" + next);
         }
         byte[] body = noBody ? new byte[0] : body(headers);
         return new Response(Integer.parseInt(statusLine[1]), headers, body);
     }
 
     /** Reads lines up to and including the first that starts with the text, and returns that line. */
-String skipToLine(String start) throws IOException {
-String line = line();
-while (!line.startsWith(start)) { line = line(); }
-return line;
-}
+    String skipToLine(String start) throws IOException {
+        String line = line();
+        while (!line.startsWith(start)) {
+            line = line();
+        }
+        return line;
+    }
 
-/** Reads until the server closes the connection. */
-String rest() throws IOException { return new String(in.readAllBytes(), ISO_8859_1); }
+    /** Reads until the server closes the connection. */
+    String rest() throws IOException {
+        return new String(in.readAllBytes(), ISO_8859_1);
+    }
 
-/** True when the server has closed its side. */
+    /** True when the server has closed its side. */
     boolean isClosed() throws IOException {
         return in.read() < 0;
     }
