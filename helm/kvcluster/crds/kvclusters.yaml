@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "12"
+    kvcluster.io/revision: "13"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -768,6 +768,13 @@ spec:
                           maxLength: 64
                           minLength: 1
                           type: string
+                        prefix:
+                          description: Always rejected; use prefixes. The field exists
+                            so that kubectl patch cannot drop this misspelling, which
+                            would grant all keys.
+                          items:
+                            type: string
+                          type: array
                         prefixes:
                           description: Restricts Read and Write to the keys with these
                             prefixes. Omit it for all keys. Not allowed with Admin
@@ -849,6 +856,11 @@ spec:
                         reason: FieldValueInvalid
                         rule: '!has(self.prefixes) || self.allow.all(permission, permission
                           == ''Read'' || permission == ''Write'')'
+                      - fieldPath: .prefix
+                        message: spec.security.access.prefix is not supported; use
+                          prefixes
+                        reason: FieldValueInvalid
+                        rule: '!has(self.prefix)'
                     maxItems: 256
                     type: array
                   clientAuth:

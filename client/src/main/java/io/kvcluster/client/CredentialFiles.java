@@ -27,7 +27,10 @@ final class CredentialFiles {
             this.files = MountedFiles.read(directory, Credentials.FILES);
             this.credentials = parse(files);
         } catch (IOException | InvalidSecurityFileException e) {
-            throw new IllegalArgumentException("cannot use the credentials in " + directory + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "cannot use the credentials in " + directory + ": " + e.getMessage()
+                            + "; kubectl kv login writes a valid directory",
+                    e);
         }
     }
 

@@ -35,8 +35,12 @@ final class TlsFailures {
     private static Optional<String> explainResponse(SSLException error) {
         String message = String.valueOf(error.getMessage());
         if (error instanceof NotSslRecordException || message.contains("WRONG_VERSION_NUMBER")) {
-            return Optional.of("it does not use TLS on this port; connect without credentials, or set"
-                    + " spec.security.clientAuth in the KvCluster");
+            return Optional.of(
+                    "it does not use TLS on this port; check that this is the gRPC port (50051 by default). If it is, connect without credentials, or set spec.security.clientAuth in the KvCluster");
+        }
+        if (message.toLowerCase(Locale.ROOT).contains("no_application_protocol")) {
+            return Optional.of(
+                    "it does not serve gRPC on this port; use the gRPC port (50051 by default) instead of the HTTPS port");
         }
         Matcher alert = CERTIFICATE_ALERT.matcher(message);
         return alert.find()

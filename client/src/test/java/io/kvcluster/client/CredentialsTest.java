@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.kvcluster.proto.kv.Reason;
@@ -15,9 +18,12 @@ import io.kvcluster.security.CertificateAuthority;
 import io.kvcluster.security.Credentials;
 import io.kvcluster.security.KeyedCertificate;
 import io.kvcluster.security.Pem;
+import io.kvcluster.security.TlsManagers;
 import io.kvcluster.security.TlsNames;
 import io.kvcluster.security.Token;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +32,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -94,6 +103,32 @@ class CredentialsTest {
                 "node", List.of(TlsNames.NODE), Instant.now().minus(Duration.ofDays(2)), FakeAccess.VALIDITY));
         restart();
         assertRejected(connect(access.newUser()), "TLS_FAILED", "its certificate expired at 20");
+    }
+
+    @Test
+    void anHttpsPortIsReportedAsTheWrongPort() throws Exception {
+        Credentials user = access.newUser();
+        SSLContext context = SSLContext.getInstance("TLS");
+        KeyedCertificate certificate = CertificateAuthority.create("https", Instant.now(), Duration.ofDays(1))
+                .issue("https", List.of(user.serverName()), Instant.now(), Duration.ofDays(1));
+        context.init(new KeyManager[] {TlsManagers.keyManager(certificate)}, null, null);
+        HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(context) {
+            @Override
+            public void configure(HttpsParameters connection) {
+                SSLParameters parameters = context.getDefaultSSLParameters();
+                parameters.setApplicationProtocols(new String[] {"http/1.1"});
+                connection.setSSLParameters(parameters);
+            }
+        });
+        server.start();
+        try {
+            Address address = new Address("127.0.0.1", server.getAddress().getPort());
+            assertRejected(
+                    connect(KvClientConfig.of(address).withCredentials(user)), "TLS_FAILED", "use the gRPC port");
+        } finally {
+            server.stop(0);
+        }
     }
 
     @Test

@@ -44,6 +44,11 @@ import org.jspecify.annotations.Nullable;
         reason = "FieldValueInvalid",
         message =
                 "spec.security.access.prefixes cannot be combined with Admin or Replicate, which apply to all keys; use a separate rule")
+@ValidationRule(
+        value = "!has(self.prefix)",
+        fieldPath = ".prefix",
+        reason = "FieldValueInvalid",
+        message = Access.MISSPELLED_PREFIXES)
 public record Access(
         @JsonPropertyDescription(
                 "A ServiceAccount as NAMESPACE/NAME, or all ServiceAccounts of a namespace as NAMESPACE/*. Callers send a projected token with the audience kvcluster.io/NAMESPACE/NAME of the cluster.")
@@ -79,7 +84,12 @@ public record Access(
                 reason = "FieldValueInvalid",
                 message =
                         "spec.security.access.prefixes must have 1 to 128 bytes each; omit the field to allow all keys")
-        List<String> prefixes) {
+        List<String> prefixes,
+
+        @JsonPropertyDescription(
+                "Always rejected; use prefixes. The field exists so that kubectl patch cannot drop this misspelling, which would grant all keys.")
+        @Nullable List<String> prefix) {
+    public static final String MISSPELLED_PREFIXES = "spec.security.access.prefix is not supported; use prefixes";
     /** The name of the user that the operator generates. */
     public static final String ADMIN_USER = "admin";
 

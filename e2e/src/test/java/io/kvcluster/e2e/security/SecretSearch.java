@@ -58,6 +58,8 @@ public final class SecretSearch {
         needles.put(new String(fragment, ISO_8859_1), name);
         // The body of a PEM file, which a Secret encodes again.
         base64Forms(fragment).forEach(form -> addText(name, form));
+        // A line break interrupts that form in the file itself.
+        Pem.write(key).lines().filter(line -> !line.startsWith("-")).skip(1).forEach(line -> addText(name, line));
     }
 
     private void addText(String name, String text) {

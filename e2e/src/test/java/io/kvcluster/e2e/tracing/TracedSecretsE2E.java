@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,11 +109,16 @@ final class TracedSecretsE2E {
                         .contains("PUT /kv/{key}", "kv get", "kvcluster.v1.KvService/Get");
                 assertThat(Stream.of("event=rejected", "/secrets")).allMatch(receiver.raw()::contains);
             });
+            assertThat(Pattern.compile("(?s)url\\.scheme.{4}https")
+                            .matcher(receiver.raw())
+                            .find())
+                    .as("a span has the scheme https")
+                    .isTrue();
             operator.stop();
             assertThat(search.find(receiver.raw() + operator.log())).isEmpty();
 
-            // The agent exports the header User-Agent, which shows that the search finds a token in a span.
-            node.as(admin).getPath("/kv/key", Map.of("User-Agent", unknown.reveal()));
+            // A span contains the request ID, which shows that the search finds a token in a span.
+            node.as(admin).getPath("/kv/key", Map.of("X-Request-Id", unknown.reveal()));
             await("the planted token")
                     .atMost(PATIENCE)
                     .until(() -> search.find(receiver.raw()).contains("unknown"));

@@ -103,6 +103,7 @@ final class SecuritySpecRules {
         rules.require(
                 !access.allow().isEmpty() && access.allow().size() <= 4,
                 rule + "spec.security.access.allow must list 1 to 4 of Read, Write, Replicate and Admin");
+        rules.require(access.prefix() == null, rule + Access.MISSPELLED_PREFIXES);
         List<String> prefixes = access.prefixes();
         rules.require(
                 prefixes.size() <= Access.MAX_PREFIXES,

@@ -13,7 +13,8 @@ public interface RequestTracing {
         }
 
         @Override
-        public HttpSpan beginHttp(String method, @Nullable String route, Function<String, Optional<String>> headers) {
+        public HttpSpan beginHttp(
+                boolean tls, String method, @Nullable String route, Function<String, Optional<String>> headers) {
             return HttpSpan.NONE;
         }
 
@@ -31,7 +32,7 @@ public interface RequestTracing {
      *
      * @param route the template, such as {@code /kv/{key}}; null if no route matches
      */
-    HttpSpan beginHttp(String method, @Nullable String route, Function<String, Optional<String>> headers);
+    HttpSpan beginHttp(boolean tls, String method, @Nullable String route, Function<String, Optional<String>> headers);
 
     /** Runs the work in the trace that a W3C {@code traceparent} names. If it is empty or malformed, the work starts a new trace. */
     void continueTrace(String traceparent, Runnable work);

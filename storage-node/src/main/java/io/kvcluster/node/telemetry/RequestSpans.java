@@ -49,14 +49,15 @@ final class RequestSpans implements RequestTracing {
 
     @Override
     @SuppressWarnings("MustBeClosedChecker") // the returned span closes the scope
-    public HttpSpan beginHttp(String method, @Nullable String route, Function<String, Optional<String>> headers) {
+    public HttpSpan beginHttp(
+            boolean tls, String method, @Nullable String route, Function<String, Optional<String>> headers) {
         boolean standard = STANDARD_METHODS.contains(method);
         Context caller = propagator.extract(Context.root(), headers, HEADERS);
         Span span = tracer.spanBuilder((standard ? method : "HTTP") + (route == null ? "" : " " + route))
                 .setParent(caller)
                 .setSpanKind(SpanKind.SERVER)
                 .setAttribute("http.request.method", standard ? method : "_OTHER")
-                .setAttribute("url.scheme", "http")
+                .setAttribute("url.scheme", tls ? "https" : "http")
                 .startSpan();
         if (route != null) {
             span.setAttribute("http.route", route);

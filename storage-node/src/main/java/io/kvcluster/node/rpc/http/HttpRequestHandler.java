@@ -67,7 +67,7 @@ final class HttpRequestHandler {
         String path = request.prologue().uriPath().rawPath();
         WatchStream stream = null;
         try {
-            try (RequestTracing.HttpSpan span = span(request, path)) {
+            try (RequestTracing.HttpSpan span = span(connection, request, path)) {
                 answer = connection.kind() == HttpConnection.Kind.HTTP_ON_HTTPS_PORT
                         ? httpsOnly(connection)
                         : admitAndDispatch(request, credentials, path, body, memory);
@@ -123,12 +123,15 @@ final class HttpRequestHandler {
     }
 
     /** Probes and scrapes are not traced. */
-    private RequestTracing.HttpSpan span(ServerRequest request, String path) {
+    private RequestTracing.HttpSpan span(HttpConnection connection, ServerRequest request, String path) {
         if (!tracing.isEnabled() || HttpRoutes.isMonitoringPath(path)) {
             return RequestTracing.HttpSpan.NONE;
         }
         return tracing.beginHttp(
-                request.prologue().method().text(), HttpRoutes.template(path), name -> header(request, name));
+                connection.isSecure(),
+                request.prologue().method().text(),
+                HttpRoutes.template(path),
+                name -> header(request, name));
     }
 
     /** A condition may be spread over several header lines, which form one list (RFC 9110, 5.3). */
