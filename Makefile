@@ -222,7 +222,7 @@ bench-regions: linux jdk ## Measure linked and stretched clusters with a 50 ms r
 .PHONY: bench-security
 bench-security: linux jdk ## Measure the cost of TLS and tokens (docs/results/security.md)
 #> SECURITY_PARTS="start throughput reconnects"  parts to run
-#> WARM=40 ROUND=12  seconds of warm-up, and per round
+#> WARM=60 ROUND=3  seconds of warm-up, and per round
 	$(E2E) -q -Dit.test=SecurityBench -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g \
 	  '-De2e.bench.parts=$(SECURITY_PARTS)' '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)'
 

@@ -16,21 +16,24 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Compares a protected cluster with one that has no TLS. See docs/results/security.md. */
 @Scenario
 final class SecurityBench {
     private static final List<String> PARTS = List.of("start", "throughput", "reconnects");
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = 15;
+    private static final int RECONNECT_ROUNDS = 9;
     private static final double MIN_RATIO = 0.85;
     private static final int KEYS = 10_000;
     private static final int READ_PERCENT = 50;
     private static final int RECONNECTING_CLIENTS = 500;
 
-    private final Duration warmUp = Duration.ofSeconds(BenchReport.setting("warm", "WARM", 40, 1));
-    private final Duration round = Duration.ofSeconds(BenchReport.setting("round", "ROUND", 12, 1));
+    private final Duration warmUp = Duration.ofSeconds(BenchReport.setting("warm", "WARM", 60, 1));
+    private final Duration round = Duration.ofSeconds(BenchReport.setting("round", "ROUND", 3, 1));
     private final Cluster plain;
     private final Cluster tls;
     private final User user = User.of("orders", "order/");
@@ -58,7 +61,7 @@ final class SecurityBench {
         }
         if (parts.contains("throughput")) {
             report.line(
-                    "%n| level | plaintext, op/s (rounds) | protected, op/s (rounds) | ratio | target | plaintext, µs of CPU time per operation (rounds) | protected, µs (rounds) |%n|---|---|---|---|---|---|---|");
+                    "%n| level | plaintext, op/s (range) | protected, op/s (range) | ratio | target | plaintext, µs of CPU time per operation (range) | protected, µs (range) |%n|---|---|---|---|---|---|---|");
             // In this order, because Raft keeps the keys that it has taken over.
             for (Level level : List.of(Level.QUORUM, Level.STRONG)) {
                 compareThroughput(level, credentials, report);
@@ -85,7 +88,12 @@ final class SecurityBench {
                 with.add(run(tls, tlsLoad, round));
             }
         }
-        double ratio = (double) median(with, Round::perSecond) / median(without, Round::perSecond);
+        // The machine's speed varies less between adjacent rounds than over the whole run.
+        double ratio = BenchReport.median(IntStream.range(0, ROUNDS)
+                        .mapToObj(i ->
+                                100 * with.get(i).perSecond() / without.get(i).perSecond())
+                        .toList())
+                / 100.0;
         report.line(
                 "| %s | %s | %s | %.2f | %.2f, %s | %s | %s |",
                 level.label(),
@@ -111,16 +119,18 @@ final class SecurityBench {
     }
 
     private static String cell(List<Round> rounds, Function<Round, Long> value) {
-        return median(rounds, value) + " " + rounds.stream().map(value).toList();
+        LongSummaryStatistics range = rounds.stream().mapToLong(value::apply).summaryStatistics();
+        return median(rounds, value) + " (" + range.getMin() + " to " + range.getMax() + ")";
     }
 
     private void countElections(Credentials credentials, BenchReport report) throws IOException {
         SecuredCluster secured = new SecuredCluster(tls);
         try (FullLoad load = new FullLoad(tls.connect(credentials), Level.STRONG, KEYS)) {
+            load.run(warmUp.dividedBy(2), READ_PERCENT);
             double quiet = load.run(round, READ_PERCENT);
             long before = secured.elections();
             assertThat(before).as("the elections of the first leaders").isPositive();
-            Duration duration = round.multipliedBy(ROUNDS);
+            Duration duration = round.multipliedBy(RECONNECT_ROUNDS);
             ReconnectingClients clients =
                     new ReconnectingClients(tls.seeds(), credentials, user.prefix(), RECONNECTING_CLIENTS);
             double disturbed;

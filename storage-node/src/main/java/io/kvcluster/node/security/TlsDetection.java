@@ -13,8 +13,10 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -32,15 +34,32 @@ public final class TlsDetection {
 
     private TlsDetection() {}
 
+    /** Decides when a TLS handshake starts. */
+    public interface Handshakes {
+        Handshakes IMMEDIATE = start -> {
+            start.run();
+            return true;
+        };
+
+        /** Runs the task on the calling event loop, now or later. Returns false to close the connection instead. */
+        boolean schedule(Runnable start);
+    }
+
     /**
      * @param tls called on an event loop for each TLS connection, which is closed if the result is empty. The context
      *     must be configured with {@code GrpcSslContexts}.
      */
     public static ServerCredentials credentials(Supplier<Optional<SslContext>> tls) {
-        return credentials(tls, FIRST_BYTE_TIMEOUT);
+        return credentials(tls, Handshakes.IMMEDIATE);
     }
 
-    static ServerCredentials credentials(Supplier<Optional<SslContext>> tls, Duration firstByteTimeout) {
+    /** A connection whose handshake has not started within 10 seconds is closed. */
+    public static ServerCredentials credentials(Supplier<Optional<SslContext>> tls, Handshakes handshakes) {
+        return credentials(tls, handshakes, FIRST_BYTE_TIMEOUT);
+    }
+
+    static ServerCredentials credentials(
+            Supplier<Optional<SslContext>> tls, Handshakes handshakes, Duration firstByteTimeout) {
         return InternalNettyServerCredentials.create(new ProtocolNegotiator() {
             @Override
             public AsciiString scheme() {
@@ -49,7 +68,7 @@ public final class TlsDetection {
 
             @Override
             public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-                return new Detector(tls, firstByteTimeout, grpc);
+                return new Detector(tls, handshakes, firstByteTimeout, grpc);
             }
 
             @Override
@@ -60,13 +79,22 @@ public final class TlsDetection {
     /** Holds back the negotiation event until the first bytes arrive, then replays both to the chosen negotiator. */
     private static final class Detector extends ChannelInboundHandlerAdapter {
         private final Supplier<Optional<SslContext>> tls;
+        private final Handshakes handshakes;
         private final Duration firstByteTimeout;
         private final GrpcHttp2ConnectionHandler grpc;
+        /** The bytes that have been read but not yet passed on. */
+        private final Queue<ByteBuf> received = new ArrayDeque<>();
+
         private @Nullable ProtocolNegotiationEvent negotiation;
         private @Nullable Future<?> timeout;
 
-        Detector(Supplier<Optional<SslContext>> tls, Duration firstByteTimeout, GrpcHttp2ConnectionHandler grpc) {
+        Detector(
+                Supplier<Optional<SslContext>> tls,
+                Handshakes handshakes,
+                Duration firstByteTimeout,
+                GrpcHttp2ConnectionHandler grpc) {
             this.tls = tls;
+            this.handshakes = handshakes;
             this.firstByteTimeout = firstByteTimeout;
             this.grpc = grpc;
         }
@@ -82,6 +110,8 @@ public final class TlsDetection {
             if (timeout != null) {
                 timeout.cancel(false);
             }
+            received.forEach(ByteBuf::release);
+            received.clear();
         }
 
         @Override
@@ -96,17 +126,37 @@ public final class TlsDetection {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
-            Optional<ProtocolNegotiator> chosen = bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE
-                    ? tls.get().map(InternalProtocolNegotiators::serverTls)
-                    : Optional.of(InternalProtocolNegotiators.serverPlaintext());
-            if (chosen.isEmpty()) {
-                bytes.release();
-                disconnect(context);
+            received.add(bytes);
+            if (received.size() > 1) {
                 return;
             }
-            context.pipeline().addAfter(context.name(), null, chosen.get().newHandler(grpc));
+            if (bytes.getByte(bytes.readerIndex()) != TLS_HANDSHAKE) {
+                negotiate(context, InternalProtocolNegotiators.serverPlaintext());
+                return;
+            }
+            context.channel().config().setAutoRead(false);
+            if (!handshakes.schedule(() -> startHandshake(context))) {
+                disconnect(context);
+            }
+        }
+
+        private void startHandshake(ChannelHandlerContext context) {
+            if (context.channel().isActive()) {
+                tls.get()
+                        .map(InternalProtocolNegotiators::serverTls)
+                        .ifPresentOrElse(chosen -> negotiate(context, chosen), () -> disconnect(context));
+            }
+        }
+
+        private void negotiate(ChannelHandlerContext context, ProtocolNegotiator chosen) {
+            context.channel().config().setAutoRead(true);
+            context.pipeline().addAfter(context.name(), null, chosen.newHandler(grpc));
             context.fireUserEventTriggered(Objects.requireNonNull(negotiation));
-            context.fireChannelRead(bytes);
+            while (!received.isEmpty()) {
+                context.fireChannelRead(received.remove());
+            }
+            // The event of the original read may have passed already, and the TLS handler flushes on it.
+            context.fireChannelReadComplete();
             context.pipeline().remove(this);
         }
 

@@ -20,6 +20,7 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.util.internal.ThreadExecutorMap;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.kvcluster.security.CertificateAuthority;
 import io.kvcluster.security.TlsManagers;
@@ -31,6 +32,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,6 +42,7 @@ class TlsDetectionTest {
     private final CertificateAuthority ca = TestVolumes.newCa();
     private volatile Optional<SslContext> tls = Optional.empty();
     private volatile Attributes lastCall = Attributes.EMPTY;
+    private volatile TlsDetection.Handshakes handshakes = TlsDetection.Handshakes.IMMEDIATE;
     private Server server;
 
     @AfterEach
@@ -75,6 +78,22 @@ class TlsDetectionTest {
     }
 
     @Test
+    void aHandshakeCanBeDeferredOrRefused() throws IOException {
+        start(Duration.ofMinutes(1));
+        tls = Optional.of(context(ca));
+        handshakes = start -> {
+            var _ = ThreadExecutorMap.currentExecutor().schedule(start, 1, TimeUnit.MILLISECONDS);
+            return true;
+        };
+        call(trusting(ca));
+        assertThat(lastCall.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)).isNotNull();
+
+        handshakes = _ -> false;
+        assertThatThrownBy(() -> call(trusting(ca))).hasMessageStartingWith("UNAVAILABLE");
+        call(InsecureChannelCredentials.create());
+    }
+
+    @Test
     void closesASilentConnection() throws IOException {
         start(Duration.ofMillis(1));
         try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
@@ -86,7 +105,7 @@ class TlsDetectionTest {
     private void start(Duration firstByteTimeout) throws IOException {
         server = NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        TlsDetection.credentials(() -> tls, firstByteTimeout))
+                        TlsDetection.credentials(() -> tls, start -> handshakes.schedule(start), firstByteTimeout))
                 .addService(new HealthStatusManager().getHealthService())
                 .intercept(new ServerInterceptor() {
                     @Override

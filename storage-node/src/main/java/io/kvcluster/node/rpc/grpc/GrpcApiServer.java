@@ -15,6 +15,7 @@ import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
+import io.kvcluster.node.security.HandshakePacer;
 import io.kvcluster.node.security.TlsDetection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -47,7 +48,8 @@ public final class GrpcApiServer {
     private GrpcApiServer(
             EventLoops eventLoops, RpcBackend backend, Clock clock, RpcLimits limits, ClientSecurity security) {
         this.access = new AccessInterceptor(security.access(), eventLoops);
-        this.credentials = TlsDetection.credentials(security.volume().derive(GrpcTls::server));
+        this.credentials = TlsDetection.credentials(
+                security.volume().derive(GrpcTls::server), HandshakePacer.onEach(eventLoops.loops(1), clock));
         this.health = new GrpcHealth(backend.health());
         this.admission = new AdmissionControl(limits);
         this.responses = new ResponseMemory(limits.grpcResponseBytes(), clock);
