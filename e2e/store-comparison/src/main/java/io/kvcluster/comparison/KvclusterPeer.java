@@ -7,7 +7,6 @@ import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
-import io.kvcluster.node.access.Caller;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

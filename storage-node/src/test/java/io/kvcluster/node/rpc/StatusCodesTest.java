@@ -47,6 +47,9 @@ class StatusCodesTest {
             MULTI_WRITER_KEY          FAILED_PRECONDITION 409
             READ_ONLY                 FAILED_PRECONDITION 403
             LINK_DOWN                 UNAVAILABLE         503
+            UNAUTHENTICATED           UNAUTHENTICATED     401
+            FORBIDDEN                 PERMISSION_DENIED   403
+            TLS_REQUIRED              FAILED_PRECONDITION 403
             NO_RING                   UNAVAILABLE         503
             LOADING                   UNAVAILABLE         503
             NOT_ENOUGH_REPLICAS       UNAVAILABLE         503

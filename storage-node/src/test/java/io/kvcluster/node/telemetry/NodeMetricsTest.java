@@ -2,14 +2,18 @@ package io.kvcluster.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.crd.LinkState;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.coordinator.OperationEvents.Kind;
 import io.kvcluster.node.repair.RepairEvents.SessionOutcome;
 import io.kvcluster.node.seams.ArchiveDeniedException;
+import io.kvcluster.node.security.TestVolumes;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.proto.raft.GroupState;
+import io.kvcluster.proto.security.ClientAuthMode;
+import io.kvcluster.proto.security.PeerTlsStage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,6 +38,9 @@ class NodeMetricsTest {
 
     @Test
     void theServedNamesAreTheDocumentedOnes() throws IOException {
+        // A node without certificates reports no expiry.
+        metrics.security()
+                .adopted(TestVolumes.volume(TestVolumes.newCa(), PeerTlsStage.STRICT, ClientAuthMode.DISABLED));
         assertThat(served()).containsExactlyElementsOf(documented());
     }
 
