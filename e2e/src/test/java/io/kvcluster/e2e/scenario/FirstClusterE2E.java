@@ -60,7 +60,12 @@ final class FirstClusterE2E {
         assertThat(status.conditions())
                 .extracting(condition -> condition.getType() + "=" + condition.getStatus())
                 .containsExactlyInAnyOrder(
-                        "Ready=True", "Available=True", "Progressing=False", "Degraded=False", "Warning=False");
+                        "Ready=True",
+                        "Available=True",
+                        "Progressing=False",
+                        "Degraded=False",
+                        "Warning=False",
+                        "Secured=False");
         assertThat(status.conditions()).allSatisfy(condition -> {
             assertThat(condition.getObservedGeneration())
                     .isEqualTo(applied.getMetadata().getGeneration());

@@ -2,7 +2,6 @@ package io.kvcluster.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvcluster.crd.LinkState;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
