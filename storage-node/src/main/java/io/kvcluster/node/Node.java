@@ -156,7 +156,7 @@ final class Node {
         core = new NodeCore(
                 new NodeCore.Dependencies(
                         environment,
-                        IndexFactory.mapDb(seams.files(), indexBytes / config.loops(), config.loops()),
+                        IndexFactory.withHeap(indexBytes / config.loops()),
                         seams.network(transport),
                         ResolverJars.load(config.resolverDir()),
                         backup,
@@ -166,7 +166,7 @@ final class Node {
                         config.name(),
                         config.address(),
                         config.loops(),
-                        StoreConfig.of(partitions, config.durability(), cacheBytes, config.loops())
+                        StoreConfig.of(partitions, config.durability(), cacheBytes)
                                 .forDiskSize(environment.disk().totalBytes()),
                         PeerConfig.withSuspectAfter(Duration.ofMillis(config.suspectAfterMillis())),
                         OperationSettings.DEFAULT,

@@ -14,12 +14,11 @@ import org.jspecify.annotations.Nullable;
 final class NodeSeams {
     private static final int MAILBOX = 1_024;
 
-    private final FileDisk files;
     private final SystemEnvironment environment;
     private final @Nullable Experiment experiment;
 
-    private NodeSeams(FileDisk files, SystemEnvironment environment, @Nullable Experiment experiment) {
-        this.files = files;
+    private NodeSeams(SystemEnvironment environment, @Nullable Experiment experiment) {
+
         this.environment = environment;
         this.experiment = experiment;
     }
@@ -29,15 +28,10 @@ final class NodeSeams {
         FileDisk files = new FileDisk(config.dataDir());
         Path faults = config.experimentFile();
         if (faults == null) {
-            return new NodeSeams(files, new SystemEnvironment(files), null);
+            return new NodeSeams(new SystemEnvironment(files), null);
         }
         Experiment experiment = Experiment.watching(faults, SystemEnvironment.systemClock());
-        return new NodeSeams(files, new SystemEnvironment(experiment.disk(files), experiment.clock()), experiment);
-    }
-
-    /** The unwrapped disk, for the memory-mapped index files. */
-    FileDisk files() {
-        return files;
+        return new NodeSeams(new SystemEnvironment(experiment.disk(files), experiment.clock()), experiment);
     }
 
     SystemEnvironment environment() {

@@ -31,9 +31,9 @@ class ClientAuthMarkerWriterTest {
     private final SimulatedEnvironment environment = new SimulatedEnvironment(1, disk, "boot");
     private final Loop loop = environment.newLoop("loop", 1_000);
     private final Store store = Store.open(
-            StoreConfig.of(4, new Durability.Fsync(), 1 << 20, 1).forDiskSize(64 << 20),
+            StoreConfig.of(4, new Durability.Fsync(), 1 << 20).forDiskSize(64 << 20),
             environment,
-            IndexFactory.heap(),
+            IndexFactory.of(4 << 10, 64 << 20),
             new Loop[] {loop},
             StoreListener.NONE);
 

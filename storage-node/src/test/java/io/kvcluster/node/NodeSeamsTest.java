@@ -3,6 +3,7 @@ package io.kvcluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.SimNetwork;
 import io.kvcluster.node.seams.SimWorld;
 import io.kvcluster.node.seams.Transport;
@@ -35,7 +36,7 @@ class NodeSeamsTest {
     void withoutAFaultFileNoSeamIsWrapped() throws Exception {
         NodeSeams seams = NodeSeams.of(NodeConfig.from(environment));
         assertThat(seams.network(real)).isSameAs(real);
-        assertThat(seams.environment().disk()).isSameAs(seams.files());
+        assertThat(seams.environment().disk()).isInstanceOf(FileDisk.class);
         assertThat(seams.environment().clock().getClass().getPackageName()).endsWith(".seams");
     }
 

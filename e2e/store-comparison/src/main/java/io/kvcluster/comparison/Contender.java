@@ -23,6 +23,10 @@ final class Contender implements AutoCloseable {
      */
     record Run(double perSecond, double p50, double p99, double servers, double callers) {}
 
+    /** @param amplification the bytes that each server wrote to its disk, per byte of key and value */
+    record InitialLoad(double perSecond, double amplification) {}
+
+    private final InitialLoad initialLoad;
     private final String name;
     private final List<String> servers;
     private final Process driver;
@@ -43,11 +47,38 @@ final class Contender implements AutoCloseable {
                 "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Driver.class.getName()));
         command.addAll(List.of(name, addresses, Double.toString(reads)));
+        double writtenBefore = writtenBytes();
         this.driver = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         this.commands = driver.outputWriter(StandardCharsets.UTF_8);
         this.results = driver.inputReader(StandardCharsets.UTF_8);
+        DataSet data = DataSet.of(name);
+        double seconds = Double.parseDouble(readResult());
+        this.initialLoad = new InitialLoad(
+                data.keys() / seconds, (writtenBytes() - writtenBefore) / servers.size() / data.bytes());
+    }
+
+    InitialLoad initialLoad() {
+        return initialLoad;
+    }
+
+    private double writtenBytes() throws IOException {
+        double bytes = 0;
+        for (String pid : servers) {
+            for (String line : Files.readAllLines(Path.of("/proc", pid, "io"))) {
+                bytes += line.startsWith("write_bytes: ") ? Double.parseDouble(line.split(" ")[1]) : 0;
+            }
+        }
+        return bytes;
+    }
+
+    private String readResult() throws IOException {
+        String result = results.readLine();
+        if (result == null) {
+            throw new IllegalStateException("the load driver for " + name + " exited; see its output above");
+        }
+        return result;
     }
 
     String name() {
@@ -72,11 +103,7 @@ final class Contender implements AutoCloseable {
         double callersBefore = cpuSeconds(callers);
         commands.write(seconds + "\n");
         commands.flush();
-        String result = results.readLine();
-        if (result == null) {
-            throw new IllegalStateException("the load driver for " + name + " exited; see its output above");
-        }
-        String[] parts = result.split(",");
+        String[] parts = readResult().split(",");
         double operations = Double.parseDouble(parts[0]);
         return new Run(
                 operations / seconds,

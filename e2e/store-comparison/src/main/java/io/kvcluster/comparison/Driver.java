@@ -9,8 +9,8 @@ import org.HdrHistogram.ConcurrentHistogram;
 
 /**
  * Generates the load for one store. Each store has its own driver process for the whole benchmark, so its client stays
- * warm and other clients do not affect JIT compilation. Each input line is the duration of a round in seconds. Each
- * output line has the operation count, p50 and p99 in microseconds.
+ * warm and other clients do not affect JIT compilation. Each input line is the duration of a round in seconds. The
+ * first output line is the duration of the initial load in seconds. Each later one has the operation count, p50 and p99 in microseconds.
  */
 final class Driver {
     private static final int CALLERS = 50;
@@ -21,9 +21,12 @@ final class Driver {
     public static void main(String[] args) throws Exception {
         PrintStream results = System.out;
         System.setOut(System.err); // keeps library output out of the results
-        try (Peer peer = Peer.of(args[0], args[1])) {
-            Load load = new Load(peer, args[0] + "/", CALLERS, Double.parseDouble(args[2]));
+        DataSet data = DataSet.of(args[0]);
+        try (Peer peer = Peer.of(data.store(), args[1])) {
+            Load load = new Load(peer, data, CALLERS, Double.parseDouble(args[2]));
+            long start = System.nanoTime();
             load.fill();
+            results.println((System.nanoTime() - start) / 1e9);
             BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String seconds = lines.readLine(); seconds != null; seconds = lines.readLine()) {
                 ConcurrentHistogram micros = load.run(Double.parseDouble(seconds));

@@ -7,24 +7,19 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import org.HdrHistogram.ConcurrentHistogram;
 
-/** A closed-loop workload of blocking callers on keys with a Zipfian distribution. */
+/** A closed-loop workload of blocking callers on a {@link DataSet}. */
 final class Load {
-    private static final int KEYS = 20_000;
-    private static final int VALUE_BYTES = 1_024;
-
-    private final String prefix;
+    private final DataSet data;
     private final List<Peer.Caller> callers = new ArrayList<>();
     private final double reads;
-    private final KeyDistribution.Chooser keys = KeyDistribution.ZIPFIAN.over(KEYS);
-    private final byte[] value = new byte[VALUE_BYTES];
+    private final KeyDistribution.Chooser keys;
+    private final byte[] value;
 
-    /**
-     * @param prefix key prefix; each consistency level needs its own, because a key written at {@code strong} stays
-     *     Raft-owned
-     * @param reads fraction of operations that are reads
-     */
-    Load(Peer peer, String prefix, int callers, double reads) {
-        this.prefix = prefix;
+    /** @param reads fraction of operations that are reads */
+    Load(Peer peer, DataSet data, int callers, double reads) {
+        this.data = data;
+        this.keys = (data.uniform() ? KeyDistribution.UNIFORM : KeyDistribution.ZIPFIAN).over(data.keys());
+        this.value = new byte[data.valueBytes()];
         this.reads = reads;
         new SplittableRandom(1).nextBytes(value);
         for (int i = 0; i < callers; i++) {
@@ -41,7 +36,7 @@ final class Load {
                 (caller, number) -> {
                     SplittableRandom random = new SplittableRandom(number);
                     while (System.nanoTime() < end && failed.get() == null) {
-                        String key = key(keys.next(random));
+                        String key = data.key(keys.next(random));
                         long began = System.nanoTime();
                         if (random.nextDouble() < reads) {
                             caller.get(key);
@@ -59,15 +54,11 @@ final class Load {
     void fill() throws Exception {
         each(
                 (caller, number) -> {
-                    for (int key = number; key < KEYS; key += callers.size()) {
-                        caller.put(key(key), value);
+                    for (int key = number; key < data.keys(); key += callers.size()) {
+                        caller.put(data.key(key), value);
                     }
                 },
                 new AtomicReference<>());
-    }
-
-    private String key(int number) {
-        return prefix + number;
     }
 
     private interface Work {

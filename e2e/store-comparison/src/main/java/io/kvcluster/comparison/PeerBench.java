@@ -62,6 +62,10 @@ public final class PeerBench {
                         "\n\nThree nodes of each store and the load run on one machine. The load has 50 blocking callers, 50% reads,\n")
                 .append(
                         "20,000 keys with a Zipfian distribution and 1 KiB values. Servers and clients are warmed up first.\n")
+                .append(
+                        stores.stream().anyMatch(store -> DataSet.of(store.name()).uniform())
+                                ? "A row with a number of keys uses that many uniformly chosen UUID keys and values of 128 bytes instead.\n"
+                                : "")
                 .append("The stores are measured in alternation. Each figure is the median of ")
                 .append(runs)
                 .append(" rounds. CPU time is per operation.\n\n")
@@ -88,6 +92,7 @@ public final class PeerBench {
         }
         page.append("\n![rates](peers.svg)\n");
         ratios(page, stores);
+        initialLoads(page, stores);
         Files.writeString(folder.resolve("peers.md"), page);
         List<String> names = stores.stream().map(PeerBench::title).toList();
         List<Double> rates = stores.stream()
@@ -118,6 +123,17 @@ public final class PeerBench {
         }
     }
 
+    private static void initialLoads(StringBuilder page, List<Contender> stores) {
+        page.append("\nThe initial load writes each key once, without a warm-up:\n\n")
+                .append("| store | keys/s | bytes written to disk per byte of key and value, on each node |\n")
+                .append("|---|---|---|\n");
+        for (Contender store : stores) {
+            Contender.InitialLoad load = store.initialLoad();
+            page.append(String.format(
+                    Locale.ROOT, "| %s | %,.0f | %.1f |%n", title(store), load.perSecond(), load.amplification()));
+        }
+    }
+
     private static String ratio(Contender store, Contender other) {
         double[] ratios = IntStream.range(0, store.runs().size())
                 .mapToDouble(run -> store.runs().get(run).perSecond()
@@ -141,10 +157,13 @@ public final class PeerBench {
     }
 
     private static String title(Contender store) {
-        return switch (store.name()) {
-            case "redis" -> "Redis, WAIT 1";
-            case "etcd" -> "etcd";
-            default -> store.name().replace("kvcluster:", "kvcluster, ");
-        };
+        DataSet data = DataSet.of(store.name());
+        String title =
+                switch (data.store()) {
+                    case "redis" -> "Redis, WAIT 1";
+                    case "etcd" -> "etcd";
+                    default -> data.store().replace("kvcluster:", "kvcluster, ");
+                };
+        return data.uniform() ? String.format(Locale.ROOT, "%s, %,d keys", title, data.keys()) : title;
     }
 }

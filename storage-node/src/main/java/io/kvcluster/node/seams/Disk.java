@@ -45,6 +45,15 @@ public interface Disk {
 
     long totalBytes() throws IOException;
 
+    /** The content of a memory-mapped file. Thread-safe. An I/O error during an access throws {@link InternalError}. */
+    interface Mapping extends AutoCloseable {
+        ByteBuffer slice(long position, int length);
+
+        /** Unmaps the file. Its slices must not be used any more. */
+        @Override
+        void close();
+    }
+
     /** A file with positional access, so that several threads can read concurrently. */
     interface DiskFile extends AutoCloseable {
         /** Reads until the buffer is full or the file ends. Returns the number of bytes read. */
@@ -59,6 +68,9 @@ public interface Disk {
         long length() throws IOException;
 
         void truncate(long length) throws IOException;
+
+        /** Maps the whole file for reading. The file must not change afterwards. The mapping outlives {@link #close}. */
+        Mapping map() throws IOException;
 
         @Override
         void close() throws IOException;

@@ -1,6 +1,8 @@
 package io.kvcluster.node.seams;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -173,6 +175,18 @@ public final class FileDisk implements Disk {
                 : new IOException(name + ": " + message, failed);
     }
 
+    private record MappedFile(Arena arena, MemorySegment content) implements Mapping {
+        @Override
+        public ByteBuffer slice(long position, int length) {
+            return content.asSlice(position, length).asByteBuffer();
+        }
+
+        @Override
+        public void close() {
+            arena.close();
+        }
+    }
+
     private static final class OpenFile implements DiskFile {
         private final String name;
         private final FileChannel channel;
@@ -235,6 +249,17 @@ public final class FileDisk implements Disk {
         @Override
         public long length() throws IOException {
             return channel.size();
+        }
+
+        @Override
+        public Mapping map() throws IOException {
+            Arena arena = Arena.ofShared();
+            try {
+                return new MappedFile(arena, channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena));
+            } catch (IOException failed) {
+                arena.close();
+                throw translateException(name, failed);
+            }
         }
 
         @Override

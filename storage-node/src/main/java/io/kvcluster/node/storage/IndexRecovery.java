@@ -5,11 +5,12 @@ import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
-import io.kvcluster.node.storage.CleanMarker.IndexMark;
 import io.kvcluster.node.storage.PartitionRuns.SortedRun;
 import io.kvcluster.node.storage.RecoveryProgress.Phase;
 import io.kvcluster.node.storage.index.Index;
 import io.kvcluster.node.storage.index.IndexFactory;
+import io.kvcluster.node.storage.index.RunDirectory;
+import io.kvcluster.node.storage.index.RunSet;
 import io.kvcluster.node.storage.log.Invariant;
 import io.kvcluster.node.storage.log.Log;
 import io.kvcluster.node.storage.log.RecoveredLog.Damage;
@@ -17,24 +18,21 @@ import io.kvcluster.node.storage.log.SealedSegment;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides each shard with its index. The file from the last graceful shutdown is reused if it is unchanged and opens
- * in time; otherwise the index is rebuilt from the log. The log loop owns the state, workers read the files, and each
- * shard loads its own index.
+ * Provides each shard with its index, from the checkpoint ({@link CheckpointReplay}) or else by a rebuild from the log.
+ * The log loop owns the state, a worker reads the files, and each shard loads its own index. A rebuild has these steps:
  * <ol>
- * <li>Verify and open each file on its own thread, with a timeout, because a damaged tree may loop forever.
+ * <li>Durably delete the checkpoint, which may refer to the index that failed.
  * <li>For all shards without an index, read the log in one pass and distribute its entries to one run per partition.
  * Segment index files are used where they exist.
  * <li>If log entries are missing, durably mark the partitions as suspect before any of them becomes available.
@@ -43,8 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 final class IndexRecovery {
     private static final Logger log = LoggerFactory.getLogger(IndexRecovery.class);
-    private static final long OPEN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
-    private static final long NANOS_PER_BYTE = 20;
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -61,19 +58,20 @@ final class IndexRecovery {
             Loop logLoop,
             SuspectPartitions suspects,
             StoreListener listener,
-            String namePrefix) {}
+            RunDirectory directory,
+            Checkpoints checkpoints,
+            Function<Shard, Index.Host> hosts) {}
 
     private final Dependencies deps;
     private final Disk disk;
     private final Clock clock;
-    private final Worker opener;
+
     private final Worker worker;
 
     // Owned by the log loop.
     private final Set<Shard> waiting = new LinkedHashSet<>();
-    private final Map<Integer, Boolean> opening = new HashMap<>();
+    private boolean opening;
     private boolean rebuilding;
-    private int filesCreated;
     private long rebuilds;
     private long startedAtNanos;
     private long partitionsDone;
@@ -86,81 +84,49 @@ final class IndexRecovery {
         this.deps = deps;
         this.disk = deps.environment.disk();
         this.clock = deps.environment.clock();
-        this.opener = deps.environment.newWorker("index-open", shards, shards);
+
         this.worker = deps.environment.newWorker("index-rebuild", 1, 2 * shards + 2);
     }
 
-    /**
-     * Opens or rebuilds all indexes. Call on the log loop.
-     *
-     * @param marks one per shard, or empty
-     */
-    void start(List<Shard> shards, List<IndexMark> marks) {
-        if (marks.size() != shards.size()) {
+    /** Opens or rebuilds all indexes. Call on the log loop. */
+    void start(List<Shard> shards, Optional<Checkpoint> checkpoint) {
+        if (checkpoint.isEmpty()) {
             rebuild(shards);
             return;
         }
-        for (int i = 0; i < marks.size(); i++) {
-            open(shards.get(i), marks.get(i));
-        }
+        opening = true;
+        Log.View view = deps.log.view();
+        offer(() -> open(shards, checkpoint.get(), view));
     }
 
-    /**
-     * Syncs the closed index files and returns their marks. Returns an empty list if any shard has no mark, so that all
-     * indexes are rebuilt. Blocks.
-     */
-    List<IndexMark> seal(List<Optional<IndexMark>> closed) throws IOException {
-        List<IndexMark> sealed = new ArrayList<>();
-        if (deps.factory.isPersistent() && closed.stream().allMatch(Optional::isPresent)) {
-            for (Optional<IndexMark> mark : closed) {
-                sealed.add(IndexFiles.seal(disk, mark.orElseThrow()));
-            }
-            disk.syncDirectory(PartitionRuns.DIRECTORY);
-        }
-        return sealed;
-    }
-
-    // --- open ---
-
-    private void open(Shard shard, IndexMark mark) {
-        opening.put(shard.number(), true);
-        boolean accepted = opener.offer(() -> openNow(shard, mark));
-        Invariant.check(accepted, "the index-open worker must accept one task per shard");
-        deps.logLoop.schedule(
-                OPEN_TIMEOUT_NANOS + NANOS_PER_BYTE * mark.length(),
-                () -> onOpenFinished(shard, mark, () -> {
-                    throw new IllegalStateException("timed out opening the index file");
-                }));
-    }
-
-    private void openNow(Shard shard, IndexMark mark) {
+    private void open(List<Shard> shards, Checkpoint checkpoint, Log.View view) {
+        long start = clock.nanos();
         try {
-            if (!IndexFiles.matches(disk, mark)) {
-                throw new IOException(mark.file() + " is missing or has changed since it was closed");
-            }
-            Index index = deps.factory.open(mark.file(), shard.partitions());
-            deps.logLoop.post(() -> onOpenFinished(shard, mark, () -> index));
-        } catch (IOException | RuntimeException broken) {
-            deps.logLoop.post(() -> onOpenFinished(shard, mark, () -> {
-                throw new IllegalStateException(broken);
-            }));
-        }
-    }
-
-    /** Handles the opened index or the timeout, whichever arrives first. */
-    private void onOpenFinished(Shard shard, IndexMark mark, Supplier<Index> result) {
-        if (opening.remove(shard.number()) == null) {
-            return;
-        }
-        try {
-            Index index = result.get();
-            shard.loop().post(() -> shard.index().adopt(mark.file(), index, mark));
-        } catch (IllegalStateException broken) {
-            log.warn("Rebuilding the index of loop {}: {}", shard.number(), broken.getMessage());
-            waiting.add(shard);
-        }
-        if (opening.isEmpty()) {
-            startNextRebuild();
+            List<CheckpointReplay.Opened> opened = CheckpointReplay.run(
+                    checkpoint,
+                    deps.log,
+                    view,
+                    deps.factory,
+                    shards.stream().map(deps.hosts).toList());
+            log.info(
+                    "Index recovered from its checkpoint in {} ms",
+                    TimeUnit.NANOSECONDS.toMillis(clock.nanos() - start));
+            deps.logLoop.post(() -> {
+                opening = false;
+                deps.checkpoints.pin(
+                        opened.stream().map(CheckpointReplay.Opened::runs).toList());
+                for (Shard shard : shards) {
+                    CheckpointReplay.Opened own = opened.get(shard.number());
+                    shard.loop().post(() -> shard.index().adopt(own.index(), own.usage()));
+                }
+            });
+        } catch (IOException unusable) {
+            log.warn("Rebuilding the index, because its checkpoint is unusable: {}", unusable.getMessage());
+            checkpoint.shards().forEach(shard -> shard.runs().forEach(run -> deps.directory.delete(run.name())));
+            deps.logLoop.post(() -> {
+                opening = false;
+                rebuild(shards);
+            });
         }
     }
 
@@ -181,11 +147,11 @@ final class IndexRecovery {
     }
 
     boolean isBusy() {
-        return rebuilding || !waiting.isEmpty() || !opening.isEmpty();
+        return rebuilding || !waiting.isEmpty() || opening;
     }
 
     private void startNextRebuild() {
-        if (rebuilding || waiting.isEmpty() || !opening.isEmpty()) {
+        if (rebuilding || waiting.isEmpty() || opening) {
             return;
         }
         rebuilding = true;
@@ -196,8 +162,10 @@ final class IndexRecovery {
         partitionsDone = 0;
         partitionsTotal =
                 shards.stream().mapToLong(shard -> shard.partitions().size()).sum();
-        Log.View view = deps.log.view();
-        offer(() -> collect(shards, view));
+        deps.checkpoints.delete(() -> {
+            Log.View view = deps.log.view();
+            offer(() -> collect(shards, view));
+        });
     }
 
     private void offer(Runnable task) {
@@ -239,11 +207,10 @@ final class IndexRecovery {
         log.info("Rebuilding the index of {} partitions from {} records", partitionsTotal, runs.items());
         Set<Shard> filling = new LinkedHashSet<>(shards);
         for (Shard shard : shards) {
-            String file = PartitionRuns.DIRECTORY + "/" + deps.namePrefix + "-" + shard.number() + "-" + filesCreated++
-                    + ".db";
+
             ArrayDeque<Integer> partitions = new ArrayDeque<>(shard.partitions());
             shard.loop().post(() -> {
-                shard.index().createEmpty(file, () -> deps.factory.create(file));
+                shard.index().startRebuild(deps.factory.create(deps.hosts.apply(shard), RunSet.EMPTY));
                 deps.logLoop.post(() -> loadNextPartition(shard, partitions, runs, filling));
             });
         }

@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Disk.DiskFile;
 import io.kvcluster.node.storage.index.IndexEntry;
+import io.kvcluster.node.storage.index.RunDirectory;
 import io.kvcluster.node.storage.log.EntryVisitor;
 import io.kvcluster.node.storage.log.IndexedEntry;
 import io.kvcluster.node.storage.log.Location;
@@ -26,7 +27,6 @@ import org.slf4j.LoggerFactory;
 final class PartitionRuns implements EntryVisitor {
     private static final Logger log = LoggerFactory.getLogger(PartitionRuns.class);
 
-    static final String DIRECTORY = "index";
     static final String SUFFIX = ".run";
     private static final long BUDGET_BYTES = 32L << 20;
     private static final int FIRST_BYTES = 4 << 10;
@@ -112,7 +112,7 @@ final class PartitionRuns implements EntryVisitor {
     }
 
     private static String name(int partition) {
-        return String.format(Locale.ROOT, "%s/%04x%s", DIRECTORY, partition, SUFFIX);
+        return String.format(Locale.ROOT, "%s/%04x%s", RunDirectory.NAME, partition, SUFFIX);
     }
 
     /** Discards the remaining runs and deletes their files. */

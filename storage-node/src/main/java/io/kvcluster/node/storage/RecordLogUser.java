@@ -27,10 +27,13 @@ final class RecordLogUser implements LogUser {
     private final Log storeLog;
     private final Shard[] shards;
     private final IndexRecovery indexes;
+    private final Checkpoints checkpoints;
     private final RetentionRule.Factory rule;
 
     /** @param rule decides which unindexed records compaction retains */
-    RecordLogUser(Log storeLog, Shard[] shards, IndexRecovery indexes, RetentionRule.Factory rule) {
+    RecordLogUser(
+            Log storeLog, Shard[] shards, IndexRecovery indexes, Checkpoints checkpoints, RetentionRule.Factory rule) {
+        this.checkpoints = checkpoints;
         this.storeLog = storeLog;
         this.shards = shards;
         this.indexes = indexes;
@@ -63,6 +66,15 @@ final class RecordLogUser implements LogUser {
                 });
             });
         }
+    }
+
+    /**
+     * <b>Must</b>: a compacted segment stays on disk until a newer checkpoint is durable. Collecting a tombstone writes no
+     * log entry, so an older checkpoint may still refer to the segment.
+     */
+    @Override
+    public void beforeDeletion(Runnable ready) {
+        checkpoints.afterReplacement(ready);
     }
 
     @Override

@@ -9,7 +9,7 @@ package io.kvcluster.node.storage;
  *     store lacks
  * @param damagedSegments number of segments that lost durable entries
  * @param suspectPartitions number of suspect partitions after recovery
- * @param indexFound whether index files from the last shutdown exist; they are rebuilt if they fail to open
+ * @param indexFound whether a checkpoint matches the log; the index is still rebuilt if its files are damaged
  * @param millis duration of log recovery
  */
 public record RecoveryReport(

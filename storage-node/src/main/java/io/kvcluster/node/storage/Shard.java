@@ -2,10 +2,8 @@ package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
-import io.kvcluster.node.storage.CleanMarker.IndexMark;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.RecordStore.ReadResult;
@@ -39,11 +37,9 @@ final class Shard {
     /** Dependencies that the store provides. */
     record Dependencies(
             StoreConfig config,
-            Disk disk,
             Log log,
             RecordReader reader,
             Worker readers,
-            Worker indexWorker,
             Consumer<Shard> rebuild,
             StoreListener listener) {}
 
@@ -204,6 +200,9 @@ final class Shard {
         if (!index.isAvailable(entry.partition())) {
             return Refusal.RECOVERING;
         }
+        if (index.isFull()) {
+            return deps.log.isLowOnSpace() ? Refusal.DISK_FULL : Refusal.OVERLOADED;
+        }
         return deps.log.enqueue(entry).map(Shard::refusal).orElse(null);
     }
 
@@ -328,10 +327,6 @@ final class Shard {
         index.stop();
         onIdle = callback;
         notifyIfIdle();
-    }
-
-    Optional<IndexMark> close() {
-        return index.close();
     }
 
     /** Shadows all earlier records of the partition. */

@@ -1,22 +1,24 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.storage.CleanMarker.IndexMark;
 import io.kvcluster.node.storage.PartitionRuns.SortedRun;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.RecordStore.Scan;
 import io.kvcluster.node.storage.index.Index;
 import io.kvcluster.node.storage.index.IndexEntry;
 import io.kvcluster.node.storage.index.IndexRow;
+import io.kvcluster.node.storage.index.RunSet;
 import io.kvcluster.node.storage.log.Invariant;
 import io.kvcluster.node.storage.log.Location;
-import java.io.IOException;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,13 +26,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Manages the lifecycle and statistics of one shard's index. Confined to the shard's loop.
  *
- * <p>If the index throws, it is discarded and the shard requests a rebuild. The file is deleted first, because the new
- * index may need the space.
+ * <p>If the index throws, it is discarded and the shard requests a rebuild.
  */
 final class ShardIndex {
     private static final Logger log = LoggerFactory.getLogger(ShardIndex.class);
     private static final int SLICE_KEYS = 1_000;
-    private static final int PUTS_PER_GROWTH_CHECK = 1_000;
+    private static final long FULL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** The content of the index at one moment. The receiver must release the runs. */
+    record Snapshot(RunSet runs, Checkpoint.ShardState state) {}
 
     private enum State {
         REBUILDING,
@@ -44,11 +48,12 @@ final class ShardIndex {
     /** Indexed by partition. */
     private final State[] states;
 
-    private final ShardUsage usage = new ShardUsage();
+    /** The drops in progress, by partition. */
+    private final Map<Integer, Integer> drops = new HashMap<>();
+
+    private ShardUsage usage = new ShardUsage();
     private @Nullable Index index;
-    private String file = "";
     private boolean closing;
-    private int puts;
     private long rebuilds;
 
     ShardIndex(Shard shard, Shard.Dependencies deps, Set<Integer> partitions) {
@@ -81,6 +86,11 @@ final class ShardIndex {
 
     long rebuilds() {
         return rebuilds;
+    }
+
+    /** See {@link Index#isFull}. */
+    boolean isFull() {
+        return index != null && index.isFull();
     }
 
     private Index index() {
@@ -129,9 +139,7 @@ final class ShardIndex {
         try {
             Location before = index().put(partition, key, entry);
             usage.recordPut(partition, before, entry.at());
-            if (++puts % PUTS_PER_GROWTH_CHECK == 0) {
-                index().preallocate(deps.indexWorker()::offer);
-            }
+
             return before;
         } catch (RuntimeException error) {
             discard(error);
@@ -161,7 +169,7 @@ final class ShardIndex {
     }
 
     boolean removeIfAt(int partition, Key key, Location at) {
-        if (state(partition) != State.AVAILABLE) {
+        if (state(partition) != State.AVAILABLE || isFull()) {
             return false;
         }
         try {
@@ -183,91 +191,97 @@ final class ShardIndex {
      * appended after the drop stay. Completes immediately if there is no index, because the rebuild applies the drop.
      */
     void drop(int partition, long lsn, Runnable done) {
-        if (state(partition) == State.AVAILABLE) {
-            states[partition] = State.DROPPING;
-            dropSlice(partition, lsn, Optional.empty(), done);
-        } else {
+        if (state(partition) == State.REBUILDING) {
             done.run();
+            return;
         }
+        states[partition] = State.DROPPING;
+        drops.merge(partition, 1, Integer::sum);
+        dropSlice(partition, lsn, Optional.empty(), done);
     }
 
     private void dropSlice(int partition, long lsn, Optional<Key> after, Runnable done) {
-        Optional<Key> next = Optional.empty();
+        if (isFull() && closing) {
+            // Waiting for space would block the shutdown. The next start replays the drop.
+            close();
+        } else if (isFull()) {
+            shard.loop().schedule(FULL_PAUSE_NANOS, () -> dropSlice(partition, lsn, after, done));
+            return;
+        }
         if (state(partition) == State.DROPPING) {
             try {
-                List<IndexRow> rows = index().page(partition, after, SLICE_KEYS);
-                for (IndexRow row : rows) {
-                    if (row.lsn() < lsn) {
-                        index().remove(partition, row.key());
-                        usage.recordRemoval(partition, row.at());
-                    }
+                Optional<Key> next = PartitionDrops.removeSlice(index(), usage, partition, lsn, after, SLICE_KEYS);
+                if (next.isPresent()) {
+                    shard.loop().post(() -> dropSlice(partition, lsn, next, done));
+                    return;
                 }
-                next = rows.size() < SLICE_KEYS
-                        ? next
-                        : Optional.of(rows.getLast().key());
             } catch (RuntimeException error) {
                 discard(error);
             }
         }
-        Optional<Key> cursor = next;
-        if (cursor.isPresent()) {
-            shard.loop().post(() -> dropSlice(partition, lsn, cursor, done));
-            return;
-        }
-        if (state(partition) == State.DROPPING) {
+        if (drops.compute(partition, (_, count) -> count == null || count == 1 ? null : count - 1) == null
+                && state(partition) == State.DROPPING) {
             states[partition] = State.AVAILABLE;
         }
         done.run();
     }
 
+    /**
+     * Writes the current content for a checkpoint. The result is empty while a partition is loaded or dropped, because
+     * the index then corresponds to no position in the log.
+     */
+    void snapshot(Consumer<Optional<Snapshot>> done) {
+        if (index == null || availableCount() < partitions.size()) {
+            done.accept(Optional.empty());
+            return;
+        }
+        Map<Integer, Long> keys = usage.keysByPartition();
+        Map<Integer, Long> liveBytes = usage.liveBytes();
+        index.snapshot(written -> done.accept(
+                written.map(runs -> new Snapshot(runs, new Checkpoint.ShardState(runs.files(), keys, liveBytes)))));
+    }
+
     // --- lifecycle ---
 
-    /** Uses an index from the last graceful shutdown. */
-    void adopt(String name, Index opened, IndexMark mark) {
+    /** Uses an index that was recovered from a checkpoint. */
+    void adopt(Index opened, ShardUsage counted) {
+        if (closing) {
+            opened.close();
+            return;
+        }
         index = opened;
-        file = name;
-        usage.restore(mark.partitions(), mark.liveBytes());
+        usage = counted;
+        opened.start();
         partitions.forEach(this::markAvailable);
     }
 
-    /** Creates an empty index for {@link #load} to fill. */
-    void createEmpty(String name, Supplier<Index> create) {
+    /** Uses an empty index, which {@link #load} fills. */
+    void startRebuild(Index empty) {
         rebuilds++;
-        usage.clear();
-        file = name;
-        try {
-            index = create.get();
-        } catch (RuntimeException error) {
-            log.error("Failed to create the index of loop {}; retrying", shard.number(), error);
-            removeFile();
-        }
+        usage = new ShardUsage();
+        index = empty;
+        empty.start();
     }
 
-    /** Loads one partition from sorted entries, one slice per loop task. */
+    /** Loads one partition, one slice per loop task. */
     void load(int partition, SortedRun run, Runnable done) {
-        try {
-            loadSlice(partition, run, index().load(partition), done);
-        } catch (RuntimeException error) {
-            discard(error);
-            done.run();
-        }
-    }
-
-    private void loadSlice(int partition, SortedRun run, Index.Load load, Runnable done) {
         if (index == null || closing) {
             done.run();
             return;
         }
+        if (isFull()) {
+            shard.loop().schedule(FULL_PAUSE_NANOS, () -> load(partition, run, done));
+            return;
+        }
         try {
             boolean more = run.feed(SLICE_KEYS, (key, entry) -> {
-                load.put(key, entry);
+                index().insert(partition, key, entry);
                 usage.recordPut(partition, null, entry.at());
             });
             if (more) {
-                shard.loop().post(() -> loadSlice(partition, run, load, done));
+                shard.loop().post(() -> load(partition, run, done));
                 return;
             }
-            load.finish();
             markAvailable(partition);
         } catch (RuntimeException error) {
             discard(error);
@@ -282,35 +296,10 @@ final class ShardIndex {
     }
 
     void discard(RuntimeException error) {
-        Index discarded = index;
-        if (discarded == null) {
-            return;
-        }
-        log.error("The index of loop {} failed; rebuilding it from the log", shard.number(), error);
-        index = null;
-        Arrays.fill(states, State.REBUILDING);
-        shard.publishReport();
-        try {
-            discarded.abandon();
-        } catch (RuntimeException unusable) {
-            log.debug("Failed to close the discarded index", unusable);
-        }
-        removeFile();
-    }
-
-    /** Deletes the file on the worker that also extends it, so that the deletion follows any pending growth. */
-    private void removeFile() {
-        String name = file;
-        boolean accepted = deps.indexWorker().offer(() -> {
-            try {
-                IndexFiles.remove(deps.disk(), name);
-            } catch (IOException failed) {
-                log.warn(
-                        "Failed to delete discarded index file {}; it will be deleted at the next start", name, failed);
-            }
-            shard.loop().post(shard::scheduleIndexRebuild);
-        });
-        if (!accepted) {
+        if (index != null) {
+            log.error("The index of loop {} failed; rebuilding it from the log", shard.number(), error);
+            close();
+            shard.publishReport();
             shard.scheduleIndexRebuild();
         }
     }
@@ -320,29 +309,11 @@ final class ShardIndex {
         closing = true;
     }
 
-    /**
-     * Closes the index. Returns its mark, still without length and checksum, or empty if closing failed or a partition
-     * was unavailable.
-     */
-    Optional<IndexMark> close() {
-        Index present = index;
-        index = null;
-        boolean whole = availableCount() == partitions.size();
+    void close() {
         Arrays.fill(states, State.REBUILDING);
-        if (present == null) {
-            return Optional.empty();
+        if (index != null) {
+            index.close();
+            index = null;
         }
-        try {
-            present.close();
-        } catch (RuntimeException error) {
-            log.error(
-                    "Failed to close the index of loop {}; it will be rebuilt at the next start",
-                    shard.number(),
-                    error);
-            return Optional.empty();
-        }
-        return whole
-                ? Optional.of(new IndexMark(file, 0, 0, usage.partitionMarks(partitions), usage.segmentMarks()))
-                : Optional.empty();
     }
 }

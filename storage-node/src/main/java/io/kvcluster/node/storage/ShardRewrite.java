@@ -47,7 +47,9 @@ final class ShardRewrite {
             case Lookup.Unavailable(String reason) -> relocation.fail(reason);
             case Lookup.Absent() -> unindexed.add(record);
             case Lookup.Found found -> {
-                if (found.at().equals(record.at())) {
+                if (found.at().equals(record.at()) && shard.index().isFull()) {
+                    relocation.fail("the index cannot write its files fast enough");
+                } else if (found.at().equals(record.at())) {
                     relocation.add(
                             record,
                             at -> shard.applyRelocation(
@@ -57,7 +59,7 @@ final class ShardRewrite {
                                     new IndexEntry(record.lsn(), at, RecordPayload.meta(record))));
                 } else if (found.lsn() < record.lsn()) {
                     relocation.fail("the index holds an older record than the log: LSN " + found.lsn()
-                            + " in the index, " + record.lsn() + " in the log" + record.lsn());
+                            + " in the index, " + record.lsn() + " in the log");
                 }
             }
         }

@@ -1,10 +1,7 @@
 package io.kvcluster.node.storage;
 
-import io.kvcluster.node.storage.CleanMarker.PartitionMark;
-import io.kvcluster.node.storage.CleanMarker.SegmentBytes;
 import io.kvcluster.node.storage.log.Location;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -15,15 +12,17 @@ final class ShardUsage {
     /** Each value is a one-element array, updated in place to avoid boxing: every write changes two counters. */
     private final Map<Integer, long[]> liveBytes = new HashMap<>();
 
-    void restore(List<PartitionMark> partitions, List<SegmentBytes> segments) {
-        clear();
-        partitions.forEach(mark -> keys.put(mark.partition(), mark.keys()));
-        segments.forEach(mark -> liveBytes.put(mark.segment(), new long[] {mark.bytes()}));
+    /**
+     * @param keys by partition
+     * @param liveBytes by segment
+     */
+    ShardUsage(Map<Integer, Long> keys, Map<Integer, Long> liveBytes) {
+        this.keys.putAll(keys);
+        liveBytes.forEach((segment, bytes) -> this.liveBytes.put(segment, new long[] {bytes}));
     }
 
-    void clear() {
-        keys.clear();
-        liveBytes.clear();
+    ShardUsage() {
+        this(Map.of(), Map.of());
     }
 
     void recordPut(int partition, @Nullable Location before, Location after) {
@@ -62,16 +61,7 @@ final class ShardUsage {
         return copy;
     }
 
-    List<PartitionMark> partitionMarks(Iterable<Integer> partitions) {
-        Map<Integer, PartitionMark> marks = new TreeMap<>();
-        partitions.forEach(partition -> marks.put(partition, new PartitionMark(partition, keys(partition))));
-        return List.copyOf(marks.values());
-    }
-
-    List<SegmentBytes> segmentMarks() {
-        return new TreeMap<>(liveBytes)
-                .entrySet().stream()
-                        .map(each -> new SegmentBytes(each.getKey(), each.getValue()[0]))
-                        .toList();
+    Map<Integer, Long> keysByPartition() {
+        return new TreeMap<>(keys);
     }
 }

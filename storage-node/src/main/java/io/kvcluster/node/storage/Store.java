@@ -6,11 +6,11 @@ import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.LockedException;
 import io.kvcluster.node.seams.Loop;
-import io.kvcluster.node.storage.CleanMarker.IndexMark;
 import io.kvcluster.node.storage.StoreFiles.StoreFile;
 import io.kvcluster.node.storage.hints.HintLog;
 import io.kvcluster.node.storage.hints.LogBackedHints;
 import io.kvcluster.node.storage.index.IndexFactory;
+import io.kvcluster.node.storage.index.RunDirectory;
 import io.kvcluster.node.storage.log.Invariant;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.Log;
@@ -44,13 +44,17 @@ public final class Store implements RecordStore, Scrub {
     private static final Logger log = LoggerFactory.getLogger(Store.class);
     private static final int MAX_PAGE = 10_000;
 
+    /** Far more than the jobs and runs that an index and two checkpoints can have. */
+    private static final int INDEX_TASKS_PER_LOOP = 1_024;
+
     private final StoreConfig config;
     private final Environment environment;
     private final StoreOpener.Opened opened;
     private final Log storeLog;
     private final Loop logLoop;
     private final Worker smallFiles;
-    private final Worker indexWorker;
+    private final RunDirectory runs;
+    private final Checkpoints checkpoints;
     private final Worker readers;
     private final Shard[] shards;
     private final IndexRecovery indexRecovery;
@@ -85,7 +89,7 @@ public final class Store implements RecordStore, Scrub {
             StoreListener listener,
             RetentionRule.Factory retentionRule)
             throws StoreException {
-        StoreOpener.Opened opened = new StoreOpener(config, environment).open();
+        StoreOpener.Opened opened = new StoreOpener(config, environment, loops.length).open();
         try {
             Store store = new Store(config, environment, opened, indexes, loops, listener, retentionRule);
             store.start();
@@ -125,7 +129,8 @@ public final class Store implements RecordStore, Scrub {
                 loops);
         this.logLoop = storeLog.loop();
         this.smallFiles = environment.newWorker("small-files", 1, 16);
-        this.indexWorker = environment.newWorker("index-growth", 1, 2 * loops.length + 1);
+        this.runs = new RunDirectory(
+                environment.disk(), environment.newWorker("index-files", 1, INDEX_TASKS_PER_LOOP * loops.length));
         this.readers = environment.newWorker("log-reader", config.readerThreads(), config.readerQueue());
         this.watermarks = new Watermarks(
                 Watermarks.NAME, environment.disk(), config.partitions(), opened.watermarks(), logLoop, smallFiles);
@@ -136,12 +141,22 @@ public final class Store implements RecordStore, Scrub {
         this.hints = new LogBackedHints(config.hints(), storeLog, readers);
         this.raftLogs = new RaftLogs(storeLog, loops, readers);
         RecordReader reader = new RecordReader(storeLog.reader());
-        Shard.Dependencies deps = new Shard.Dependencies(
-                config, environment.disk(), storeLog, reader, readers, indexWorker, this::rebuild, listener);
+        Shard.Dependencies deps = new Shard.Dependencies(config, storeLog, reader, readers, this::rebuild, listener);
         this.shards = new Shard[loops.length];
         for (int i = 0; i < loops.length; i++) {
             shards[i] = new Shard(i, loops.length, loops[i], deps);
         }
+        this.checkpoints = new Checkpoints(
+                new Checkpoints.Dependencies(
+                        file.storeId(),
+                        config.partitions(),
+                        environment.disk(),
+                        environment.clock(),
+                        storeLog,
+                        runs,
+                        List.of(shards),
+                        this::isRecoveringIndex),
+                opened.checkpoint());
         this.indexRecovery = new IndexRecovery(
                 new IndexRecovery.Dependencies(
                         config,
@@ -151,21 +166,24 @@ public final class Store implements RecordStore, Scrub {
                         logLoop,
                         suspects,
                         listener,
-                        Integer.toHexString(identity.incarnation()) + "-"
-                                + Long.toHexString(opened.log().lastLsn())),
+                        runs,
+                        checkpoints,
+                        shard -> new IndexHost(
+                                shard, environment.clock(), runs, storeLog, config.segmentBytes(), checkpoints)),
                 loops.length);
-        storeLog.registerUsers(
-                List.of(new RecordLogUser(storeLog, shards, indexRecovery, retentionRule), hints, raftLogs));
+        storeLog.registerUsers(List.of(
+                new RecordLogUser(storeLog, shards, indexRecovery, checkpoints, retentionRule), hints, raftLogs));
     }
 
     private void start() {
         for (Shard shard : shards) {
             shard.loop().post(shard::start);
         }
-        List<IndexMark> marks = opened.marker().map(CleanMarker::indexes).orElse(List.of());
+
         logLoop.post(() -> {
             storeLog.start();
-            indexRecovery.start(List.of(shards), marks);
+            indexRecovery.start(List.of(shards), opened.checkpoint());
+            checkpoints.start();
             Log.View found = storeLog.view();
             storeLog.indexSegments(() -> {
                 hints.recover(found);
@@ -177,6 +195,10 @@ public final class Store implements RecordStore, Scrub {
     /** Runs on the log loop. */
     private void damaged(Damage found) {
         suspects.add(List.of(found), () -> {});
+    }
+
+    private boolean isRecoveringIndex() {
+        return indexRecovery.isBusy();
     }
 
     private void rebuild(Shard shard) {
@@ -432,16 +454,17 @@ public final class Store implements RecordStore, Scrub {
     // --- shutdown ---
 
     /**
-     * Shuts down gracefully: rejects new appends, syncs the queued ones, closes the indexes and writes the clean
+     * Shuts down gracefully: rejects new appends, syncs the queued ones, writes a checkpoint and then the clean
      * marker. Then runs {@code done} on one of the store's threads. Call once, on any thread.
      */
     public void close(Runnable done) {
-        StoreShutdown closing = new StoreShutdown(shards, storeLog, indexWorker, marks -> finishClose(marks, done));
+        StoreShutdown closing =
+                new StoreShutdown(shards, storeLog, checkpoints, () -> runs.execute(() -> finishClose(done)));
         storeLog.stopCompaction(closing::start);
     }
 
     /** Writes the clean marker and releases all resources. Blocks. */
-    private void finishClose(List<Optional<IndexMark>> marks, Runnable done) {
+    private void finishClose(Runnable done) {
         LogEnd ended = storeLog.release();
         try {
             if (suspects.isSaved()) {
@@ -454,8 +477,7 @@ public final class Store implements RecordStore, Scrub {
                                 ended.end(),
                                 opened.identity().incarnation(),
                                 config.partitions(),
-                                ended.discardedWrites(),
-                                indexRecovery.seal(marks)));
+                                ended.discardedWrites()));
             }
         } catch (IOException failed) {
             log.error("Failed to write the clean shutdown marker; the next start will run crash recovery", failed);

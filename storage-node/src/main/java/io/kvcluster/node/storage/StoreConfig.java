@@ -1,7 +1,6 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.storage.hints.HintBounds;
-import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.CompactionBounds;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.LogConfig;
@@ -15,7 +14,7 @@ import io.kvcluster.node.storage.log.LogConfig;
  * @param queueRecords maximum number of queued appends; further ones are rejected as OVERLOADED
  * @param queueBytes maximum payload bytes of the queued appends
  * @param cacheBytes total size of the record caches of all core loops
- * @param indexReserveBytes disk space kept free for the next growth of all indexes, in addition to two segments
+ * @param indexReserveBytes disk space kept free for index files, in addition to two segments
  * @param readerThreads number of threads that read records from disk
  * @param readerQueue maximum number of queued disk reads
  * @param hints limits on the hints held for other stores
@@ -36,6 +35,7 @@ public record StoreConfig(
         CompactionBounds compaction) {
     public static final int MAX_META_BYTES = 1 << 20;
 
+    private static final long INDEX_RESERVE_BYTES = 64L << 20;
     private static final long SMALL_DISK_BYTES = 512L << 20;
     private static final int SMALL_SEGMENT_BYTES = 8 << 20;
 
@@ -48,17 +48,8 @@ public record StoreConfig(
         log(durability, segmentBytes, maxBatchBytes, queueRecords, queueBytes, indexReserveBytes, compaction);
     }
 
-    /** Returns the production defaults for one core loop. */
+    /** Returns the production defaults. */
     public static StoreConfig of(int partitions, Durability durability, long cacheBytes) {
-        return of(partitions, durability, cacheBytes, 1);
-    }
-
-    /**
-     * Returns the production defaults.
-     *
-     * @param loops number of core loops, each of which has an index
-     */
-    public static StoreConfig of(int partitions, Durability durability, long cacheBytes, int loops) {
         return new StoreConfig(
                 partitions,
                 durability,
@@ -67,7 +58,7 @@ public record StoreConfig(
                 32_768,
                 64L << 20,
                 cacheBytes,
-                IndexFactory.mapDbGrowthBytes(loops),
+                INDEX_RESERVE_BYTES,
                 2,
                 4_096,
                 HintBounds.DEFAULT,

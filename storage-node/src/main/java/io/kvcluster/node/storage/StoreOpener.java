@@ -37,8 +37,10 @@ final class StoreOpener {
     private final StoreConfig config;
     private final Environment environment;
     private final Disk disk;
+    private final int loops;
 
-    StoreOpener(StoreConfig config, Environment environment) {
+    StoreOpener(StoreConfig config, Environment environment, int loops) {
+        this.loops = loops;
         this.config = config;
         this.environment = environment;
         this.disk = environment.disk();
@@ -50,7 +52,7 @@ final class StoreOpener {
             StoreFile file,
             StoreIdentity identity,
             RecoveredLog log,
-            Optional<CleanMarker> marker,
+            Optional<Checkpoint> checkpoint,
             SuspectPartitions.Saved suspects,
             Watermarks.Saved watermarks,
             Watermarks.Saved copyEpochs,
@@ -114,8 +116,7 @@ final class StoreOpener {
                 disk,
                 StoreFiles.SESSION,
                 new SessionFile(environment.bootId(), config.durability() instanceof Durability.Periodic));
-        Optional<CleanMarker> usable = recovered.clean() ? marker : Optional.empty();
-        IndexFiles.removeAllExcept(disk, usable.map(CleanMarker::indexes).orElse(List.of()));
+        Optional<Checkpoint> usable = Checkpoint.recover(disk, file, loops, recovered);
         RecoveryReport report = new RecoveryReport(
                 recovered.clean(),
                 recovered.lastLsn(),
@@ -126,7 +127,7 @@ final class StoreOpener {
                         .distinct()
                         .count(),
                 suspects.partitions().size(),
-                usable.isPresent() && !usable.get().indexes().isEmpty(),
+                usable.isPresent(),
                 (environment.clock().nanos() - began) / 1_000_000);
         StoreIdentity identity =
                 new StoreIdentity(Long.parseUnsignedLong(file.storeId(), 16), now.incarnation(), file.clusterId());

@@ -116,6 +116,11 @@ final class FaultyDisk implements Disk {
         }
 
         @Override
+        public Mapping map() throws IOException {
+            return file.map();
+        }
+
+        @Override
         public void truncate(long length) throws IOException {
             change("truncate " + name);
             file.truncate(length);

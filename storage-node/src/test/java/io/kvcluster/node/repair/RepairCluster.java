@@ -127,7 +127,7 @@ final class RepairCluster {
             Environment environment = new MachineEnvironment(this, name + "#" + boots, mine);
             try {
                 NodeCore made = new NodeCore(
-                        new NodeCore.Dependencies(environment, IndexFactory.heap(), network.join(name)),
+                        new NodeCore.Dependencies(environment, IndexFactory.of(4 << 10, 64 << 20), network.join(name)),
                         new NodeCore.Settings(
                                 name,
                                 name,

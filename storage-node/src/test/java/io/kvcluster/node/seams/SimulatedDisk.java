@@ -473,6 +473,19 @@ public final class SimulatedDisk implements Disk {
         }
 
         @Override
+        public Mapping map() {
+            return new Mapping() {
+                @Override
+                public ByteBuffer slice(long position, int length) {
+                    return ByteBuffer.wrap(inode.bytes).slice(Math.toIntExact(position), length);
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+
+        @Override
         public void truncate(long length) {
             operation();
             inode.bytes = Arrays.copyOf(inode.bytes, (int) Math.min(length, inode.bytes.length));

@@ -143,6 +143,11 @@ public final class TimedDisk implements Disk {
         }
 
         @Override
+        public Mapping map() throws IOException {
+            return file.map();
+        }
+
+        @Override
         public void truncate(long length) throws IOException {
             call();
             file.truncate(length);

@@ -113,7 +113,7 @@ final class SimCluster {
     NodeCore.Dependencies dependencies(String machine, SimEnvironment environment, Consumer<Runnable> door) {
         return new NodeCore.Dependencies(
                 environment,
-                IndexFactory.heap(),
+                IndexFactory.of(4 << 10, 64 << 20),
                 network.join(machine, door),
                 Map.of(UnionResolver.NAME, new UnionResolver(resolverRandom)),
                 setup.backup(),

@@ -97,6 +97,10 @@ final class CompactionRun {
     }
 
     private void runOneProcess() {
+        // Only a rebuild shows whether compaction has kept what shadows a deleted value.
+        if (random.nextBoolean() && disk.exists(Checkpoint.NAME)) {
+            disk.overwrite(Checkpoint.NAME, new byte[0]);
+        }
         if (starts > 0 && random.nextInt(3) > 0) {
             disk.cutAfter(random.nextInt(random.nextInt(3) == 0 ? 100 : 1_500));
         }

@@ -57,10 +57,14 @@ class EarlierStoreTest {
     private Store store;
 
     @Test
-    void reusesIndexAfterGracefulShutdown() throws Exception {
+    void rebuildsTheEarlierIndexOnce() throws Exception {
         unpack();
         open();
         assertThat(store.recovery().clean()).isTrue();
+        assertThat(store.report().indexRebuilds()).isOne();
+        assertAllDataPresent();
+        close();
+        open();
         assertThat(store.report().indexRebuilds()).isZero();
         assertAllDataPresent();
         close();
@@ -119,7 +123,7 @@ class EarlierStoreTest {
                 HintBounds.DEFAULT,
                 CompactionBounds.DEFAULT);
         store = Store.open(
-                config, environment, IndexFactory.mapDb(disk, 32L << 20), new Loop[] {loop}, StoreListener.NONE);
+                config, environment, IndexFactory.withHeap(32L << 20), new Loop[] {loop}, StoreListener.NONE);
         Awaitility.await().until(() -> store.report().indexReady());
         Awaitility.await().until(() -> store.hints().report().recovered());
     }

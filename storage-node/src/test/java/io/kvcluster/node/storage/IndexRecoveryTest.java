@@ -8,137 +8,47 @@ import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.index.Index;
-import io.kvcluster.node.storage.index.IndexEntry;
 import io.kvcluster.node.storage.index.IndexFactory;
-import io.kvcluster.node.storage.index.IndexRow;
+import io.kvcluster.node.storage.index.RunDirectory;
+import io.kvcluster.node.storage.index.RunSet;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.IndexedEntry;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.LogFiles;
-import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Recovery from an index that throws, fails to open or hangs while opening. The log keeps running and the index is
+ * Recovery from an index that throws. The log keeps running and the index is
  * rebuilt.
  */
 class IndexRecoveryTest {
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(13));
-    private final FaultyIndexFactory faultyIndexes = new FaultyIndexFactory(disk);
+    private final FaultyIndexFactory faultyIndexes = new FaultyIndexFactory();
 
-    /** Creates heap indexes that simulate persistence across restarts and fail on demand. */
+    /** Creates indexes that fail on demand. */
     private static final class FaultyIndexFactory implements IndexFactory {
-        private final SimulatedDisk disk;
-        private final List<String> created = new ArrayList<>();
-        private final Map<String, Index> indexesByFile = new HashMap<>();
-        private boolean openThrows;
-        private boolean createThrows;
         private int throwAfterCalls = Integer.MAX_VALUE;
-        private boolean loadThrows;
-        private int opens;
-
-        private FaultyIndexFactory(SimulatedDisk disk) {
-            this.disk = disk;
-        }
-
-        private void failIfDue() {
-            if (--throwAfterCalls <= 0) {
-                throwAfterCalls = Integer.MAX_VALUE;
-                throw new IllegalStateException("a page of the tree is damaged");
-            }
-        }
 
         @Override
-        public boolean isPersistent() {
-            return true;
-        }
-
-        @Override
-        public Index create(String file) {
-            if (createThrows) {
-                throw new IllegalStateException("no space");
-            }
-            created.add(file);
-            try {
-                disk.create(file, 10).close();
-            } catch (IOException failed) {
-                throw new AssertionError(failed);
-            }
-            Index index = IndexFactory.heap().create("heap");
-            indexesByFile.put(file, index);
-            return new FaultyIndex(index);
-        }
-
-        @Override
-        public Index open(String file, Set<Integer> partitions) {
-            opens++;
-            if (openThrows) {
-                throw new IllegalStateException("header is damaged");
-            }
-            return indexesByFile.getOrDefault(file, IndexFactory.heap().create("heap"));
-        }
-
-        private final class FaultyIndex implements Index {
-            private final Index index;
-
-            private FaultyIndex(Index index) {
-                this.index = index;
-            }
-
-            @Override
-            public IndexEntry get(int partition, Key key) {
-                failIfDue();
-                return index.get(partition, key);
-            }
-
-            @Override
-            public Location put(int partition, Key key, IndexEntry entry) {
-                failIfDue();
-                return index.put(partition, key, entry);
-            }
-
-            @Override
-            public List<IndexRow> page(int partition, Optional<Key> after, int limit) {
-                failIfDue();
-                return index.page(partition, after, limit);
-            }
-
-            @Override
-            public void abandon() {}
-
-            @Override
-            public void remove(int partition, Key key) {
-                failIfDue();
-                index.remove(partition, key);
-            }
-
-            @Override
-            public Load load(int partition) {
-                if (loadThrows) {
-                    loadThrows = false;
-                    throw new IllegalStateException("pump failed");
-                }
-                return index.load(partition);
-            }
-
-            @Override
-            public void preallocate(Executor background) {}
-
-            @Override
-            public void close() {
-                index.close();
-            }
+        public Index create(Index.Host host, RunSet runs) {
+            Index index = SimulatedStore.SMALL_MEMTABLES.create(host, runs);
+            return (Index) Proxy.newProxyInstance(
+                    Index.class.getClassLoader(), new Class<?>[] {Index.class}, (_, method, arguments) -> {
+                        if (Set.of("get", "put", "insert", "page", "remove").contains(method.getName())
+                                && --throwAfterCalls <= 0) {
+                            throwAfterCalls = Integer.MAX_VALUE;
+                            throw new IllegalStateException("a page of the table is damaged");
+                        }
+                        return method.invoke(index, arguments);
+                    });
         }
     }
 
@@ -181,7 +91,7 @@ class IndexRecoveryTest {
     void anIndexThatThrowsAtAnyCallLosesNothing() throws Exception {
         for (int calls = 1; calls < 60; calls += 4) {
             SimulatedDisk fresh = new SimulatedDisk(new SplittableRandom(calls));
-            FaultyIndexFactory failing = new FaultyIndexFactory(fresh);
+            FaultyIndexFactory failing = new FaultyIndexFactory();
             failing.throwAfterCalls = calls;
             SimulatedStore node = SimulatedStore.openReady(fresh, failing);
             int written = 0;
@@ -213,23 +123,14 @@ class IndexRecoveryTest {
     }
 
     @Test
-    void retriesIndexCreationAndLoadUntilTheySucceed() throws Exception {
+    void retriesARebuildThatFails() throws Exception {
         SimulatedStore node = SimulatedStore.openReady(disk, faultyIndexes);
         node.append(0, "a", "1");
         restart();
-        faultyIndexes.createThrows = true;
-        SimulatedStore again =
-                SimulatedStore.open(2, disk, "boot", SimulatedStore.config(new Durability.Fsync()), faultyIndexes);
-        runForSeconds(again, 10);
-        assertThat(again.store.report().indexReady()).isFalse();
-        assertThat(again.append(0, "b", "2")).isEqualTo(new AppendResult.Refused(Refusal.RECOVERING));
-
-        faultyIndexes.createThrows = false;
-        faultyIndexes.loadThrows = true;
-        runForSeconds(again, 10);
-        again.awaitReady();
+        faultyIndexes.throwAfterCalls = 1;
+        SimulatedStore again = SimulatedStore.openReady(disk, faultyIndexes);
         assertThat(again.value(0, "a")).isEqualTo("1");
-        assertThat(faultyIndexes.loadThrows).isFalse();
+        assertThat(again.store.report().indexRebuilds()).isEqualTo(3);
     }
 
     @Test
@@ -242,17 +143,12 @@ class IndexRecoveryTest {
 
         SimulatedStore again = SimulatedStore.openReady(disk, faultyIndexes);
         assertThat(again.environment.clock().nanos())
-                .as("startup did not wait for the open timeout")
+                .as("startup did not wait for a timer")
                 .isZero();
         assertThat(again.value(0, "a")).isEqualTo("1");
         assertThat(again.value(1, "b")).isEqualTo("2");
         assertThat(again.store.report().indexRebuilds()).isZero();
         assertThat(again.store.report().keys()).isEqualTo(2);
-        runForSeconds(again, 60);
-        assertThat(again.value(0, "a"))
-                .as("the open timeout has no effect once the index is open")
-                .isEqualTo("1");
-        assertThat(again.store.report().indexRebuilds()).isZero();
     }
 
     @Test
@@ -279,6 +175,7 @@ class IndexRecoveryTest {
         node.append(0, "a", "1");
         restart();
         SimulatedStore again = SimulatedStore.open(2, disk, "boot", new Durability.Fsync());
+        again.environment.stopWorkers("log-files");
         disk.failReads("log/", 1);
 
         runForSeconds(again, 4);
@@ -347,38 +244,15 @@ class IndexRecoveryTest {
     }
 
     @Test
-    void anIndexThatDoesNotOpenIsRebuilt() throws Exception {
-        SimulatedStore node = SimulatedStore.openReady(disk, faultyIndexes);
-        node.append(0, "a", "1");
-        node.close();
+    void anIndexThatThrowsDuringTheReplayIsRebuilt() throws Exception {
+        SimulatedStore.openReady(disk, faultyIndexes).close();
+        SimulatedStore.openReady(disk, faultyIndexes).append(0, "a", "1");
         restart();
-        faultyIndexes.openThrows = true;
-
+        faultyIndexes.throwAfterCalls = 1;
         SimulatedStore again = SimulatedStore.openReady(disk, faultyIndexes);
-        assertThat(faultyIndexes.opens).isEqualTo(2);
         assertThat(again.store.recovery().indexFound()).isTrue();
         assertThat(again.value(0, "a")).isEqualTo("1");
         assertThat(again.store.report().indexRebuilds()).isEqualTo(2);
-    }
-
-    @Test
-    void abandonsAndRebuildsIndexAfterOpenTimeout() throws Exception {
-        SimulatedStore node = SimulatedStore.openReady(disk, faultyIndexes);
-        node.append(0, "a", "1");
-        node.close();
-        restart();
-        SimulatedStore again =
-                SimulatedStore.open(2, disk, "boot", SimulatedStore.config(new Durability.Fsync()), faultyIndexes);
-        again.environment.stopWorkers("index-open");
-
-        runForSeconds(again, 19);
-        assertThat(again.store.report().indexReady()).isFalse();
-        runForSeconds(again, 5);
-        assertThat(again.store.report().indexReady()).isTrue();
-        assertThat(again.value(0, "a")).isEqualTo("1");
-        again.environment.startWorkers("index-open");
-        runForSeconds(again, 5);
-        assertThat(again.value(0, "a")).as("the late index is not used").isEqualTo("1");
     }
 
     @Test
@@ -388,6 +262,7 @@ class IndexRecoveryTest {
             node.append(key % 4, "key-" + key, "value " + key);
         }
         restart();
+        disk.delete(Checkpoint.NAME);
         List<Integer> available = new ArrayList<>();
         List<Integer> seen = new ArrayList<>();
         RecordingListener listener = new RecordingListener(available::add);
@@ -416,7 +291,7 @@ class IndexRecoveryTest {
 
     @Test
     void spillsRunsToFilesAboveMemoryBudget() throws Exception {
-        disk.makeDirectory(PartitionRuns.DIRECTORY);
+        disk.makeDirectory(RunDirectory.NAME);
         PartitionRuns runs = new PartitionRuns(disk, partition -> partition != 2, 4096);
         SplittableRandom random = new SplittableRandom(17);
         int[] newest = new int[500];
@@ -428,11 +303,11 @@ class IndexRecoveryTest {
         }
         runs.visit(new IndexedEntry(
                 RecordType.PARTITION_DROPPED, 1, 1_000, new Location(1, 0, 0), new byte[0], new byte[0]));
-        assertThat(disk.list(PartitionRuns.DIRECTORY)).hasSize(1);
+        assertThat(disk.list(RunDirectory.NAME)).hasSize(1);
         assertThat(runs.items()).isEqualTo(5_000);
 
         PartitionRuns.SortedRun run = runs.take(1);
-        assertThat(disk.list(PartitionRuns.DIRECTORY)).isEmpty();
+        assertThat(disk.list(RunDirectory.NAME)).isEmpty();
         List<Key> keys = new ArrayList<>();
         boolean more = true;
         while (more) {

@@ -51,7 +51,7 @@ public class LogAppendBench {
         store = Store.open(
                 StoreConfig.of(PARTITIONS, new Durability.Fsync(), 16 << 20),
                 environment,
-                IndexFactory.mapDb(disk, 32L << 20),
+                IndexFactory.withHeap(32L << 20),
                 new Loop[] {loop},
                 new StoreListener() {
                     @Override

@@ -34,6 +34,9 @@ final class SimulatedStore {
     static final HintBounds HINTS = new HintBounds(20, 16 << 10, 30, 24 << 10);
     static final CompactionBounds COMPACTION = new CompactionBounds(50, 1L << 30);
 
+    /** Causes a flush, merge or checkpoint every few keys. */
+    static final IndexFactory SMALL_MEMTABLES = IndexFactory.of(1 << 10, 64 << 20);
+
     final SimulatedEnvironment environment;
     final Loop[] loops = new Loop[2];
     Store store;
@@ -70,7 +73,7 @@ final class SimulatedStore {
     }
 
     static SimulatedStore open(long seed, Disk disk, String bootId, StoreConfig config) throws StoreException {
-        return open(seed, disk, bootId, config, IndexFactory.heap());
+        return open(seed, disk, bootId, config, SMALL_MEMTABLES);
     }
 
     static SimulatedStore open(long seed, Disk disk, String bootId, StoreConfig config, IndexFactory indexes)
@@ -84,8 +87,7 @@ final class SimulatedStore {
     static SimulatedStore openReady(long seed, Disk disk, String bootId, StoreConfig config, RetentionRule.Factory rule)
             throws StoreException {
         SimulatedStore opened = new SimulatedStore(seed, disk, bootId);
-        opened.store =
-                Store.open(config, opened.environment, IndexFactory.heap(), opened.loops, StoreListener.NONE, rule);
+        opened.store = Store.open(config, opened.environment, SMALL_MEMTABLES, opened.loops, StoreListener.NONE, rule);
         opened.awaitReady();
         return opened;
     }
@@ -98,14 +100,14 @@ final class SimulatedStore {
     static SimulatedStore openWithListener(Disk disk, StoreListener listener, long nanos) throws StoreException {
         SimulatedStore opened = new SimulatedStore(1, disk, "boot");
         opened.environment.runFor(nanos);
-        opened.store = Store.open(
-                config(new Durability.Fsync()), opened.environment, IndexFactory.heap(), opened.loops, listener);
+        opened.store =
+                Store.open(config(new Durability.Fsync()), opened.environment, SMALL_MEMTABLES, opened.loops, listener);
         return opened;
     }
 
     /** Opens the store and waits until every partition is available. */
     static SimulatedStore openReady(Disk disk) throws StoreException {
-        return openReady(disk, IndexFactory.heap());
+        return openReady(disk, SMALL_MEMTABLES);
     }
 
     static SimulatedStore openReady(Disk disk, IndexFactory indexes) throws StoreException {

@@ -2,6 +2,7 @@ package io.kvcluster.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.log.Durability;
@@ -18,12 +19,12 @@ class SmallDiskTest {
     @Test
     void volumeOf256MiBAcceptsWrites() throws Exception {
         disk.capacity(VOLUME_BYTES);
-        StoreConfig usual = StoreConfig.of(4, new Durability.Fsync(), 1 << 20, 1);
+        StoreConfig usual = StoreConfig.of(4, new Durability.Fsync(), 1 << 20);
         SimulatedStore node = SimulatedStore.open(1, disk, "boot", usual.forDiskSize(disk.totalBytes()));
         node.awaitReady();
         for (int i = 0; i < 80; i++) {
-            assertThat(node.append(i % 4, "key-" + i, "v".repeat(1 << 19)))
-                    .as("half a MiB, " + i)
+            assertThat(node.append(i % 4, Key.of("key-" + i), new byte[40], new byte[1 << 20], 1))
+                    .as("MiB " + i)
                     .isInstanceOf(AppendResult.Durable.class);
         }
         assertThat(node.store.report().log().diskFull()).isFalse();
@@ -32,7 +33,7 @@ class SmallDiskTest {
 
     @Test
     void largeDiskKeepsDefaultConfiguration() {
-        StoreConfig usual = StoreConfig.of(4, new Durability.Fsync(), 1 << 20, 1);
+        StoreConfig usual = StoreConfig.of(4, new Durability.Fsync(), 1 << 20);
         assertThat(usual.forDiskSize(1L << 30)).isEqualTo(usual);
     }
 

@@ -104,7 +104,7 @@ public final class StoreBench {
         store = Store.open(
                 StoreConfig.of(PARTITIONS, new Durability.Fsync(), 64 << 20),
                 environment,
-                IndexFactory.mapDb(disk, 32L << 20),
+                IndexFactory.withHeap(32L << 20),
                 loops,
                 fsyncs);
     }

@@ -72,7 +72,8 @@ class StoreCompactionTest {
     @Test
     void overwritesKeepLogWithinTwiceLiveBytesAndLoseNothing() throws StoreException {
         overwrite(100, 20);
-        runForSeconds(5);
+        // Files are deleted after the next checkpoint, which may take another five seconds.
+        runForSeconds(10);
 
         assertThat(logBytes() - 2L * SimulatedStore.SEGMENT_BYTES).isLessThanOrEqualTo(2 * liveBytes());
         assertThat(node.segments()).isEqualTo(node.store.report().log().segments());

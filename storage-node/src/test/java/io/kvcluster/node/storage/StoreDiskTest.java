@@ -9,7 +9,6 @@ import io.kvcluster.node.seams.PowerCut;
 import io.kvcluster.node.seams.ProcessHalted;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
-import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.LogFiles;
 import io.kvcluster.node.storage.log.StoreException;
@@ -275,7 +274,7 @@ class StoreDiskTest {
     void aPowerCutWhileADiskIsFullAtFsyncsLosesNothingThatWasAcknowledged() throws StoreException {
         for (int seed = 0; seed < 120; seed++) {
             SimulatedDisk one = new SimulatedDisk(new SplittableRandom(seed));
-            SimulatedStore node = SimulatedStore.openReady(seed, one, IndexFactory.heap());
+            SimulatedStore node = SimulatedStore.openReady(seed, one, SimulatedStore.SMALL_MEMTABLES);
             one.failForcesWithDiskFull("log/", 1 + seed % 3);
             one.cutAfter(seed);
             int acknowledged = 0;

@@ -23,7 +23,7 @@ class StoreIndexFilesTest {
 
     private SimulatedStore open() throws Exception {
         FileDisk disk = new FileDisk(directory);
-        return SimulatedStore.openReady(disk, IndexFactory.mapDb(disk, 32L << 20));
+        return SimulatedStore.openReady(disk, IndexFactory.withHeap(32L << 20));
     }
 
     private void fillAndClose() throws Exception {
@@ -71,7 +71,7 @@ class StoreIndexFilesTest {
     @Test
     void gracefulShutdownKeepsTheIndex() throws Exception {
         fillAndClose();
-        assertThat(indexFiles()).hasSize(2);
+        assertThat(indexFiles()).as("the checkpoint and one run per loop").hasSize(3);
         assertIndexReused();
     }
 
@@ -122,12 +122,12 @@ class StoreIndexFilesTest {
     }
 
     @Test
-    void anIndexWithoutItsCleanMarkerIsRebuiltFromTheLog() throws Exception {
+    void theIndexDoesNotDependOnTheCleanMarker() throws Exception {
         fillAndClose();
         Files.delete(directory.resolve(CleanMarker.NAME));
         SimulatedStore node = open();
         assertThat(node.store.recovery().clean()).isFalse();
         assertAllDataPresent(node);
-        assertThat(node.store.report().indexRebuilds()).isEqualTo(2);
+        assertThat(node.store.report().indexRebuilds()).isZero();
     }
 }

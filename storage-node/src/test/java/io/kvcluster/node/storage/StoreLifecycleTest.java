@@ -11,7 +11,6 @@ import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.StoreFiles.IncarnationFile;
 import io.kvcluster.node.storage.StoreFiles.StoreFile;
-import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.LogFiles;
 import io.kvcluster.node.storage.log.SmallFile;
@@ -190,11 +189,11 @@ class StoreLifecycleTest {
         CleanMarker marker =
                 SmallFile.read(disk, CleanMarker.NAME, CleanMarker.class).orElseThrow();
         for (CleanMarker foreign : List.of(
-                new CleanMarker(marker.coveredLsn() + 1, marker.segment(), marker.end(), 2, 4, false, List.of()),
-                new CleanMarker(marker.coveredLsn(), marker.segment() + 1, marker.end(), 2, 4, false, List.of()),
-                new CleanMarker(marker.coveredLsn(), marker.segment(), marker.end() + 8, 2, 4, false, List.of()),
-                new CleanMarker(marker.coveredLsn(), marker.segment(), marker.end(), 1, 4, false, List.of()),
-                new CleanMarker(marker.coveredLsn(), marker.segment(), marker.end(), 2, 8, false, List.of()))) {
+                new CleanMarker(marker.coveredLsn() + 1, marker.segment(), marker.end(), 2, 4, false),
+                new CleanMarker(marker.coveredLsn(), marker.segment() + 1, marker.end(), 2, 4, false),
+                new CleanMarker(marker.coveredLsn(), marker.segment(), marker.end() + 8, 2, 4, false),
+                new CleanMarker(marker.coveredLsn(), marker.segment(), marker.end(), 1, 4, false),
+                new CleanMarker(marker.coveredLsn(), marker.segment(), marker.end(), 2, 8, false))) {
             SimulatedDisk copy = disk.afterPowerCut();
             SmallFile.write(copy, CleanMarker.NAME, foreign);
             assertThat(SimulatedStore.openReady(copy).store.recovery().clean())
@@ -234,7 +233,7 @@ class StoreLifecycleTest {
 
         assertThat(Store.retired(disk)).containsExactly(old);
         assertThat(disk.list("retired/" + old)).contains(StoreFiles.STORE, LogFiles.DIRECTORY);
-        SimulatedStore fresh = SimulatedStore.openReady(2, disk, IndexFactory.heap());
+        SimulatedStore fresh = SimulatedStore.openReady(2, disk, SimulatedStore.SMALL_MEMTABLES);
         assertThat(fresh.store.identity().storeIdText()).isNotEqualTo(old);
         assertThat(fresh.value(0, "a")).isEqualTo("absent");
     }
@@ -262,7 +261,7 @@ class StoreLifecycleTest {
                 finished = false;
             }
             SimulatedDisk after = fresh.afterPowerCut();
-            SimulatedStore next = SimulatedStore.openReady(2, after, IndexFactory.heap());
+            SimulatedStore next = SimulatedStore.openReady(2, after, SimulatedStore.SMALL_MEMTABLES);
             boolean retired = !next.store.identity().storeIdText().equals(old);
             assertThat(retired || !finished).isTrue();
             assertThat(next.value(0, "a")).isEqualTo(retired ? "absent" : "1");

@@ -89,6 +89,8 @@ class StoreShutdownTest {
         fill(90);
         setFreeBytes(0);
         node.environment.runFor(3_000 * MILLIS);
+        // Deleted index files return some space.
+        disk.failForcesWithDiskFull(CleanMarker.NAME, 1);
 
         node.close();
         assertAcknowledgedWritesSurviveRestart(false);

@@ -74,19 +74,19 @@ class StoreTwinPropertyTest {
     }
 
     @Property(tries = 150)
-    void matchesModelWithHeapIndex(@ForAll("steps") List<Step> steps) throws Exception {
+    void matchesModelOnASimulatedDisk(@ForAll("steps") List<Step> steps) throws Exception {
         SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(steps.hashCode()));
-        Run run = new Run(disk, IndexFactory.heap(), disk::onProcessExit);
+        Run run = new Run(disk, SimulatedStore.SMALL_MEMTABLES, disk::onProcessExit);
         steps.forEach(run::step);
         run.compare(5);
     }
 
     @Property(tries = 8)
-    void matchesModelWithMapDbIndex(@ForAll("steps") List<Step> steps) throws Exception {
+    void matchesModelOnARealDisk(@ForAll("steps") List<Step> steps) throws Exception {
         Path directory = Files.createTempDirectory("store-twin");
         try {
             NonLockingDisk disk = new NonLockingDisk(new FileDisk(directory));
-            Run run = new Run(disk, IndexFactory.mapDb(new FileDisk(directory), 32L << 20), () -> {});
+            Run run = new Run(disk, IndexFactory.withHeap(32L << 20), () -> {});
             steps.forEach(run::step);
             run.compare(5);
         } finally {

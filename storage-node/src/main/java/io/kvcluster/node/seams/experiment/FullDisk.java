@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * A disk with an injected limit on free space. It reports the limit and rejects file creation or growth beyond it. As
- * on a real disk, allocated space stays writable. Files that a library maps itself are not affected.
+ * on a real disk, allocated space stays writable.
  */
 final class FullDisk implements Disk {
     private final Disk real;
@@ -115,6 +115,11 @@ final class FullDisk implements Disk {
         @Override
         public long length() throws IOException {
             return file.length();
+        }
+
+        @Override
+        public Mapping map() throws IOException {
+            return file.map();
         }
 
         @Override

@@ -195,6 +195,11 @@ final class PowerLossDisk implements Disk {
         }
 
         @Override
+        public Mapping map() throws IOException {
+            return file.map();
+        }
+
+        @Override
         public void truncate(long length) throws IOException {
             change(() -> file.truncate(length));
         }

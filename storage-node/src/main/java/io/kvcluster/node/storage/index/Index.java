@@ -1,15 +1,20 @@
 package io.kvcluster.node.storage.index;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.seams.Clock;
+import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.log.Location;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map from key to {@link IndexEntry} for the partitions of one core loop. Confined to that loop. The index is
- * a cache of the log: if it throws a {@link RuntimeException}, the store discards and rebuilds it.
+ * A sorted map from key to {@link IndexEntry} for the partitions of one core loop. The index is derived from the log:
+ * if it throws a {@link RuntimeException}, the store discards and rebuilds it.
+ *
+ * <p>Until {@link #start}, any one thread may use it, and calls may block on the disk. From then on it is confined to
+ * its loop, and writes its files in the background.
  */
 public interface Index {
     @Nullable IndexEntry get(int partition, Key key);
@@ -17,28 +22,55 @@ public interface Index {
     /** Stores the entry and returns the key's previous location, or null if it had none. */
     @Nullable Location put(int partition, Key key, IndexEntry entry);
 
+    /** Like {@link #put}, but saves the lookup of the previous location. */
+    void insert(int partition, Key key, IndexEntry entry);
+
     /** Returns up to {@code limit} rows with keys greater than {@code after}, in key order. */
     List<IndexRow> page(int partition, Optional<Key> after, int limit);
 
     void remove(int partition, Key key);
 
-    /** Starts a bulk load of a partition that has not been accessed yet. Keys must be added in ascending order. */
-    Load load(int partition);
+    /** Returns true if the background work has fallen behind. Changes still succeed, but callers must not start more. */
+    boolean isFull();
 
-    /** Preallocates space. Called periodically; blocking work runs on {@code background}. */
-    void preallocate(Executor background);
+    void start();
 
-    /** Flushes all entries and closes the file. */
+    /**
+     * Writes the current content to disk. Later changes are not part of the result.
+     *
+     * @param done receives runs that it must release, or empty if they could not be written; runs on the loop
+     */
+    void snapshot(Consumer<Optional<RunSet>> done);
+
+    /** Stops the background work and releases the runs, without writing anything. */
     void close();
 
-    /** Closes a file that will not be reopened. Does not flush, because writing may have caused the failure. */
-    void abandon();
+    /** The services that an index needs. The callbacks run on {@link #loop}. */
+    interface Host {
+        Loop loop();
 
-    /** A bulk load of one partition. */
-    interface Load {
-        void put(Key key, IndexEntry entry);
+        Clock clock();
 
-        /** Completes the load and makes the partition usable. */
-        void finish();
+        RunDirectory directory();
+
+        /**
+         * Returns the disk space that a merge may use.
+         *
+         * @param urgent whether the index would soon be full without the merge
+         */
+        long freeBytes(boolean urgent);
+
+        /** The memtable will be flushed soon. A checkpoint that starts now needs no flush of its own. */
+        void onCheckpointDue();
+
+        /**
+         * A merge has finished. Its inputs stay on disk while a checkpoint uses them.
+         *
+         * @param large whether they are larger than a few memtables
+         */
+        void onRunsReplaced(boolean large);
+
+        /** Background work has found that the index is damaged. */
+        void onFailure(RuntimeException error);
     }
 }

@@ -2,14 +2,14 @@ package io.kvcluster.node.storage.index;
 
 import io.kvcluster.node.storage.log.Location;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /** The LSN, location and metadata of a key's newest record. */
 public record IndexEntry(long lsn, Location at, byte[] meta) {
     private static final int FIXED = 20;
 
-    static @Nullable Location locationOf(@Nullable IndexEntry entry) {
-        return entry == null ? null : entry.at;
+    static Location decodeLocation(byte[] bytes) {
+        ByteBuffer from = ByteBuffer.wrap(bytes).position(Long.BYTES);
+        return new Location(from.getInt(), from.getInt(), from.getInt());
     }
 
     byte[] encode() {

@@ -1,47 +1,21 @@
 package io.kvcluster.node.storage.index;
 
-import io.kvcluster.node.seams.FileDisk;
-import java.util.Set;
-
-/** Creates the indexes of a store. File names are relative to the data directory. */
+/** Creates the indexes of a store. */
 public interface IndexFactory {
-    /**
-     * Returns a factory for persistent MapDB indexes.
-     *
-     * @param heapBytes heap budget for the cached entries of each index
-     * @param loops number of core loops, whose indexes share the space reserved for growth
-     */
-    static IndexFactory mapDb(FileDisk disk, long heapBytes, int loops) {
-        return new MapDbIndex.Factory(disk, CachedIndex.Bounds.of(heapBytes), loops);
-    }
-
-    /** Returns a MapDB factory for a store with one core loop. */
-    static IndexFactory mapDb(FileDisk disk, long heapBytes) {
-        return mapDb(disk, heapBytes, 1);
-    }
-
-    /** Returns the disk space that the next growth of the MapDB files of all core loops may need. */
-    static long mapDbGrowthBytes(int loops) {
-        return MapDbIndex.growthBytes(loops);
+    /** @param heapBytes the heap budget of each index */
+    static IndexFactory withHeap(long heapBytes) {
+        // A memtable is frozen at 125% of its size, and two of those must fit.
+        return of(Math.min(RunIndex.MAX_MEMTABLE_BYTES, heapBytes * 36 / 100), heapBytes);
     }
 
     /**
-     * Returns a factory for in-memory indexes, which are rebuilt at each start. Used in simulations and as a reference
-     * in tests.
+     * @param memtableBytes the size at which a memtable is due for a checkpoint
+     * @param heapBytes the total size of the memtables at which the index is full
      */
-    static IndexFactory heap() {
-        return new HeapIndex.Factory();
+    static IndexFactory of(long memtableBytes, long heapBytes) {
+        return (host, runs) -> new RunIndex(host, runs, memtableBytes, heapBytes);
     }
 
-    /** Returns true if {@link #open} can reopen an index that an earlier process wrote. */
-    boolean isPersistent();
-
-    /** Creates an empty index. The file must not exist. */
-    Index create(String file);
-
-    /**
-     * Opens an index that was closed gracefully and holds these partitions. If the file is damaged, this may throw
-     * anything or never return.
-     */
-    Index open(String file, Set<Integer> partitions);
+    /** Returns an index with the content of these runs. The caller must still release them. */
+    Index create(Index.Host host, RunSet runs);
 }

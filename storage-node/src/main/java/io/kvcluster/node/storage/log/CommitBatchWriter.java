@@ -110,7 +110,8 @@ final class CommitBatchWriter {
         Header header = batch.add(segments.format(), entry, nextLsn++);
         LogEntry.Callback callback = entry.callback();
         callbacks.get(entry.owner()).add(() -> callback.onDurable(header));
-        idleMarkWritten = entry.type() == ControlEntryType.IDLE_MARK;
+        // A synced mark may share its batch with records, which a later mark must declare durable.
+        idleMarkWritten = entry.type() == ControlEntryType.IDLE_MARK && !entry.requiresFsync();
         fsyncRequired |= entry.requiresFsync();
     }
 

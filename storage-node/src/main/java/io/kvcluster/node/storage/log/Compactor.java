@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * any point:
  * <ol>
  * <li>All relocated entries are durable, and no user references the segment or has reread the log during the round.
+ * <li>No index checkpoint depends on the segment ({@link LogUser#beforeDeletion}).
  * <li>{@link SegmentGaps} durably records the removal.
  * <li>The segment's files are deleted after the last reader has released them.
  * </ol>
@@ -70,8 +71,13 @@ final class Compactor implements CompactionRound.Host {
     private final Map<Integer, Long> retryAtNanos = new HashMap<>();
     private final List<SealedSegment> pendingRemovals = new ArrayList<>();
     private SegmentGaps gaps;
+
+    /** The part of {@link #gaps} that the users no longer depend on. */
+    private SegmentGaps releasedGaps;
+
     private @Nullable CompactionRound round;
     private double urgency = 1;
+
     private boolean saving;
     private boolean stopped;
     private @Nullable Runnable onStopped;
@@ -86,6 +92,7 @@ final class Compactor implements CompactionRound.Host {
     Compactor(Setup setup, SegmentGaps gaps) {
         this.setup = setup;
         this.gaps = gaps;
+        this.releasedGaps = gaps;
     }
 
     CompactionReport report() {
@@ -170,7 +177,8 @@ final class Compactor implements CompactionRound.Host {
             long live = referencedBytes.getOrDefault(number, 0L) + retainedBytes.getOrDefault(number, 0L);
             sealedBytes += segment.end();
             liveBytes += live;
-            double ratio = (double) live / segment.end();
+            // The header cannot be reclaimed. If it counted, a small, fully live segment could be rewritten forever.
+            double ratio = (double) live / Math.max(1, segment.end() - SegmentHeader.BYTES);
             if (ratio < least && setup.clock.nanos() >= retryAtNanos.getOrDefault(number, Long.MIN_VALUE)) {
                 least = ratio;
                 emptiest = segment;
@@ -242,12 +250,21 @@ final class Compactor implements CompactionRound.Host {
         retryAtNanos.remove(victim.number());
         rounds++;
         freedBytes += victim.end();
-        pendingRemovals.add(victim);
         publish();
-        if (!saving) {
-            saveRemovals();
-        }
+        awaitUsers(setup.users.iterator(), victim, gaps);
         checkNow();
+    }
+
+    private void awaitUsers(Iterator<LogUser> rest, SealedSegment victim, SegmentGaps includingVictim) {
+        if (rest.hasNext()) {
+            rest.next().beforeDeletion(() -> awaitUsers(rest, victim, includingVictim));
+        } else if (!stopped) {
+            releasedGaps = includingVictim;
+            pendingRemovals.add(victim);
+            if (!saving) {
+                saveRemovals();
+            }
+        }
     }
 
     /**
@@ -256,7 +273,7 @@ final class Compactor implements CompactionRound.Host {
      * removed earlier is still part of the log.
      */
     private void saveRemovals() {
-        SegmentGaps now = gaps;
+        SegmentGaps now = releasedGaps;
         List<SealedSegment> gone = List.copyOf(pendingRemovals);
         saving = setup.files.offer(() -> {
             boolean saved = writeGaps(now);

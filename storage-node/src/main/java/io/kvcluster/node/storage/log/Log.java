@@ -212,6 +212,26 @@ public final class Log {
         return new Relocation(writer, owner, done);
     }
 
+    /**
+     * Syncs the log and returns its end. The callbacks of all earlier entries, and of no later one, have been posted to their loops. Call on the log loop.
+     *
+     * @param declared runs on the log loop once a synced batch header declares the position durable, so that recovery will not move an earlier entry
+     * @return empty if the log cannot write now
+     */
+    public Optional<LogPosition> barrier(Runnable declared) {
+        return writer.barrier(LogEntry.syncedMark(logLoopOwner, new LogEntry.Callback() {
+            @Override
+            public void onDurable(LogEntry.Header header) {
+                declared.run();
+            }
+
+            @Override
+            public void onRefused(Refusal why) {
+                // Only a closing log refuses the mark.
+            }
+        }));
+    }
+
     // --- reading ---
 
     public LogReader reader() {
@@ -226,6 +246,29 @@ public final class Log {
     /** Visits the indexed entries of a segment and returns the damage found, if any. Blocks. */
     public Optional<Damage> visit(SealedSegment segment, EntryVisitor visitor) throws IOException {
         return contents.visit(segment, visitor);
+    }
+
+    /**
+     * Like {@link #visit}, for the entries after a position.
+     *
+     * @param relocated receives the copies that compaction made, instead of {@code appended}
+     */
+    public Optional<Damage> visitAfter(
+            LogPosition position, SealedSegment segment, EntryVisitor appended, EntryVisitor relocated)
+            throws IOException {
+        if (segment.number() < position.segment()
+                || (segment.number() == position.segment() && segment.end() <= position.offset())) {
+            return Optional.empty();
+        }
+        return visit(segment, entry -> {
+            if (entry.lsn() >= segment.segment().firstLsn()) {
+                if (entry.lsn() > position.lsn()) {
+                    appended.visit(entry);
+                }
+            } else if (segment.number() > position.segment() || entry.at().offset() >= position.offset()) {
+                relocated.visit(entry);
+            }
+        });
     }
 
     /**
@@ -287,6 +330,16 @@ public final class Log {
 
     public LogReport report() {
         return writer.report();
+    }
+
+    /** Returns the free disk space, as of the last second. */
+    public long freeBytes() {
+        return writer.freeBytes();
+    }
+
+    /** Returns true if the free space is below the reserve, or the next segment does not fit. */
+    public boolean isLowOnSpace() {
+        return writer.isLowOnSpace();
     }
 
     public LogSpace space() {

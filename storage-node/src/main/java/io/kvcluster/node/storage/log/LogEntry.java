@@ -72,6 +72,24 @@ public abstract class LogEntry {
         return of(ControlEntryType.IDLE_MARK, 0, 0, 0, EMPTY_PAYLOAD, NO_CALLBACK);
     }
 
+    /** Like {@link #idleMark}, but is synced in every durability mode, and has a callback. */
+    static LogEntry syncedMark(int owner, Callback callback) {
+        return new LogEntry(ControlEntryType.IDLE_MARK, owner, 0, 0, callback) {
+            @Override
+            protected int payloadBytes() {
+                return 0;
+            }
+
+            @Override
+            protected void putPayload(ByteBuffer into) {}
+
+            @Override
+            protected boolean requiresFsync() {
+                return true;
+            }
+        };
+    }
+
     /** Returns the size in the log of an entry with this payload size. */
     public static int sizeInLog(int payloadBytes) {
         return LogFormat.size(payloadBytes);

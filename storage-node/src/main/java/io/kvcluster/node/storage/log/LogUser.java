@@ -21,6 +21,14 @@ public interface LogUser {
     SegmentRewrite beginRewrite();
 
     /**
+     * Runs {@code ready} once nothing that this user has saved outside the log depends on a segment that was removed
+     * before the call. The segments stay on disk until then. Callbacks must run in the order of the calls.
+     */
+    default void beforeDeletion(Runnable ready) {
+        ready.run();
+    }
+
+    /**
      * Reports that a segment could not be compacted and has corrupt bytes.
      *
      * @param ranges the start and end offset of each corrupt range

@@ -199,6 +199,25 @@ final class LogWriter {
         });
     }
 
+    long freeBytes() {
+        return allocator.freeBytes();
+    }
+
+    /** See {@link Log#barrier}. Call on the log loop. */
+    Optional<LogPosition> barrier(LogEntry mark) {
+        if (closing || batchWriter.isRolledBack() || (isLowOnSpace() && !batchWriter.hasSpaceFor(mark))) {
+            return Optional.empty();
+        }
+        try {
+            segments.force();
+        } catch (IOException error) {
+            fail(error);
+            return Optional.empty();
+        }
+        LogPosition position = new LogPosition(segments.activeNumber(), segments.position(), segments.writtenLsn());
+        return append(mark).isEmpty() ? Optional.of(position) : Optional.empty();
+    }
+
     // --- compaction (log loop) ---
 
     /**

@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage.log;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The result of log recovery. All of its contents are durable.
@@ -27,6 +28,23 @@ public record RecoveredLog(
     public RecoveredLog {
         sealed = List.copyOf(sealed);
         damages = List.copyOf(damages);
+    }
+
+    /** Returns the valid bytes of a segment, or empty if it does not exist. */
+    public Optional<Integer> end(int segment) {
+        return segment == active.number()
+                ? Optional.of(position)
+                : sealed.stream()
+                        .filter(each -> each.number() == segment)
+                        .findFirst()
+                        .map(SealedSegment::end);
+    }
+
+    /** Returns true if no entry before the position was moved by recovery, and none after it was lost or compacted. */
+    public boolean isCompleteAfter(LogPosition from) {
+        // Recovery replaces a segment that has no durable entry.
+        boolean reached = end(from.segment()).orElse(SegmentHeader.BYTES) >= from.offset() && lastLsn >= from.lsn();
+        return reached && damages.isEmpty() && gaps.gaps().stream().allMatch(gap -> gap.to() < from.segment());
     }
 
     /**

@@ -43,7 +43,7 @@ public final class SmallFile {
             file.force();
         }
         disk.rename(temporary, name);
-        disk.syncDirectory("");
+        disk.syncDirectory(directoryOf(name));
     }
 
     /**
@@ -86,8 +86,12 @@ public final class SmallFile {
     public static void delete(Disk disk, String name) throws IOException {
         if (disk.exists(name)) {
             disk.delete(name);
-            disk.syncDirectory("");
+            disk.syncDirectory(directoryOf(name));
         }
+    }
+
+    private static String directoryOf(String name) {
+        return name.substring(0, Math.max(0, name.lastIndexOf('/')));
     }
 
     private static byte[] crcLine(byte[] json) {

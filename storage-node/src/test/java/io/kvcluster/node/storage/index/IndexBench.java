@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Benchmarks one loop's index of 200,000 keys, with a hot set that is cached on the heap and with uniformly chosen
- * keys.
+ * Benchmarks one loop's index of 200,000 keys, with a hot set that stays in the memtable and with uniformly chosen keys.
+ * Flushes and merges run on the measuring thread.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -36,20 +36,27 @@ public class IndexBench {
             .toArray(Key[]::new);
     private final SplittableRandom random = new SplittableRandom(1);
     private Path directory;
+    private SimulatedHost host;
     private Index index;
+    private int puts;
 
     @Setup
     public void fill() throws IOException {
         directory = Files.createTempDirectory("kv-index-bench");
-        index = IndexFactory.mapDb(new FileDisk(directory), 32L << 20).create("index");
+        host = new SimulatedHost(new FileDisk(directory));
+        index = IndexFactory.withHeap(32L << 20).create(host, RunSet.EMPTY);
+        index.start();
         for (int key = 0; key < KEYS; key++) {
-            index.put(key % PARTITIONS, keys[key], entry(key));
+            put(key);
         }
+        index.snapshot(runs -> runs.orElseThrow().release());
+        host.environment.runFor(1);
     }
 
     @TearDown
     public void remove() throws IOException {
         index.close();
+        host.finishBackgroundWork();
         new FileDisk(directory).delete("");
     }
 
@@ -62,6 +69,9 @@ public class IndexBench {
     }
 
     private Location put(int key) {
+        if (++puts % 1_024 == 0) {
+            host.finishBackgroundWork();
+        }
         return index.put(key % PARTITIONS, keys[key], entry(key));
     }
 

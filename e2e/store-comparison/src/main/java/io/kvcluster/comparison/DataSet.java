@@ -1,0 +1,36 @@
+package io.kvcluster.comparison;
+
+import java.util.SplittableRandom;
+import java.util.UUID;
+
+/**
+ * The keys and values of one contender. By default, there are 20,000 keys with a Zipfian distribution and 1 KiB values.
+ * A contender named {@code STORE@KEYS} has that many UUID keys, chosen uniformly, with values of 128 bytes.
+ *
+ * @param name each contender has its own keys, because a key written at {@code strong} stays Raft-owned
+ */
+record DataSet(String name, int keys, int valueBytes, boolean uniform) {
+    static DataSet of(String contender) {
+        String[] parts = contender.split("@");
+        return parts.length == 1
+                ? new DataSet(contender, 20_000, 1_024, false)
+                : new DataSet(contender, Integer.parseInt(parts[1]), 128, true);
+    }
+
+    String store() {
+        return name.split("@")[0];
+    }
+
+    String key(int number) {
+        if (!uniform) {
+            return name + "/" + number;
+        }
+        SplittableRandom random = new SplittableRandom((long) name.hashCode() << Integer.SIZE | number);
+        return new UUID(random.nextLong(), random.nextLong()).toString();
+    }
+
+    /** Returns the size of all keys and values. */
+    long bytes() {
+        return (long) keys * (key(keys - 1).length() + valueBytes);
+    }
+}

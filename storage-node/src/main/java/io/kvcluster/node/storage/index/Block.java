@@ -1,0 +1,101 @@
+package io.kvcluster.node.storage.index;
+
+import com.google.common.collect.Iterators;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.mapdb.SortedTableMap;
+
+/**
+ * A part of a run with about 512 KiB of consecutive rows. Immutable and thread-safe.
+ *
+ * <p>A block has six u32 fields: the CRC32C of all later bytes, its length, the numbers of rows and of removal markers,
+ * and the offsets of its large values and of its table. A {@link BloomFilter}, the large values and a MapDB {@link
+ * SortedTableMap} follow. In the table, a large value is represented by its u32 offset and length.
+ */
+final class Block {
+    static final int HEADER_BYTES = 24;
+    static final int LENGTH_AT = 4;
+    static final int LARGE_VALUE_REFERENCE_BYTES = 8;
+    private static final int ROWS_AT = 8;
+    private static final int REMOVALS_AT = 12;
+    private static final int LARGE_VALUES_AT = 16;
+    private static final int TABLE_AT = 20;
+
+    private final ByteBuffer bytes;
+    private final BloomFilter filter;
+    private final SortedTableMap<byte[], byte[]> table;
+    private final int largeValuesAt;
+
+    /** @throws IllegalStateException if the checksum is wrong */
+    Block(ByteBuffer bytes) {
+        this.bytes = bytes;
+        verify();
+        this.largeValuesAt = bytes.getInt(LARGE_VALUES_AT);
+        this.filter = new BloomFilter(bytes.slice(HEADER_BYTES, largeValuesAt - HEADER_BYTES));
+        int tableAt = bytes.getInt(TABLE_AT);
+        this.table = SortedTableMap.open(
+                new BufferVolume(bytes.slice(tableAt, bytes.capacity() - tableAt)),
+                NodeSerializer.INSTANCE,
+                NodeSerializer.INSTANCE);
+    }
+
+    static int computeCrc(ByteBuffer block) {
+        CRC32C crc = new CRC32C();
+        crc.update(block.slice(LENGTH_AT, block.limit() - LENGTH_AT));
+        return (int) crc.getValue();
+    }
+
+    void verify() {
+        if (computeCrc(bytes) != crc()) {
+            throw new IllegalStateException("a block of an index file has a wrong checksum");
+        }
+    }
+
+    int crc() {
+        return bytes.getInt(0);
+    }
+
+    int rows() {
+        return bytes.getInt(ROWS_AT);
+    }
+
+    int removals() {
+        return bytes.getInt(REMOVALS_AT);
+    }
+
+    byte[] firstKey() {
+        return table.keyIterator().next();
+    }
+
+    byte @Nullable [] get(byte[] key, long hash) {
+        byte[] value = filter.mayContain(hash) ? table.get(key) : null;
+        return value == null ? null : resolve(value);
+    }
+
+    Iterator<Row> all() {
+        return decode(table.entryIterator());
+    }
+
+    /** @param key not less than {@link #firstKey} */
+    Iterator<Row> after(byte[] key) {
+        return decode(table.entryIterator(key, false, null, false));
+    }
+
+    private Iterator<Row> decode(Iterator<Map.Entry<byte[], byte[]>> entries) {
+        return Iterators.transform(entries, entry -> new Row(entry.getKey(), resolve(entry.getValue())));
+    }
+
+    private byte[] resolve(byte[] stored) {
+        if (stored.length != LARGE_VALUE_REFERENCE_BYTES) {
+            return stored;
+        }
+        ByteBuffer reference = ByteBuffer.wrap(stored);
+        int at = largeValuesAt + reference.getInt();
+        byte[] value = new byte[reference.getInt()];
+        bytes.get(at, value);
+        return value;
+    }
+}

@@ -1,0 +1,339 @@
+package io.kvcluster.node.storage.index;
+
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.storage.log.Location;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A log-structured merge tree of keys and log locations (ADR 40). A lookup returns the first match in the active
+ * memtable, the frozen memtables and the runs, each from newest to oldest.
+ */
+final class RunIndex implements Index {
+    /** Bounds the part of the log that recovery replays. */
+    static final long MAX_MEMTABLE_BYTES = 32L << 20;
+
+    private static final Logger log = LoggerFactory.getLogger(RunIndex.class);
+    private static final int MAX_RUNS = 24;
+    private static final int MAX_MERGES = 3;
+    private static final long FLUSH_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MERGE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** @param snapshots wait for this memtable and all older ones to be flushed */
+    private record Frozen(Memtable table, List<Consumer<Optional<RunSet>>> snapshots) {}
+
+    private final Host host;
+    private final long memtableBytes;
+    private final long heapBytes;
+    private final RunJobs jobs;
+
+    // All newest first.
+    private final List<Frozen> frozen = new ArrayList<>();
+    private final List<Run> runs = new ArrayList<>();
+
+    private final Set<Run> merging = new HashSet<>();
+    private Memtable active = new Memtable();
+    private @Nullable Memtable spare;
+    private long frozenBytes;
+    private int merges;
+    private boolean started;
+    private boolean checkpointRequested;
+    private boolean flushFailing;
+    private boolean mergesPaused;
+
+    RunIndex(Host host, RunSet initial, long memtableBytes, long heapBytes) {
+        this.host = host;
+        this.memtableBytes = memtableBytes;
+        this.heapBytes = heapBytes;
+        this.jobs = new RunJobs(host);
+        runs.addAll(initial.runs());
+        runs.forEach(Run::retain);
+    }
+
+    @Override
+    public @Nullable IndexEntry get(int partition, Key key) {
+        byte[] rowKey = Row.key(partition, key.bytes());
+        long hash = Row.hash(rowKey);
+        byte[] value = active.get(rowKey, hash);
+        if (value == null) {
+            value = findOlder(rowKey, hash);
+            // While a flush is pending, half of the memtable is left for changes.
+            if (value.length > 0 && (frozen.isEmpty() || active.bytes() < memtableBytes / 2)) {
+                active.cache(rowKey, hash, value);
+                checkSize();
+            }
+        }
+        return value.length == 0 ? null : IndexEntry.decode(value);
+    }
+
+    private byte[] findOlder(byte[] key, long hash) {
+        for (Frozen each : frozen) {
+            byte[] value = each.table.get(key, hash);
+            if (value != null) {
+                return value;
+            }
+        }
+        try {
+            for (Run run : runs) {
+                byte[] value = run.get(key, hash);
+                if (value != null) {
+                    return value;
+                }
+            }
+            return Row.REMOVED;
+        } catch (AssertionError | InternalError fault) {
+            throw damaged(fault);
+        }
+    }
+
+    /** A damaged file can fail an assertion in MapDB, and an I/O error in mapped memory is an InternalError. */
+    private static IllegalStateException damaged(Error fault) {
+        return new IllegalStateException("an index file is damaged or unreadable", fault);
+    }
+
+    @Override
+    public @Nullable Location put(int partition, Key key, IndexEntry entry) {
+        byte[] rowKey = Row.key(partition, key.bytes());
+        long hash = Row.hash(rowKey);
+        byte[] recent = active.get(rowKey, hash);
+        byte[] before = recent == null ? findOlder(rowKey, hash) : recent;
+        active.put(rowKey, hash, entry.encode());
+        checkSize();
+        return before.length == 0 ? null : IndexEntry.decodeLocation(before);
+    }
+
+    @Override
+    public void insert(int partition, Key key, IndexEntry entry) {
+        write(Row.key(partition, key.bytes()), entry.encode());
+    }
+
+    @Override
+    public void remove(int partition, Key key) {
+        write(Row.key(partition, key.bytes()), Row.REMOVED);
+    }
+
+    private void write(byte[] key, byte[] value) {
+        active.put(key, Row.hash(key), value);
+        checkSize();
+    }
+
+    @Override
+    public List<IndexRow> page(int partition, Optional<Key> after, int limit) {
+        byte[] from = Row.key(partition, after.map(Key::bytes).orElseGet(() -> new byte[0]));
+        try {
+            List<Iterator<Row>> sources = new ArrayList<>();
+            sources.add(active.changesAfter(from));
+            frozen.forEach(each -> sources.add(each.table.changesAfter(from)));
+            runs.forEach(run -> sources.add(run.after(from)));
+            List<IndexRow> page = new ArrayList<>();
+            for (Iterator<Row> rows = new MergedRows(sources); page.size() < limit && rows.hasNext(); ) {
+                Row row = rows.next();
+                if (Row.partition(row.key()) != partition) {
+                    break;
+                }
+                if (!row.isRemoval()) {
+                    page.add(row.decode());
+                }
+            }
+            return page;
+        } catch (AssertionError | InternalError fault) {
+            throw damaged(fault);
+        }
+    }
+
+    @Override
+    public boolean isFull() {
+        return (!frozen.isEmpty() && frozenBytes + active.bytes() >= heapBytes) || runs.size() >= MAX_RUNS;
+    }
+
+    @Override
+    public void start() {
+        started = true;
+        mergeIfDue();
+    }
+
+    @Override
+    public void snapshot(Consumer<Optional<RunSet>> done) {
+        if (flushFailing) {
+            done.accept(Optional.empty());
+            return;
+        }
+        if (active.hasChanges()) {
+            freeze();
+        }
+        if (frozen.isEmpty()) {
+            done.accept(Optional.of(new RunSet(runs)));
+        } else {
+            frozen.getFirst().snapshots.add(done);
+        }
+    }
+
+    @Override
+    public void close() {
+        jobs.close();
+        failSnapshots();
+        runs.forEach(Run::release);
+        runs.clear();
+    }
+
+    // --- flushes ---
+
+    private void checkSize() {
+        if (active.bytes() < memtableBytes) {
+            return;
+        }
+        if (!active.hasChanges()) {
+            active.clear();
+        } else if (!started) {
+            flushBlocking();
+        } else if (active.bytes() >= memtableBytes + memtableBytes / 4 && !flushFailing) {
+            freeze();
+        } else if (!checkpointRequested) {
+            checkpointRequested = true;
+            host.onCheckpointDue();
+        }
+    }
+
+    private RunWriter writerOf(Memtable table) {
+        Iterator<Row> rows = table.allChanges();
+        return new RunWriter(host.directory(), () -> rows, runs.isEmpty());
+    }
+
+    private void flushBlocking() {
+        RunWriter writer = writerOf(active);
+        try {
+            boolean more = true;
+            while (more) {
+                more = writer.step();
+            }
+        } catch (IOException failed) {
+            writer.abort();
+            throw new UncheckedIOException(failed);
+        }
+        writer.result().ifPresent(runs::addFirst);
+        active.clear();
+    }
+
+    private void freeze() {
+        frozen.addFirst(new Frozen(active, new ArrayList<>()));
+        frozenBytes += active.bytes();
+        active = spare == null ? new Memtable() : spare;
+        spare = null;
+        checkpointRequested = false;
+        if (frozen.size() == 1) {
+            flushOldest();
+        }
+    }
+
+    private void flushOldest() {
+        jobs.start(new RunJobs.Job(
+                writerOf(frozen.getLast().table), RunSet.EMPTY, () -> false, this::onFlushed, this::onFlushFailed));
+    }
+
+    private void onFlushed(Optional<Run> run) {
+        flushFailing = false;
+        run.ifPresent(runs::addFirst);
+        Frozen flushed = frozen.removeLast();
+        frozenBytes -= flushed.table.bytes();
+        flushed.table.clear();
+        spare = flushed.table;
+        flushed.snapshots.forEach(snapshot -> snapshot.accept(Optional.of(new RunSet(runs))));
+        if (!frozen.isEmpty()) {
+            flushOldest();
+        }
+        mergeIfDue();
+    }
+
+    private void onFlushFailed(IOException error) {
+        if (!flushFailing) {
+            log.warn("Failed to write an index file; retrying every second: {}", error.toString());
+        }
+        flushFailing = true;
+        failSnapshots();
+        jobs.schedule(FLUSH_RETRY_NANOS, this::flushOldest);
+    }
+
+    private void failSnapshots() {
+        for (Frozen each : frozen) {
+            each.snapshots.forEach(snapshot -> snapshot.accept(Optional.empty()));
+            each.snapshots.clear();
+        }
+    }
+
+    // --- merges ---
+
+    private void mergeIfDue() {
+        if (merges == MAX_MERGES || mergesPaused) {
+            return;
+        }
+        List<MergePolicy.Size> idle = runs.stream()
+                .takeWhile(run -> !merging.contains(run))
+                .map(Run::size)
+                .toList();
+        long promised = merging.stream().mapToLong(run -> run.file().length()).sum();
+        int count = MergePolicy.select(
+                idle, idle.size() == runs.size(), host.freeBytes(runs.size() >= MergePolicy.MANY_RUNS) - promised);
+        if (count == 0) {
+            if (merges == 0 && runs.size() >= MergePolicy.MANY_RUNS) {
+                pauseMerges(); // There is no space, and a full index has no flush that would trigger another attempt.
+            }
+            return;
+        }
+        RunSet inputs = new RunSet(runs.subList(0, count));
+        merges++;
+        merging.addAll(inputs.runs());
+        RunWriter writer = new RunWriter(
+                host.directory(),
+                () -> new MergedRows(
+                        inputs.runs().stream().map(Run::verifiedRows).toList()),
+                count == runs.size());
+        jobs.start(new RunJobs.Job(
+                writer,
+                inputs,
+                () -> runs.size() < MergePolicy.MANY_RUNS,
+                output -> onMerged(inputs.runs(), output),
+                error -> onMergeFailed(inputs.runs(), error)));
+    }
+
+    private void onMerged(List<Run> inputs, Optional<Run> output) {
+        endMerge(inputs);
+        int first = runs.indexOf(inputs.getFirst());
+        List<Run> replaced = runs.subList(first, first + inputs.size());
+        replaced.clear();
+        output.ifPresent(replaced::add);
+        inputs.forEach(Run::release);
+        host.onRunsReplaced(
+                inputs.stream().mapToLong(run -> run.file().length()).sum() >= 4 * memtableBytes);
+        mergeIfDue();
+    }
+
+    private void onMergeFailed(List<Run> inputs, IOException error) {
+        log.warn("Failed to merge index files; retrying: {}", error.toString());
+        endMerge(inputs);
+        pauseMerges();
+    }
+
+    private void endMerge(List<Run> inputs) {
+        merges--;
+        inputs.forEach(merging::remove);
+    }
+
+    private void pauseMerges() {
+        mergesPaused = true;
+        jobs.schedule(MERGE_RETRY_NANOS, () -> {
+            mergesPaused = false;
+            mergeIfDue();
+        });
+    }
+}
