@@ -31,7 +31,7 @@ record BloomFilter(ByteBuffer words) {
     private static long mask(long hash) {
         long mask = 0;
         for (int probe = 0; probe < PROBES; probe++) {
-            mask |= 1L << (hash >>> 6 * probe);
+            mask |= 1L << (hash >>> (6 * probe));
         }
         return mask;
     }
