@@ -1,5 +1,7 @@
 package io.kvcluster.node.storage;
 
+import java.util.Arrays;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Key;
@@ -99,7 +101,25 @@ class CheckpointTest {
     }
 
     @Test
-    void aSecondDropDuringTheFirstRemovesTheRecordsBetweenThem() throws StoreException {
+void noCheckpointContainsHalfADrop() throws StoreException {
+node.close();
+node = SimulatedStore.openReady(disk);
+for (int i = 0; i < 6_000; i++) {
+node.append(0, "key-" + i, "1");
+}
+runForSeconds(10);
+byte[] before = disk.content(Checkpoint.NAME);
+node.runOnLoop(0, () -> node.store.dropPartition(0, _ -> {}));
+long end = node.environment.clock().nanos() + TimeUnit.SECONDS.toNanos(10);
+node.environment.runUntil(() -> !Arrays.equals(disk.content(Checkpoint.NAME), before) || node.environment.clock().nanos() > end);
+disk.onProcessExit();
+open();
+assertRebuilds(0);
+assertThat(node.keys(0, 10)).isEmpty();
+}
+
+@Test
+void aSecondDropDuringTheFirstRemovesTheRecordsBetweenThem() throws StoreException {
         for (int i = 0; i < 1_100; i++) {
             node.append(0, "key-" + i, "1");
         }
@@ -177,8 +197,11 @@ class CheckpointTest {
         Map<String, byte[]> old = new HashMap<>();
         disk.list(RunDirectory.NAME)
                 .forEach(name -> old.put(RunDirectory.NAME + "/" + name, disk.content(RunDirectory.NAME + "/" + name)));
-        node.append(0, "a", "2");
-        writeGarbage(80);
+        // The checkpoint's own segments stay live. Only a later one, with the new value, is compacted.
+node.fillOtherPartitions(1);
+writeGarbage(5);
+node.append(0, "a", "2");
+writeGarbage(80);
         runForSeconds(20);
         node.close();
         old.forEach(disk::overwrite);
