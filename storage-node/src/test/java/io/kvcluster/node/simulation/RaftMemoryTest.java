@@ -102,7 +102,8 @@ class RaftMemoryTest {
                 .toList();
         StrongScript.refused(deletes.getLast(), Reason.OVERLOADED);
         slow.timed.forceNanos(200_000);
-        strong.runForMillis(260_000); // the slow fsync is still under way
+        // A segment rotation may still be under way, with three fsyncs of up to 1.5 times the mean.
+        strong.runForMillis(3 * 375_000);
 
         strong.put(strong.key, "next");
         assertThat(strong.get(keys.getFirst())).isEmpty();
