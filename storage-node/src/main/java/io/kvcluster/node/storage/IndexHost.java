@@ -19,6 +19,16 @@ record IndexHost(Shard shard, Clock clock, RunDirectory directory, Log log, int 
     }
 
     @Override
+    public long keys() {
+        return shard.index().usage().keys();
+    }
+
+    @Override
+    public boolean isLowOnSpace() {
+        return log.isLowOnSpace();
+    }
+
+    @Override
     public long freeBytes(boolean urgent) {
         return log.freeBytes() - (urgent ? 0 : 2L * segmentBytes);
     }

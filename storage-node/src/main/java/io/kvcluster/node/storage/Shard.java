@@ -73,6 +73,7 @@ final class Shard {
     private boolean wakeupScheduled;
     private @Nullable Runnable onIdle;
     private int inFlight;
+    private long reservedBytes;
     private volatile Report report = Report.EMPTY;
 
     Shard(int number, int shards, Loop loop, Dependencies deps) {
@@ -292,8 +293,11 @@ final class Shard {
 
     // --- lifecycle ---
 
-    /** Publishes a report now and then once a second. */
+    /** Publishes a report and reserves disk space for the index, now and then once a second. */
     void start() {
+        long needed = index.reserveBytes();
+        deps.log.adjustReserve(needed - reservedBytes);
+        reservedBytes = needed;
         publishReport();
         if (!closing) {
             loop.schedule(TimeUnit.SECONDS.toNanos(1), this::start);

@@ -93,6 +93,11 @@ final class ShardIndex {
         return index != null && index.isFull();
     }
 
+    /** See {@link Index#reserveBytes}. */
+    long reserveBytes() {
+        return index == null ? 0 : index.reserveBytes();
+    }
+
     private Index index() {
         Index present = index;
         Invariant.check(present != null, "an available partition must have an index");

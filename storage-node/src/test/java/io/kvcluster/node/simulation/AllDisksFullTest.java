@@ -24,6 +24,9 @@ class AllDisksFullTest {
     private static final String VALUE = "x".repeat(1_000);
     private static final int MORE_THAN_FIT = 600;
 
+    /** The index of that many keys, and the space that the store reserves for merging it. */
+    private static final int INDEX_BYTES = 2 * MORE_THAN_FIT * 90;
+
     @ParameterizedTest(name = "single-leader write quorum {0}, written at {1}")
     @CsvSource({"0, QUORUM", "0, STRONG", "1, STRONG", "2, STRONG", "3, STRONG"})
     @Tag("lengthy")
@@ -91,7 +94,8 @@ class AllDisksFullTest {
 
     private static void shrink(StrongScript strong) {
         for (SimMachine machine : strong.replicas()) {
-            machine.disk.capacity(SimCluster.DISK_BYTES - machine.disk.freeBytes() + 6 * SimCluster.SEGMENT_BYTES);
+            machine.disk.capacity(
+                    SimCluster.DISK_BYTES - machine.disk.freeBytes() + 6 * SimCluster.SEGMENT_BYTES + INDEX_BYTES);
         }
         strong.runForMillis(1_500); // nodes check their free space once per second
     }

@@ -2,12 +2,21 @@ package io.kvcluster.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.index.RunDirectory;
 import io.kvcluster.node.storage.log.StoreException;
+import io.kvcluster.node.version.Actor;
+import io.kvcluster.node.version.Context;
+import io.kvcluster.node.version.Dot;
+import io.kvcluster.node.version.KeyOwnership;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.RecordCodec;
+import io.kvcluster.node.version.Sibling;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +25,8 @@ import org.junit.jupiter.api.Test;
 /** The index files of two event loops on a nearly full disk. */
 class IndexSpaceTest {
     private static final IndexFactory TINY_HEAP = IndexFactory.of(1 << 10, 4 << 10);
+
+    private static final Dot DOT = new Dot(1, new Actor(1, 1));
 
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(17));
 
@@ -50,6 +61,42 @@ class IndexSpaceTest {
         assertThat(node.store.report().indexRebuilds()).isEqualTo(4);
         assertThat(node.store.report().indexReady()).isTrue();
         assertThat(node.store.report().keys()).isEqualTo(300);
+    }
+
+    /** The index is several times as large as the fixed reserve, and every delete and relocation adds a row to it. */
+    @Test
+    void deletingEveryKeyOnAFullDiskReturnsTheSpace() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk, IndexFactory.of(4 << 10, 1 << 20));
+        disk.capacity(used() + (3 << 20));
+        List<Key> keys = new ArrayList<>();
+        while (true) {
+            Key key = Key.of(Long.toHexString(new SplittableRandom(keys.size()).nextLong()));
+            node.environment.runFor(TimeUnit.MILLISECONDS.toNanos(10));
+            if (!(write(node, key, Sibling.value(DOT, new byte[300])) instanceof AppendResult.Durable)) {
+                break;
+            }
+            keys.add(key);
+        }
+        assertThat(keys).hasSizeGreaterThan(1_500);
+        for (Key key : keys) {
+            for (int attempt = 0;
+                    !(write(node, key, Sibling.tombstone(DOT)) instanceof AppendResult.Durable);
+                    attempt++) {
+                assertThat(attempt)
+                        .as("attempts to delete key %d", keys.indexOf(key))
+                        .isLessThan(120);
+                runForSeconds(node, 1);
+            }
+            node.environment.runFor(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+        runForSeconds(node, 120);
+        assertThat(write(node, Key.of("new"), Sibling.value(DOT, new byte[300])))
+                .isInstanceOf(AppendResult.Durable.class);
+    }
+
+    private static AppendResult write(SimulatedStore node, Key key, Sibling sibling) {
+        KeyRecord record = new KeyRecord(KeyOwnership.LEADERLESS, List.of(sibling), Context.of(DOT));
+        return node.append(key.hashCode() & 3, key, RecordCodec.encode(record.meta()), RecordCodec.encode(record), 1);
     }
 
     @Test

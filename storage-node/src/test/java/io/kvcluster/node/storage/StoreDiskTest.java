@@ -55,7 +55,8 @@ class StoreDiskTest {
         assertThat(node.value(0, "refused")).isEqualTo("absent");
         assertThat(node.store.report().log().diskFull()).isTrue();
 
-        disk.capacity(used() + config.log().reserveBytes());
+        // The index of one key adds to the reserve.
+        disk.capacity(used() + config.log().reserveBytes() + 100);
         runForSeconds(node, 2);
         assertThat(node.append(0, "after", "3")).isInstanceOf(AppendResult.Durable.class);
         assertThat(node.store.report().log().diskFull()).isFalse();

@@ -33,6 +33,9 @@ public interface Index {
     /** Returns true if the background work has fallen behind. Changes still succeed, but callers must not start more. */
     boolean isFull();
 
+    /** Returns the disk space that flushing the memtables and merging all runs would need. */
+    long reserveBytes();
+
     void start();
 
     /**
@@ -52,6 +55,11 @@ public interface Index {
         Clock clock();
 
         RunDirectory directory();
+
+        /** Returns the number of keys in the index. */
+        long keys();
+
+        boolean isLowOnSpace();
 
         /**
          * Returns the disk space that a merge may use.

@@ -27,6 +27,7 @@ final class RunIndex implements Index {
     private static final Logger log = LoggerFactory.getLogger(RunIndex.class);
     private static final int MAX_RUNS = 24;
     private static final int MAX_MERGES = 3;
+    private static final long MERGE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long FLUSH_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MERGE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -51,6 +52,9 @@ final class RunIndex implements Index {
     private boolean checkpointRequested;
     private boolean flushFailing;
     private boolean mergesPaused;
+
+    /** Whether all runs are being merged because the disk is low on space. */
+    private boolean reclaiming;
 
     RunIndex(Host host, RunSet initial, long memtableBytes, long heapBytes) {
         this.host = host;
@@ -154,13 +158,34 @@ final class RunIndex implements Index {
 
     @Override
     public boolean isFull() {
-        return (!frozen.isEmpty() && frozenBytes + active.bytes() >= heapBytes) || runs.size() >= MAX_RUNS;
+        return (!frozen.isEmpty() && frozenBytes + active.bytes() >= heapBytes)
+                || runs.size() >= MAX_RUNS
+                // Further flushes would take the space that the merge needs.
+                || (reclaiming && runs.size() - merging.size() >= 2);
+    }
+
+    @Override
+    public long reserveBytes() {
+        return mergedBytes() + frozenBytes + (active.hasChanges() ? active.bytes() : 0);
+    }
+
+    private long fileBytes() {
+        return runs.stream().mapToLong(run -> run.file().length()).sum();
+    }
+
+    /** Estimates the size of the run that would replace all runs. */
+    private long mergedBytes() {
+        long entries = runs.stream()
+                .map(Run::size)
+                .mapToLong(size -> size.rows() - size.removals())
+                .sum();
+        return (long) (fileBytes() * Math.min(1, (double) host.keys() / Math.max(1, entries)));
     }
 
     @Override
     public void start() {
         started = true;
-        mergeIfDue();
+        checkMergesPeriodically();
     }
 
     @Override
@@ -273,21 +298,39 @@ final class RunIndex implements Index {
 
     // --- merges ---
 
+    /** The free space changes without a flush. */
+    private void checkMergesPeriodically() {
+        mergeIfDue();
+        jobs.schedule(MERGE_CHECK_NANOS, this::checkMergesPeriodically);
+    }
+
+    /** On a full disk, deletes and compaction add rows, and only a merge of all runs returns the space of the old ones. */
+    private boolean shouldReclaim() {
+        return merges == 0
+                && runs.size() > 1
+                && host.isLowOnSpace()
+                && fileBytes() - mergedBytes() >= Math.min(fileBytes() / 8, memtableBytes)
+                && mergedBytes() <= host.freeBytes(true);
+    }
+
     private void mergeIfDue() {
-        if (merges == MAX_MERGES || mergesPaused) {
+        if (merges == MAX_MERGES || mergesPaused || reclaiming) {
             return;
         }
+        reclaiming = shouldReclaim();
         List<MergePolicy.Size> idle = runs.stream()
                 .takeWhile(run -> !merging.contains(run))
                 .map(Run::size)
                 .toList();
         long promised = merging.stream().mapToLong(run -> run.file().length()).sum();
-        int count = MergePolicy.select(
-                idle, idle.size() == runs.size(), host.freeBytes(runs.size() >= MergePolicy.MANY_RUNS) - promised);
+        int count = reclaiming
+                ? runs.size()
+                : MergePolicy.select(
+                        idle,
+                        idle.size() == runs.size(),
+                        host.freeBytes(runs.size() >= MergePolicy.MANY_RUNS) - promised);
         if (count == 0) {
-            if (merges == 0 && runs.size() >= MergePolicy.MANY_RUNS) {
-                pauseMerges(); // There is no space, and a full index has no flush that would trigger another attempt.
-            }
+
             return;
         }
         RunSet inputs = new RunSet(runs.subList(0, count));
@@ -301,7 +344,7 @@ final class RunIndex implements Index {
         jobs.start(new RunJobs.Job(
                 writer,
                 inputs,
-                () -> runs.size() < MergePolicy.MANY_RUNS,
+                () -> runs.size() < MergePolicy.MANY_RUNS && !host.isLowOnSpace(),
                 output -> onMerged(inputs.runs(), output),
                 error -> onMergeFailed(inputs.runs(), error)));
     }
@@ -321,19 +364,13 @@ final class RunIndex implements Index {
     private void onMergeFailed(List<Run> inputs, IOException error) {
         log.warn("Failed to merge index files; retrying: {}", error.toString());
         endMerge(inputs);
-        pauseMerges();
+        mergesPaused = true;
+        jobs.schedule(MERGE_RETRY_NANOS, () -> mergesPaused = false);
     }
 
     private void endMerge(List<Run> inputs) {
         merges--;
+        reclaiming = false;
         inputs.forEach(merging::remove);
-    }
-
-    private void pauseMerges() {
-        mergesPaused = true;
-        jobs.schedule(MERGE_RETRY_NANOS, () -> {
-            mergesPaused = false;
-            mergeIfDue();
-        });
     }
 }

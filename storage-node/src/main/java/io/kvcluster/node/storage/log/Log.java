@@ -332,6 +332,11 @@ public final class Log {
         return writer.report();
     }
 
+    /** Changes the space that only index files and compaction may use, in addition to the configured reserve. */
+    public void adjustReserve(long bytes) {
+        writer.adjustReserve(bytes);
+    }
+
     /** Returns the free disk space, as of the last second. */
     public long freeBytes() {
         return writer.freeBytes();

@@ -150,7 +150,7 @@ final class LogWriter {
 
     /** See {@link Log#headroomBytes}. */
     long headroomBytes() {
-        return Math.max(config.segmentBytes(), allocator.freeBytes() - config.reserveBytes()) / FULL_SEGMENT_DIVISOR;
+        return Math.max(config.segmentBytes(), allocator.freeBytes() - allocator.reserveBytes()) / FULL_SEGMENT_DIVISOR;
     }
 
     /** Schedules a write on the log loop, unless one is already pending. */
@@ -197,6 +197,10 @@ final class LogWriter {
             onClosed = done;
             writeOrDelay();
         });
+    }
+
+    void adjustReserve(long bytes) {
+        allocator.adjustReserve(bytes);
     }
 
     long freeBytes() {

@@ -6,6 +6,7 @@ import io.kvcluster.node.seams.DiskFullException;
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ final class SegmentAllocator {
     private final Loop loop;
     private final Consumer<IOException> onError;
     private final Runnable onChange;
+    private final AtomicLong indexReserveBytes = new AtomicLong();
 
     private @Nullable DiskFile ready;
     private boolean busy;
@@ -53,7 +55,7 @@ final class SegmentAllocator {
     enum Purpose {
         /** The entire reserve must stay free. */
         WRITES,
-        /** One segment must stay free, for the compaction that follows the deletes. */
+        /** One segment and the space for merging the indexes must stay free, for the compaction that follows the deletes. */
         DELETES,
         RELOCATION;
 
@@ -61,10 +63,10 @@ final class SegmentAllocator {
             return compareTo(other) >= 0 ? this : other;
         }
 
-        private long requiredFreeBytes(LogConfig config) {
+        private long requiredFreeBytes(LogConfig config, long indexReserveBytes) {
             return switch (this) {
-                case WRITES -> config.reserveBytes();
-                case DELETES -> config.segmentBytes();
+                case WRITES -> config.reserveBytes() + indexReserveBytes;
+                case DELETES -> config.segmentBytes() + indexReserveBytes;
                 case RELOCATION -> 0;
             };
         }
@@ -121,7 +123,7 @@ final class SegmentAllocator {
     /** Sets whether the disk rejects writes, in which case it counts as full regardless of its reported free space. */
     void setRefusedByDisk(boolean now) {
         refusedByDisk = now;
-        full = now || freeBytes < config.reserveBytes();
+        full = now || freeBytes < reserveBytes();
     }
 
     /** Returns true if the requested segment could not be allocated. Thread-safe. */
@@ -132,6 +134,16 @@ final class SegmentAllocator {
     /** Thread-safe. */
     boolean isFull() {
         return full;
+    }
+
+    /** Thread-safe. */
+    void adjustReserve(long bytes) {
+        indexReserveBytes.addAndGet(bytes);
+    }
+
+    /** Thread-safe. */
+    long reserveBytes() {
+        return Purpose.WRITES.requiredFreeBytes(config, indexReserveBytes.get());
     }
 
     long freeBytes() {
@@ -161,7 +173,8 @@ final class SegmentAllocator {
     private void checkAndAllocate(int segmentNumber, Purpose now) {
         try {
             long free = disk.freeBytes();
-            DiskFile made = segmentNumber > 0 && free >= now.requiredFreeBytes(config) + config.segmentBytes()
+            DiskFile made = segmentNumber > 0
+                            && free >= now.requiredFreeBytes(config, indexReserveBytes.get()) + config.segmentBytes()
                     ? allocate(segmentNumber)
                     : null;
             boolean missed = segmentNumber > 0 && made == null;
@@ -212,6 +225,6 @@ final class SegmentAllocator {
         lastCheckedPurpose = report.purpose;
         freeBytes = report.free;
         totalBytes = report.total;
-        full = refusedByDisk || report.free < config.reserveBytes();
+        full = refusedByDisk || report.free < reserveBytes();
     }
 }

@@ -50,6 +50,16 @@ final class SimulatedHost implements Index.Host {
     }
 
     @Override
+    public long keys() {
+        throw new UnsupportedOperationException("needed only while space is low");
+    }
+
+    @Override
+    public boolean isLowOnSpace() {
+        return false;
+    }
+
+    @Override
     public long freeBytes(boolean urgent) {
         try {
             return disk.freeBytes();
