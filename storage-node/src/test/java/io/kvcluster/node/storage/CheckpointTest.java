@@ -1,7 +1,5 @@
 package io.kvcluster.node.storage;
 
-import java.util.Arrays;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Key;
@@ -14,6 +12,7 @@ import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.LogFiles;
 import io.kvcluster.node.storage.log.StoreException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,25 +100,26 @@ class CheckpointTest {
     }
 
     @Test
-void noCheckpointContainsHalfADrop() throws StoreException {
-node.close();
-node = SimulatedStore.openReady(disk);
-for (int i = 0; i < 6_000; i++) {
-node.append(0, "key-" + i, "1");
-}
-runForSeconds(10);
-byte[] before = disk.content(Checkpoint.NAME);
-node.runOnLoop(0, () -> node.store.dropPartition(0, _ -> {}));
-long end = node.environment.clock().nanos() + TimeUnit.SECONDS.toNanos(10);
-node.environment.runUntil(() -> !Arrays.equals(disk.content(Checkpoint.NAME), before) || node.environment.clock().nanos() > end);
-disk.onProcessExit();
-open();
-assertRebuilds(0);
-assertThat(node.keys(0, 10)).isEmpty();
-}
+    void noCheckpointContainsHalfADrop() throws StoreException {
+        node.close();
+        node = SimulatedStore.openReady(disk);
+        for (int i = 0; i < 6_000; i++) {
+            node.append(0, "key-" + i, "1");
+        }
+        runForSeconds(10);
+        byte[] before = disk.content(Checkpoint.NAME);
+        node.runOnLoop(0, () -> node.store.dropPartition(0, _ -> {}));
+        long end = node.environment.clock().nanos() + TimeUnit.SECONDS.toNanos(10);
+        node.environment.runUntil(() -> !Arrays.equals(disk.content(Checkpoint.NAME), before)
+                || node.environment.clock().nanos() > end);
+        disk.onProcessExit();
+        open();
+        assertRebuilds(0);
+        assertThat(node.keys(0, 10)).isEmpty();
+    }
 
-@Test
-void aSecondDropDuringTheFirstRemovesTheRecordsBetweenThem() throws StoreException {
+    @Test
+    void aSecondDropDuringTheFirstRemovesTheRecordsBetweenThem() throws StoreException {
         for (int i = 0; i < 1_100; i++) {
             node.append(0, "key-" + i, "1");
         }
@@ -198,10 +198,10 @@ void aSecondDropDuringTheFirstRemovesTheRecordsBetweenThem() throws StoreExcepti
         disk.list(RunDirectory.NAME)
                 .forEach(name -> old.put(RunDirectory.NAME + "/" + name, disk.content(RunDirectory.NAME + "/" + name)));
         // The checkpoint's own segments stay live. Only a later one, with the new value, is compacted.
-node.fillOtherPartitions(1);
-writeGarbage(5);
-node.append(0, "a", "2");
-writeGarbage(80);
+        node.fillOtherPartitions(1);
+        writeGarbage(5);
+        node.append(0, "a", "2");
+        writeGarbage(80);
         runForSeconds(20);
         node.close();
         old.forEach(disk::overwrite);
