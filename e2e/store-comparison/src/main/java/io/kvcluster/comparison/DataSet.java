@@ -6,15 +6,19 @@ import java.util.UUID;
 /**
  * The keys and values of one contender. By default, there are 20,000 keys with a Zipfian distribution and 1 KiB values.
  * A contender named {@code STORE@KEYS} has that many UUID keys, chosen uniformly, with values of 128 bytes.
+ * {@code STORE@KEYSxBYTES} also sets the value size.
  *
  * @param name each contender has its own keys, because a key written at {@code strong} stays Raft-owned
  */
 record DataSet(String name, int keys, int valueBytes, boolean uniform) {
     static DataSet of(String contender) {
         String[] parts = contender.split("@");
-        return parts.length == 1
-                ? new DataSet(contender, 20_000, 1_024, false)
-                : new DataSet(contender, Integer.parseInt(parts[1]), 128, true);
+        if (parts.length == 1) {
+            return new DataSet(contender, 20_000, 1_024, false);
+        }
+        String[] sizes = parts[1].split("x");
+        return new DataSet(
+                contender, Integer.parseInt(sizes[0]), sizes.length == 1 ? 128 : Integer.parseInt(sizes[1]), true);
     }
 
     String store() {

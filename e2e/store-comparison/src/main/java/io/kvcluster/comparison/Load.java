@@ -39,7 +39,9 @@ final class Load {
                         String key = data.key(keys.next(random));
                         long began = System.nanoTime();
                         if (random.nextDouble() < reads) {
-                            caller.get(key);
+                            if (!caller.get(key)) {
+                                throw new IllegalStateException("the loaded key " + key + " was not found");
+                            }
                         } else {
                             caller.put(key, value);
                         }

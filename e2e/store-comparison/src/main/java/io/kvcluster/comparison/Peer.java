@@ -18,16 +18,18 @@ interface Peer extends AutoCloseable {
     }
 
     /**
-     * @param name {@code kvcluster:LEVEL}, {@code etcd} or {@code redis}
+     * @param name a STORE of build/bench-peers
      * @param addresses comma-separated node addresses
      */
     static Peer of(String name, String addresses) {
         String[] nodes = addresses.split(",");
         return switch (name.split(":")[0]) {
-            case "kvcluster" -> new KvclusterPeer(name.split(":")[1], nodes);
+            case "kvcluster", "other" -> new KvclusterPeer(name.split(":")[1], nodes);
+            case "grpc" -> new GrpcPeer(name.split(":")[1], nodes);
+            case "http" -> new HttpPeer(name.split(":")[1], nodes);
             case "etcd" -> new EtcdPeer(nodes);
             case "redis" -> new RedisPeer(nodes[0]);
-            default -> throw new IllegalArgumentException(name + ": must be kvcluster:LEVEL, etcd or redis");
+            default -> throw new IllegalArgumentException("unknown store " + name);
         };
     }
 }

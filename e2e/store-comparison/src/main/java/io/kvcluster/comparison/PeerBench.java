@@ -64,7 +64,7 @@ public final class PeerBench {
                         "20,000 keys with a Zipfian distribution and 1 KiB values. Servers and clients are warmed up first.\n")
                 .append(
                         stores.stream().anyMatch(store -> DataSet.of(store.name()).uniform())
-                                ? "A row with a number of keys uses that many uniformly chosen UUID keys and values of 128 bytes instead.\n"
+                                ? "A row with a number of keys uses that many uniformly chosen UUID keys and the stated value size instead.\n"
                                 : "")
                 .append("The stores are measured in alternation. Each figure is the median of ")
                 .append(runs)
@@ -162,8 +162,14 @@ public final class PeerBench {
                 switch (data.store()) {
                     case "redis" -> "Redis, WAIT 1";
                     case "etcd" -> "etcd";
-                    default -> data.store().replace("kvcluster:", "kvcluster, ");
+                    default -> data.store()
+                            .replace("kvcluster:", "kvcluster, ")
+                            .replace("grpc:", "kvcluster, gRPC stubs, ")
+                            .replace("http:", "kvcluster, HTTP, ")
+                            .replace("other:", "other build, ");
                 };
-        return data.uniform() ? String.format(Locale.ROOT, "%s, %,d keys", title, data.keys()) : title;
+        return data.uniform()
+                ? String.format(Locale.ROOT, "%s, %,d keys of %,d B", title, data.keys(), data.valueBytes())
+                : title;
     }
 }
