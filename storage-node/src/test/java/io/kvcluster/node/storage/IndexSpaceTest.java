@@ -1,5 +1,6 @@
 package io.kvcluster.node.storage;
 
+import io.kvcluster.node.storage.log.SpacePriority;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Key;
@@ -92,6 +93,41 @@ class IndexSpaceTest {
         runForSeconds(node, 120);
         assertThat(write(node, Key.of("new"), Sibling.value(DOT, new byte[300])))
                 .isInstanceOf(AppendResult.Durable.class);
+    }
+
+    /** The index file of a segment of tombstones is almost as large as the segment. */
+    @Test
+    void aBurstOfDeletesLeavesOneSegmentForCompaction() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk, IndexFactory.of(1 << 20, 4 << 20));
+        Key hot = Key.of("k".repeat(500));
+        runForSeconds(node, 2);
+        // Enough for one index file, one more segment of deletes, and one segment for compaction.
+        disk.capacity(used() + 3 * SimulatedStore.SEGMENT_BYTES + (10 << 10));
+        runForSeconds(node, 2);
+
+        for (int delete = 0; delete < 400; delete++) {
+            // The second key keeps a few records of each segment live, so that compaction needs space.
+            Key key = delete % 20 == 0 ? Key.of("other-" + delete) : hot;
+            List<AppendResult> results = new ArrayList<>();
+            KeyRecord record = new KeyRecord(KeyOwnership.LEADERLESS, List.of(Sibling.tombstone(DOT)), Context.of(DOT));
+            node.runOnLoop(
+                    0,
+                    () -> node.store.append(
+                            0,
+                            key,
+                            RecordCodec.encode(record.meta()),
+                            RecordCodec.encode(record),
+                            1,
+                            SpacePriority.REPLACEMENT,
+                            results::add));
+            for (int millis = 0; results.isEmpty(); millis++) {
+                assertThat(millis).as("wait for delete %d", delete).isLessThan(30_000);
+                node.environment.runFor(TimeUnit.MILLISECONDS.toNanos(1));
+            }
+        }
+        runForSeconds(node, 30);
+        assertThat(write(node, hot, Sibling.tombstone(DOT))).isInstanceOf(AppendResult.Durable.class);
+        assertThat(node.store.report().compaction().rounds()).isPositive();
     }
 
     private static AppendResult write(SimulatedStore node, Key key, Sibling sibling) {

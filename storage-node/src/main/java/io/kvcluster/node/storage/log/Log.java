@@ -141,7 +141,7 @@ public final class Log {
     private void index(SealedSegment sealed, Runnable then) {
         boolean accepted = fileWorker.offer(() -> {
             try {
-                Optional<Damage> damage = contents.index(sealed);
+                Optional<Damage> damage = contents.index(sealed, writer.isLowOnSpace());
                 damage.ifPresent(found -> loop.post(() -> setup.onDamage.accept(found)));
             } catch (IOException failed) {
                 log.warn(

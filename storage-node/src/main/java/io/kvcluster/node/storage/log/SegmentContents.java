@@ -43,18 +43,26 @@ final class SegmentContents {
     /**
      * Writes the segment's index file and truncates the segment's unused preallocated space. Writes no index file if
      * entries are missing, because it would hide the damage.
+     *
+     * @param lowOnSpace omits the index file, which can be almost as large as the segment. <b>Must</b>: it may not use
+     *     the space that deletes leave for compaction.
      */
-    Optional<Damage> index(SealedSegment sealed) throws IOException {
+    Optional<Damage> index(SealedSegment sealed, boolean lowOnSpace) throws IOException {
         if (new SegmentIndex(disk, formats, sealed).countedEntries().isPresent()) {
             return Optional.empty();
         }
+        Optional<Damage> damage = lowOnSpace ? scan(sealed, _ -> {}) : writeIndexFile(sealed);
+        if (sealed.segment().file().length() > sealed.end()) {
+            sealed.segment().file().truncate(sealed.end());
+        }
+        return damage;
+    }
+
+    private Optional<Damage> writeIndexFile(SealedSegment sealed) throws IOException {
         try (SegmentIndex.Writer writer = new SegmentIndex.Writer(disk, sealed)) {
             Optional<Damage> damage = scan(sealed, writer);
             if (damage.isEmpty() && sealed.lastLsn() != SealedSegment.UNKNOWN) {
                 writer.finish();
-            }
-            if (sealed.segment().file().length() > sealed.end()) {
-                sealed.segment().file().truncate(sealed.end());
             }
             return damage;
         }
