@@ -235,7 +235,8 @@ public final class RingMoves {
     }
 
     private String placementRemedy() {
-        return ReplacedStores.isRebuilding(ring)
+        return ring.members().stream().anyMatch(member -> member.getState() == MemberState.REPLACED)
+                        || ReplacedStores.isRebuilding(ring)
                 ? "start the replacement pods on empty volumes, raise spec.replicas, or lower spec.replicationFactor"
                 : "correct the spec";
     }

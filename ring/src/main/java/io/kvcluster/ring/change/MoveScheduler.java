@@ -128,10 +128,12 @@ final class MoveScheduler {
     }
 
     private Optional<String> checkCopyCanStart(int partition, List<Integer> from, List<Integer> to) {
+        int maxIncoming = hasReplacedReplica(partition) ? limits.maxRebuilding() : limits.maxIncoming();
         for (int joining : difference(to, from)) {
-            if (incomingMoves.getOrDefault(joining, 0) >= limits.maxIncoming()) {
-                return Optional.of(draft.member(joining).getName() + " is already receiving " + limits.maxIncoming()
-                        + " partitions");
+            int incoming = incomingMoves.getOrDefault(joining, 0);
+            if (incoming >= maxIncoming) {
+                return Optional.of(
+                        draft.member(joining).getName() + " is already receiving " + incoming + " partitions");
             }
         }
         for (int leaving : difference(from, to)) {

@@ -299,6 +299,17 @@ class RingMachineTest {
     }
 
     @Test
+    void partitionsThatLostAReplicaHaveTheirOwnLimit() {
+        FakeStores stores = FakeStores.of(3, 3, 3, 2, 2).down(2);
+        DesiredRingState replaced =
+                THREE.joining(List.of(FakeStores.pod(2, 9, 3))).replacing(Map.of(FakeStores.id(2), true));
+        while (phases(stores.ring).isEmpty()) {
+            assertThat(stores.step(replaced, new MoveLimits(2, 2, 12))).isInstanceOf(RingMachine.Changed.class);
+        }
+        assertThat(phases(stores.ring)).hasSize(12);
+    }
+
+    @Test
     void moveNeedsLiveTargetAndEnoughSources() {
         FakeStores stores = FakeStores.of(3, 0, 3, 2, 2).down(3);
         DesiredRingState four = THREE.joining(List.of(FakeStores.pod(3, 3, 0)));

@@ -29,7 +29,19 @@ import java.util.function.Consumer;
  * that record is transferred back.
  */
 final class RecordTransfers {
+    /**
+     * Small records may exceed the window by this factor, so that a copy is not limited to one window per fsync. Their total
+     * size bounds the data that is queued ahead of a client's request.
+     */
+    private static final int SMALL_RECORD_WINDOWS = 16;
+
+    private static final int SMALL_RECORD_BYTES = 256 << 10;
+
     private sealed interface Work {
+        default int bytes() {
+            return 0;
+        }
+
         /** @param lastDirection whether the opposite direction has already been tried */
         record Push(Key key, int bytes, boolean lastDirection) implements Work {}
 
@@ -47,7 +59,11 @@ final class RecordTransfers {
     private final boolean draining;
     private final ArrayDeque<Work> waiting = new ArrayDeque<>();
     private long notBeforeNanos;
-    private int inFlight;
+
+    /** The sizes of the transfers in flight, oldest first. They complete in nearly the same order. */
+    private final ArrayDeque<Integer> inFlightSizes = new ArrayDeque<>();
+
+    private long inFlightBytes;
     private int repaired;
     private int corruptLocalRecords;
     /** Number of records rejected by a full disk. The other transfers continue, because deletes free space. */
@@ -178,7 +194,7 @@ final class RecordTransfers {
     }
 
     private void startMore() {
-        while (!finished && !sleeping && inFlight < window && !waiting.isEmpty()) {
+        while (!finished && !sleeping && !waiting.isEmpty() && mayStart(waiting.element())) {
             long wait = client.waitNanos(notBeforeNanos);
             if (wait > 0) {
                 sleeping = true;
@@ -188,13 +204,21 @@ final class RecordTransfers {
                 });
                 return;
             }
-            inFlight++;
-            start(waiting.remove());
+            Work work = waiting.remove();
+            inFlightSizes.add(work.bytes());
+            inFlightBytes += work.bytes();
+            start(work);
         }
-        if (!finished && waiting.isEmpty() && inFlight == 0) {
+        if (!finished && waiting.isEmpty() && inFlightSizes.isEmpty()) {
             finished = true;
             onSuccess.run();
         }
+    }
+
+    private boolean mayStart(Work work) {
+        return inFlightSizes.size() < window
+                || (inFlightSizes.size() < window * SMALL_RECORD_WINDOWS
+                        && inFlightBytes + work.bytes() <= SMALL_RECORD_BYTES);
     }
 
     private void start(Work work) {
@@ -329,12 +353,12 @@ final class RecordTransfers {
     }
 
     private void onTransferDone() {
-        inFlight--;
+        inFlightBytes -= inFlightSizes.remove();
         startMore();
     }
 
     private void fail(String reason) {
-        inFlight--;
+        inFlightBytes -= inFlightSizes.remove();
         if (!finished) {
             finished = true;
             waiting.clear();

@@ -17,7 +17,8 @@ import java.time.Duration;
  * @param bytesPerSecond per-loop limit on bytes sent and received for the sessions and hint replays that the loop
  *     initiates
  * @param scrubBytesPerSecond per-loop limit on disk reads during a scrub
- * @param window maximum number of in-flight requests per session or hint replay
+ * @param window maximum number of in-flight requests per session or hint replay; a session may exceed it with small
+ *     records
  * @param sliceRows number of keys read per loop task
  * @param hintWindow maximum age of a hint; an older hint is discarded in favour of a repair session
  * @param hintPage number of hints read per page
@@ -61,7 +62,7 @@ public record RepairConfig(
                 Duration.ofMinutes(1),
                 Duration.ofMillis(Limits.MAX_DEADLINE_MILLIS + 2 * Limits.MAX_CLOCK_OFFSET_MILLIS),
                 Duration.ofSeconds(5),
-                16L << 20,
+                64L << 20,
                 32L << 20,
                 16,
                 1_000,

@@ -462,7 +462,7 @@ final class MovingOperator {
 
     private void step(Ring now) {
         DesiredRingState wanted = desiredState(now);
-        RingMachine.MachineResult next = RingMachine.next(now, wanted, reports(), new MoveLimits(3, 3));
+        RingMachine.MachineResult next = RingMachine.next(now, wanted, reports(), new MoveLimits(3, 3, 6));
         settled = next instanceof RingMachine.Settled;
         recordWaits(next);
         switch (next) {
