@@ -37,6 +37,7 @@ final class RepairScheduler {
 
     private int nextPartition;
     private int nextToDrain;
+    private int nextToCollect;
     private boolean buildingTrees;
     private @Nullable RepairSession session;
     private RunningSession running = RunningSession.NONE;
@@ -299,8 +300,11 @@ final class RepairScheduler {
         if (collecting) {
             return;
         }
-        for (PartitionRepair partition : partitions) {
+        // In rotation, because a partition with a single replica is due again on every tick.
+        for (int i = 0; i < partitions.size(); i++) {
+            PartitionRepair partition = partitions.get((nextToCollect + i) % partitions.size());
             if (partition.collectionDue() && allReachable(partition)) {
+                nextToCollect = (nextToCollect + i + 1) % partitions.size();
                 collecting = true;
                 new TombstoneCollection(partition, client, setup.config().sliceRows(), events, () -> collecting = false)
                         .start();

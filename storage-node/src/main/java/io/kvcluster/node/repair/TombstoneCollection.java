@@ -15,6 +15,9 @@ import java.util.concurrent.TimeUnit;
 final class TombstoneCollection {
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** A slice that finds nothing is followed by a pause of this multiple of its duration. */
+    private static final int IDLE_PAUSE_FACTOR = 19;
+
     private final PartitionRepair partition;
     private final RepairableReplica replica;
     private final RepairClient client;
@@ -84,12 +87,16 @@ final class TombstoneCollection {
             start();
             return;
         }
+        long startNanos = client.nanos();
         RepairableReplica.Collected collected = replica.collect(after, rows);
         if (collected.keys() > 0) {
             events.tombstonesCollected(collected.keys());
         }
         after = collected.upTo();
-        if (after.isPresent()) {
+        long pauseNanos = collected.keys() > 0 ? 0 : IDLE_PAUSE_FACTOR * (client.nanos() - startNanos);
+        if (after.isPresent() && pauseNanos > 0) {
+            replica.loop().schedule(pauseNanos, this::collectSlice);
+        } else if (after.isPresent()) {
             replica.loop().post(this::collectSlice);
         } else {
             partition.onCollected(watermark);

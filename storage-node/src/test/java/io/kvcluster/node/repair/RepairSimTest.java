@@ -9,6 +9,7 @@ import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.command.RequestContexts;
 import io.kvcluster.node.repair.RepairCluster.Machine;
 import io.kvcluster.node.repair.RepairEvents.SessionOutcome;
@@ -173,6 +174,23 @@ class RepairSimTest {
         assertThat(cluster.machines)
                 .allSatisfy(machine -> assertThat(machine.keys()).isZero());
         assertThat(cluster.replicasEqual()).isTrue();
+    }
+
+    /** The watermark of a single replica rises on every tick, and a key with a TTL keeps its partition due for collection. */
+    @Test
+    void aSingleReplicaCollectsTheTombstonesOfEveryPartition() {
+        RepairCluster cluster = new RepairCluster(5, 1).start();
+        RepairCluster.Machine only = cluster.machine(0);
+        cluster.load(only, "key-", 0, 60, 50);
+        for (int i = 0; i < 60; i++) {
+            RequestContext request = RequestContexts.of(ConsistencyLevel.QUORUM, cluster.deadline());
+            assertThat(cluster.run(
+                            only, new Command.Put(Key.of("lease-" + i), new byte[1], new byte[0], 3_600_000, request)))
+                    .isInstanceOf(Outcome.Applied.class);
+            cluster.delete(only, "key-" + i, ConsistencyLevel.QUORUM);
+        }
+        cluster.world.runUntil("all tombstones are collected", 60_000, () -> cluster.counts.collected == 60);
+        assertThat(only.keys()).isEqualTo(60);
     }
 
     @Test
