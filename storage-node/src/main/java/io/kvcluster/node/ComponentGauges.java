@@ -133,8 +133,22 @@ record ComponentGauges(
     }
 
     @Override
-    public long indexRebuilds() {
-        return storage().indexRebuilds();
+    public IndexState index() {
+        StorageReport report = storage();
+        return new IndexState(
+                report.index().fileBytes(),
+                report.index().files(),
+                report.index().full(),
+                report.indexRebuilds());
+    }
+
+    @Override
+    public Map<String, Long> recordReads() {
+        StorageReport report = storage();
+        return Map.of(
+                "record_cache", report.cacheHits(),
+                "page_cache", report.cacheMisses() - report.blockingReads(),
+                "reader_thread", report.blockingReads());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.kvcluster.node.seams;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * A data directory. Names are relative and use '/' as the separator. File content is durable only after {@link
@@ -16,6 +17,15 @@ public interface Disk {
      * @throws DiskFullException if there is not enough space; no file is left behind
      */
     DiskFile create(String name, long length) throws IOException;
+
+    /**
+     * Like {@link #create}, but may take seconds in order not to delay other writes.
+     *
+     * @param urgent polled meanwhile; true asks for full speed
+     */
+    default DiskFile createSlowly(String name, long length, BooleanSupplier urgent) throws IOException {
+        return create(name, length);
+    }
 
     DiskFile open(String name) throws IOException;
 
@@ -56,8 +66,19 @@ public interface Disk {
 
     /** A file with positional access, so that several threads can read concurrently. */
     interface DiskFile extends AutoCloseable {
+        /** Copying more than this would delay an event loop. */
+        int MAX_CACHED_READ_BYTES = 16 << 10;
+
         /** Reads until the buffer is full or the file ends. Returns the number of bytes read. */
         int read(ByteBuffer into, long position) throws IOException;
+
+        /** Prepares for {@link #readIfCached}. Blocks. The file must still have the name under which it was opened. */
+        default void enableCachedReads() {}
+
+        /** Fills the buffer if that needs no disk access. Otherwise returns false and leaves it unchanged. Never blocks. */
+        default boolean readIfCached(ByteBuffer into, long position) {
+            return false;
+        }
 
         /** Writes the entire buffer. */
         void write(ByteBuffer from, long position) throws IOException;

@@ -30,7 +30,7 @@ public interface Environment {
     }
 
     /**
-     * Creates a bounded thread pool for blocking work, such as file reads and index growth. Tasks run in no particular
+     * Creates a bounded thread pool for blocking work, such as file reads and index merges. Tasks run in no particular
      * order. A full pool rejects a task by returning false.
      */
     Worker newWorker(String name, int threads, int queue);

@@ -18,6 +18,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** A {@link Disk} backed by a file system directory. Files are synced with fdatasync. */
@@ -30,7 +33,10 @@ public final class FileDisk implements Disk {
     /**
      * A new file is synced at this interval in bytes. One large sync at the end would delay other fsyncs on the disk.
      */
-    private static final int FORCE_INTERVAL_BYTES = 2 << 20;
+    private static final int FORCE_INTERVAL_BYTES = 1 << 20;
+
+    /** The pause after each sync when a file is created slowly. */
+    private static final long FILL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
     private final Path root;
 
@@ -50,13 +56,18 @@ public final class FileDisk implements Disk {
 
     @Override
     public DiskFile create(String name, long length) throws IOException {
+        return createSlowly(name, length, () -> true);
+    }
+
+    @Override
+    public DiskFile createSlowly(String name, long length, BooleanSupplier urgent) throws IOException {
         FileChannel channel = withFileName(
                 name,
                 () -> FileChannel.open(
                         path(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE));
-        OpenFile file = new OpenFile(name, channel);
+        OpenFile file = new OpenFile(name, path(name), channel);
         try {
-            file.fill(length);
+            file.fill(length, urgent);
             return file;
         } catch (IOException failed) {
             file.close();
@@ -67,7 +78,8 @@ public final class FileDisk implements Disk {
 
     @Override
     public DiskFile open(String name) throws IOException {
-        return new OpenFile(name, FileChannel.open(path(name), StandardOpenOption.READ, StandardOpenOption.WRITE));
+        return new OpenFile(
+                name, path(name), FileChannel.open(path(name), StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
 
     @Override
@@ -190,13 +202,15 @@ public final class FileDisk implements Disk {
     private static final class OpenFile implements DiskFile {
         private final String name;
         private final FileChannel channel;
+        private final PageCacheReader pageCache;
 
-        private OpenFile(String name, FileChannel channel) {
+        private OpenFile(String name, Path path, FileChannel channel) {
+            this.pageCache = new PageCacheReader(path);
             this.name = name;
             this.channel = channel;
         }
 
-        private void fill(long length) throws IOException {
+        private void fill(long length, BooleanSupplier urgent) throws IOException {
             ByteBuffer zeroes = ByteBuffer.allocateDirect((int) Math.min(length, ZERO_FILL_BYTES));
             for (long at = 0; at < length; ) {
                 zeroes.clear().limit((int) Math.min(length - at, zeroes.capacity()));
@@ -204,6 +218,9 @@ public final class FileDisk implements Disk {
                 write(zeroes, at - zeroes.remaining());
                 if (at % FORCE_INTERVAL_BYTES == 0) {
                     force();
+                    if (!urgent.getAsBoolean()) {
+                        LockSupport.parkNanos(FILL_PAUSE_NANOS);
+                    }
                 }
             }
         }
@@ -223,6 +240,16 @@ public final class FileDisk implements Disk {
                 throw translateException(name, failed);
             }
             return total;
+        }
+
+        @Override
+        public void enableCachedReads() {
+            pageCache.open();
+        }
+
+        @Override
+        public boolean readIfCached(ByteBuffer into, long position) {
+            return pageCache.read(into, position);
         }
 
         @Override
@@ -269,6 +296,7 @@ public final class FileDisk implements Disk {
 
         @Override
         public void close() throws IOException {
+            pageCache.close();
             channel.close();
         }
     }

@@ -17,7 +17,6 @@ import java.util.Optional;
 
 /** Opens the indexes of a checkpoint, and applies the log entries after its position. Runs on a worker. */
 final class CheckpointReplay {
-    private static final int PAGE_ROWS = 1_000;
 
     /** @param runs the checkpoint's runs */
     record Opened(RunSet runs, Index index, ShardUsage usage) {}
@@ -70,8 +69,7 @@ final class CheckpointReplay {
             Opened shard = shardOf(entry);
             Optional<Key> after = Optional.empty();
             do {
-                after = PartitionDrops.removeSlice(
-                        shard.index, shard.usage, entry.partition(), entry.lsn(), after, PAGE_ROWS);
+                after = PartitionDrops.removeSlice(shard.index, shard.usage, entry.partition(), entry.lsn(), after);
             } while (after.isPresent());
         }
     }

@@ -5,7 +5,6 @@ import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
-import io.kvcluster.node.storage.PartitionRuns.SortedRun;
 import io.kvcluster.node.storage.RecoveryProgress.Phase;
 import io.kvcluster.node.storage.index.Index;
 import io.kvcluster.node.storage.index.IndexFactory;
@@ -241,6 +240,7 @@ final class IndexRecovery {
                                     partition,
                                     run,
                                     () -> deps.logLoop.post(() -> {
+                                        run.close();
                                         partitionsDone++;
                                         reportProgress(
                                                 Phase.LOADING_PARTITIONS,

@@ -8,23 +8,24 @@ import java.util.Optional;
 
 /** Applies a partition drop to an index. */
 final class PartitionDrops {
+    private static final int SLICE_KEYS = 1_000;
+
     private PartitionDrops() {}
 
     /**
-     * Examines up to {@code limit} keys, and removes those with a lower LSN than the drop's.
+     * Examines one slice of the keys, and removes those with a lower LSN than the drop's.
      *
      * @return the key after which to continue, or empty at the end of the partition
      */
-    static Optional<Key> removeSlice(
-            Index index, ShardUsage usage, int partition, long lsn, Optional<Key> after, int limit) {
-        List<IndexRow> rows = index.page(partition, after, limit);
+    static Optional<Key> removeSlice(Index index, ShardUsage usage, int partition, long lsn, Optional<Key> after) {
+        List<IndexRow> rows = index.page(partition, after, SLICE_KEYS);
         for (IndexRow row : rows) {
             if (row.lsn() < lsn) {
                 index.remove(partition, row.key());
                 usage.recordRemoval(partition, row.at());
             }
         }
-        return rows.size() < limit
+        return rows.size() < SLICE_KEYS
                 ? Optional.empty()
                 : Optional.of(rows.getLast().key());
     }

@@ -7,6 +7,7 @@ import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.LogReader;
 import io.kvcluster.node.storage.log.StoredEntry;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a record from the log and verifies that it belongs to the expected partition and key. Thread-safe; reads block.
@@ -24,6 +25,12 @@ final class RecordReader {
             case LogReader.Corrupt(String why) -> new ReadResult.Corrupt(why);
             case LogReader.Gone() -> new ReadResult.Gone();
         };
+    }
+
+    /** Returns the record if it can be read without blocking, or else null. */
+    ReadResult.@Nullable Bytes readIfCached(int partition, Key key, Location at) {
+        StoredEntry entry = log.readIfCached(at);
+        return entry != null && record(entry, partition, key) instanceof ReadResult.Bytes bytes ? bytes : null;
     }
 
     /** Reads the record and also verifies that its LSN and metadata match the index row. */

@@ -9,6 +9,7 @@ import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.RecordStore.ReadResult;
 import io.kvcluster.node.storage.RecordStore.Scan;
 import io.kvcluster.node.storage.index.IndexEntry;
+import io.kvcluster.node.storage.index.IndexReport;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.Log;
 import io.kvcluster.node.storage.log.LogEntry;
@@ -55,8 +56,10 @@ final class Shard {
             long indexRebuilds,
             long cacheHits,
             long cacheMisses,
+            long blockingReads,
+            IndexReport index,
             Map<Integer, Long> liveBytes) {
-        private static final Report EMPTY = new Report(0, 0, 0, 0, 0, 0, Map.of());
+        private static final Report EMPTY = new Report(0, 0, 0, 0, 0, 0, 0, IndexReport.EMPTY, Map.of());
 
         Report {
             liveBytes = Map.copyOf(liveBytes);
@@ -312,6 +315,8 @@ final class Shard {
                 index.rebuilds(),
                 reads.hits(),
                 reads.misses(),
+                reads.blockingReads(),
+                index.report(),
                 index.usage().liveBytes());
     }
 

@@ -1,11 +1,11 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.storage.PartitionRuns.SortedRun;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.RecordStore.Scan;
 import io.kvcluster.node.storage.index.Index;
 import io.kvcluster.node.storage.index.IndexEntry;
+import io.kvcluster.node.storage.index.IndexReport;
 import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.storage.index.RunSet;
 import io.kvcluster.node.storage.log.Invariant;
@@ -96,6 +96,10 @@ final class ShardIndex {
     /** See {@link Index#reserveBytes}. */
     long reserveBytes() {
         return index == null ? 0 : index.reserveBytes();
+    }
+
+    IndexReport report() {
+        return index == null ? IndexReport.EMPTY : index.report();
     }
 
     private Index index() {
@@ -215,7 +219,7 @@ final class ShardIndex {
         }
         if (state(partition) == State.DROPPING) {
             try {
-                Optional<Key> next = PartitionDrops.removeSlice(index(), usage, partition, lsn, after, SLICE_KEYS);
+                Optional<Key> next = PartitionDrops.removeSlice(index(), usage, partition, lsn, after);
                 if (next.isPresent()) {
                     shard.loop().post(() -> dropSlice(partition, lsn, next, done));
                     return;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves one shard's reads from its cache, or on a reader thread after a miss. Confined to the shard's loop. */
+/** Serves one shard's reads from its cache, from the page cache, or else on a reader thread. Confined to the shard's loop. */
 final class ShardReads {
     private static final Logger log = LoggerFactory.getLogger(ShardReads.class);
     private static final int MAX_CACHED_RECORD_BYTES = 256 << 10;
@@ -29,6 +29,7 @@ final class ShardReads {
     private long corruptCount;
     private long hits;
     private long misses;
+    private long blockingReads;
 
     ShardReads(Loop loop, Shard.Dependencies deps, long cacheBytes) {
         this.loop = loop;
@@ -47,6 +48,14 @@ final class ShardReads {
             return;
         }
         misses++;
+        ReadResult.Bytes inMemory = deps.reader().readIfCached(partition, key, at);
+        if (inMemory != null) {
+            onDiskRead(partition, key, at, inMemory);
+            // Posted, so that a caller that reads one record after another still yields the loop.
+            loop.post(() -> done.accept(inMemory));
+            return;
+        }
+        blockingReads++;
         boolean accepted = deps.readers().offer(() -> {
             ReadResult result = deps.reader().read(partition, key, at);
             loop.post(() -> {
@@ -116,6 +125,11 @@ final class ShardReads {
 
     long hits() {
         return hits;
+    }
+
+    /** Returns the number of misses that a reader thread served. */
+    long blockingReads() {
+        return blockingReads;
     }
 
     long misses() {

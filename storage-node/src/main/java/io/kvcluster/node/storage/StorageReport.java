@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.storage.hints.HintLog;
+import io.kvcluster.node.storage.index.IndexReport;
 import io.kvcluster.node.storage.log.CompactionReport;
 import io.kvcluster.node.storage.log.LogReport;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param lostRecords durable records that were lost, as far as they can be counted
  * @param corruptReads corrupt records found by reads
  * @param indexRebuilds index rebuilds since startup, summed over all core loops
+ * @param blockingReads the cache misses that a reader thread served
  * @param liveBytes log bytes that the indexes reference, by segment number
  * @param hints the hints held for other stores
  */
@@ -29,6 +31,8 @@ public record StorageReport(
         long indexRebuilds,
         long cacheHits,
         long cacheMisses,
+        long blockingReads,
+        IndexReport index,
         Map<Integer, Long> liveBytes,
         CompactionReport compaction,
         HintLog.Report hints,

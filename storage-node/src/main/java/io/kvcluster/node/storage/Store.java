@@ -10,6 +10,7 @@ import io.kvcluster.node.storage.StoreFiles.StoreFile;
 import io.kvcluster.node.storage.hints.HintLog;
 import io.kvcluster.node.storage.hints.LogBackedHints;
 import io.kvcluster.node.storage.index.IndexFactory;
+import io.kvcluster.node.storage.index.IndexReport;
 import io.kvcluster.node.storage.index.RunDirectory;
 import io.kvcluster.node.storage.log.Invariant;
 import io.kvcluster.node.storage.log.Location;
@@ -422,6 +423,8 @@ public final class Store implements RecordStore, Scrub {
         long rebuilds = 0;
         long hits = 0;
         long misses = 0;
+        long blockingReads = 0;
+        IndexReport index = IndexReport.EMPTY;
         for (Shard shard : shards) {
             Shard.Report sum = shard.report();
             available += sum.available();
@@ -430,6 +433,8 @@ public final class Store implements RecordStore, Scrub {
             rebuilds += sum.indexRebuilds();
             hits += sum.cacheHits();
             misses += sum.cacheMisses();
+            blockingReads += sum.blockingReads();
+            index = index.plus(sum.index());
             sum.liveBytes().forEach((segment, bytes) -> live.merge(segment, bytes, Long::sum));
         }
         return new StorageReport(
@@ -445,6 +450,8 @@ public final class Store implements RecordStore, Scrub {
                 rebuilds,
                 hits,
                 misses,
+                blockingReads,
+                index,
                 live,
                 storeLog.compactionReport(),
                 hints.report(),

@@ -81,10 +81,35 @@ final class GaugeMetrics {
                 .labelNames("where")
                 .callback(counter -> node.overloadRejections().forEach((where, count) -> counter.call(count, where)))
                 .register(registry);
+        index(node, registry);
+    }
+
+    private static void index(NodeGauges node, PrometheusRegistry registry) {
+        gauge(
+                registry,
+                "kvstore_index_bytes",
+                "Size of the index files in bytes",
+                () -> node.index().bytes());
+        gauge(
+                registry,
+                "kvstore_index_files",
+                "Number of index files",
+                () -> node.index().files());
+        gauge(
+                registry,
+                "kvstore_index_full",
+                "1 if writes are rejected until the index has written its files",
+                () -> node.index().full() ? 1 : 0);
+        counter(
+                registry,
+                "kvstore_index_rebuilds_total",
+                "Index rebuilds from the log",
+                () -> node.index().rebuilds());
         CounterWithCallback.builder()
-                .name("kvstore_index_rebuilds_total")
-                .help("Index rebuilds from the log")
-                .callback(counter -> counter.call(node.indexRebuilds()))
+                .name("kvstore_record_reads_total")
+                .help("Records read from the store")
+                .labelNames("source")
+                .callback(counter -> node.recordReads().forEach((source, count) -> counter.call(count, source)))
                 .register(registry);
     }
 

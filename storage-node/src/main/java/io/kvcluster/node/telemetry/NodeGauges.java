@@ -24,8 +24,16 @@ public interface NodeGauges {
     /** Returns overload rejections since startup by component, such as grpc, http, loop or peer. */
     Map<String, Long> overloadRejections();
 
-    /** Counts index rebuilds from the log since startup. */
-    long indexRebuilds();
+    /**
+     * @param full whether writes are rejected until the index has written its files
+     * @param rebuilds rebuilds from the log since startup
+     */
+    record IndexState(long bytes, int files, boolean full, long rebuilds) {}
+
+    IndexState index();
+
+    /** Counts the records read since startup, by source. */
+    Map<String, Long> recordReads();
 
     DiskSpace disk();
 

@@ -2,13 +2,16 @@ package io.kvcluster.node.seams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.kvcluster.node.seams.Disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +32,34 @@ class FileDiskTest {
         ByteBuffer into = ByteBuffer.allocate(length);
         int read = file.read(into, position);
         return new String(into.array(), 0, read);
+    }
+
+    @Test
+    void readsCachedDataOnlyInFullAndWhileTheFileIsOpen() throws IOException {
+        assumeThat(Files.getFileStore(directory).type())
+                .as("a file system with RWF_NOWAIT")
+                .isIn("ext4", "xfs", "btrfs");
+        ByteBuffer into = ByteBuffer.allocate(5);
+        DiskFile file = disk.create("a", 100);
+        try (file) {
+            file.write(ByteBuffer.wrap("hello".getBytes()), 90);
+            file.enableCachedReads();
+            assertThat(file.readIfCached(into, 96)).as("beyond the end").isFalse();
+            assertThat(into.position()).isZero();
+            assertThat(file.readIfCached(into, 90)).isTrue();
+            assertThat(into.array()).asString().isEqualTo("hello");
+        }
+        file.enableCachedReads();
+        assertThat(file.readIfCached(into.clear(), 90)).isFalse();
+    }
+
+    @Test
+    void aSlowlyCreatedFileIsZeroFilledAndPollsForUrgencyAfterEachMebibyte() throws IOException {
+        AtomicInteger polls = new AtomicInteger();
+        try (DiskFile file = disk.createSlowly("a", 3 << 20, () -> polls.incrementAndGet() > 1)) {
+            assertThat(text(file, (3 << 20) - 1, 10)).isEqualTo("\0");
+        }
+        assertThat(polls).hasValue(3);
     }
 
     @Test

@@ -31,6 +31,7 @@ public final class SimulatedDisk implements Disk {
     private long cutAtTornWrite = Long.MAX_VALUE;
     private boolean locked;
     private String failingReads = "";
+    private boolean pageCache;
     private int readsToFail;
     private Optional<String> ignoredForces = Optional.empty();
     private Optional<String> failingForce = Optional.empty();
@@ -404,6 +405,11 @@ public final class SimulatedDisk implements Disk {
         return capacity;
     }
 
+    /** From now on, all data can be read without blocking. By default, none can. */
+    public void enablePageCache() {
+        pageCache = true;
+    }
+
     private final class OpenFile implements DiskFile {
         private final String name;
         private final Inode inode;
@@ -424,6 +430,15 @@ public final class SimulatedDisk implements Disk {
                 into.put(inode.bytes, (int) position, length);
             }
             return length;
+        }
+
+        @Override
+        public boolean readIfCached(ByteBuffer into, long position) {
+            boolean cached = pageCache && position + into.remaining() <= inode.bytes.length;
+            if (cached) {
+                into.put(inode.bytes, (int) position, into.remaining());
+            }
+            return cached;
         }
 
         @Override

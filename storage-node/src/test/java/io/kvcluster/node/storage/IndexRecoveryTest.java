@@ -306,7 +306,7 @@ class IndexRecoveryTest {
         assertThat(disk.list(RunDirectory.NAME)).hasSize(1);
         assertThat(runs.items()).isEqualTo(5_000);
 
-        PartitionRuns.SortedRun run = runs.take(1);
+        SortedRun run = runs.take(1);
         assertThat(disk.list(RunDirectory.NAME)).isEmpty();
         List<Key> keys = new ArrayList<>();
         boolean more = true;

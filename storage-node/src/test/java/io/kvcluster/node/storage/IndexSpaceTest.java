@@ -1,6 +1,5 @@
 package io.kvcluster.node.storage;
 
-import io.kvcluster.node.storage.log.SpacePriority;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Key;
@@ -9,6 +8,7 @@ import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.index.RunDirectory;
+import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.Context;

@@ -2,7 +2,10 @@ package io.kvcluster.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.SimulatedDisk;
+import io.kvcluster.node.storage.log.Location;
+import io.kvcluster.node.storage.log.LogFiles;
 import io.kvcluster.node.storage.log.StoreException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -28,6 +31,24 @@ class ShardReadsTest {
         }
         node.environment.runFor(2_000_000_000);
         return node.store.report().cacheHits() - before;
+    }
+
+    @Test
+    void onlyAnIntactRecordInThePageCacheAvoidsTheReaderThreads() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
+        for (int version = 1; version <= 10; version++) {
+            write(node, 0, version);
+        }
+        assertThat(node.value(0, "key-0")).isEqualTo(SimulatedStore.value(10));
+        disk.enablePageCache();
+        assertThat(node.value(0, "key-1")).isEqualTo(SimulatedStore.value(10));
+        Location at = ((RecordStore.Lookup.Found) node.lookup(0, Key.of("key-2"))).at();
+        disk.flipBit(LogFiles.segment(at.segment()), at.offset() + at.length() - 2L, 3);
+        assertThat(node.read(0, Key.of("key-2"), at)).isInstanceOf(RecordStore.ReadResult.Corrupt.class);
+
+        node.environment.runFor(2_000_000_000);
+        assertThat(node.store.report().cacheMisses()).isEqualTo(3);
+        assertThat(node.store.report().blockingReads()).isEqualTo(2);
     }
 
     @Test

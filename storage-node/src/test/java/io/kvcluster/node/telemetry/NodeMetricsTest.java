@@ -136,6 +136,10 @@ class NodeMetricsTest {
                 .contains("kvstore_requests_in_flight{protocol=\"http\"} 2.0")
                 .contains("kvstore_overload_rejections_total{where=\"loop\"} 11.0")
                 .contains("kvstore_index_rebuilds_total 1.0")
+                .contains("kvstore_index_bytes 4096.0")
+                .contains("kvstore_index_files 3.0")
+                .contains("kvstore_index_full 1.0")
+                .contains("kvstore_record_reads_total{source=\"page_cache\"} 7.0")
                 .contains("kvstore_disk_free_bytes 100.0")
                 .contains("kvstore_disk_total_bytes 400.0")
                 .contains("kvstore_disk_full 0.0")
@@ -346,8 +350,13 @@ class NodeMetricsTest {
         }
 
         @Override
-        public long indexRebuilds() {
-            return 1;
+        public IndexState index() {
+            return new IndexState(4096, 3, true, 1);
+        }
+
+        @Override
+        public Map<String, Long> recordReads() {
+            return Map.of("page_cache", 7L);
         }
 
         @Override

@@ -36,6 +36,8 @@ public interface Index {
     /** Returns the disk space that flushing the memtables and merging all runs would need. */
     long reserveBytes();
 
+    IndexReport report();
+
     void start();
 
     /**

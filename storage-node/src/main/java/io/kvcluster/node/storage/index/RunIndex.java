@@ -169,6 +169,11 @@ final class RunIndex implements Index {
         return mergedBytes() + frozenBytes + (active.hasChanges() ? active.bytes() : 0);
     }
 
+    @Override
+    public IndexReport report() {
+        return new IndexReport(fileBytes(), runs.size(), isFull());
+    }
+
     private long fileBytes() {
         return runs.stream().mapToLong(run -> run.file().length()).sum();
     }

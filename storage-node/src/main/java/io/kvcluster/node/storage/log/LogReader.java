@@ -1,9 +1,11 @@
 package io.kvcluster.node.storage.log;
 
+import io.kvcluster.node.seams.Disk.DiskFile;
 import io.kvcluster.node.storage.log.LogEntry.Header;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Reads entries by location and verifies their checksums. Thread-safe; reads block. */
 public final class LogReader {
@@ -41,7 +43,27 @@ public final class LogReader {
         }
     }
 
+    /** Returns a small entry if it is in the page cache and intact, or else null. Never blocks. */
+    public @Nullable StoredEntry readIfCached(Location at) {
+        Optional<SegmentFile> segment = segments.file(at.segment());
+        if (at.length() > DiskFile.MAX_CACHED_READ_BYTES
+                || segment.isEmpty()
+                || !segment.get().readers().tryAcquire()) {
+            return null;
+        }
+        try {
+            ByteBuffer buffer = ByteBuffer.allocate(at.length());
+            return segment.get().file().readIfCached(buffer, at.offset())
+                            && decode(buffer, at) instanceof StoredEntry entry
+                    ? entry
+                    : null;
+        } finally {
+            segment.get().readers().release();
+        }
+    }
+
     private ReadOutcome read(SegmentFile segment, Location at) {
+        segment.file().enableCachedReads();
         ByteBuffer buffer = ByteBuffer.allocate(at.length());
         try {
             int read = segment.file().read(buffer, at.offset());
@@ -51,6 +73,10 @@ public final class LogReader {
         } catch (IOException failed) {
             return Corrupt.at(at, failed.toString());
         }
+        return decode(buffer, at);
+    }
+
+    private ReadOutcome decode(ByteBuffer buffer, Location at) {
         LogFormat format = formats.of(at.segment());
         Header head = format.verifyHeader(buffer, 0, at.offset(), at.length());
         return head == null

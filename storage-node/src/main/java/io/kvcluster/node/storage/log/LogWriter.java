@@ -36,6 +36,9 @@ final class LogWriter {
 
     private static final int EXHAUSTED_SEGMENT_DIVISOR = 8;
 
+    /** Once a third of the active segment is used, the next one is allocated at full speed. */
+    private static final int URGENT_ALLOCATION_DIVISOR = 3;
+
     private final LogConfig config;
     private final Loop loop;
     private final Consumer<IOException> onFailure;
@@ -249,6 +252,7 @@ final class LogWriter {
      */
     void cancelRelocations() {
         relocationsCancelled = true;
+        allocator.setUrgent(true);
         wake();
     }
 
@@ -300,6 +304,9 @@ final class LogWriter {
             }
         } else {
             busySinceTimer = true;
+            if (segments.position() > config.segmentBytes() / URGENT_ALLOCATION_DIVISOR) {
+                allocator.setUrgent(true);
+            }
             reportWhenDue();
         }
         wakeIfPending();
@@ -329,6 +336,7 @@ final class LogWriter {
     private boolean rotate(int minFormatVersion) throws IOException {
         DiskFile next = allocator.take();
         if (next == null) {
+            allocator.setUrgent(true);
             return false;
         }
         segments.force();
@@ -337,6 +345,7 @@ final class LogWriter {
             allocator.markAllocationFailed(); // a replacement is allocated once there is space
             return false;
         }
+        allocator.setUrgent(closing || relocationsCancelled);
         allocator.request(segments.activeNumber() + 1);
         onSealed.accept(finished);
         return true;

@@ -35,6 +35,7 @@ final class SegmentAllocator {
     private int requestedNumber;
     private volatile boolean allocationFailed;
     private volatile boolean full;
+    private volatile boolean urgent = true;
     private volatile long freeBytes;
     private volatile long totalBytes;
 
@@ -88,6 +89,14 @@ final class SegmentAllocator {
     void request(int number) {
         requestedNumber = number;
         checkSpace();
+    }
+
+    /**
+     * Sets whether the requested segment is needed soon. Otherwise it is zero-filled slowly, because a burst of writes delays
+     * the log's fsyncs, and all replicas fill their segments at the same time. Thread-safe.
+     */
+    void setUrgent(boolean now) {
+        urgent = now;
     }
 
     /** Removes and returns the preallocated segment, or null if it is not ready. */
@@ -189,7 +198,7 @@ final class SegmentAllocator {
     private @Nullable DiskFile allocate(int number) throws IOException {
         disk.delete(temporary(number));
         try {
-            DiskFile file = disk.create(temporary(number), config.segmentBytes());
+            DiskFile file = disk.createSlowly(temporary(number), config.segmentBytes(), () -> urgent || full);
             try {
                 file.force();
                 return file;

@@ -177,11 +177,14 @@ final class Segments {
             return null;
         }
         SegmentFile.publish(disk, SegmentAllocator.temporary(number), number);
+        // Cached reads need a file that was opened under its final name.
+        DiskFile file = disk.open(SegmentFile.name(number));
+        next.close();
         SealedSegment finished = new SealedSegment(active, writtenLsn, position);
         sealed.add(finished);
         meter.recordSegmentSealed(position);
-        active = new SegmentFile(number, writtenLsn + 1, next);
-        length = next.length();
+        active = new SegmentFile(number, writtenLsn + 1, file);
+        length = file.length();
         version = header.format();
         format = formats.of(number);
         position = SegmentHeader.BYTES;

@@ -1,0 +1,14 @@
+package io.kvcluster.node.storage.index;
+
+/**
+ * The state of one or more indexes.
+ *
+ * @param full whether an index {@link Index#isFull is full}
+ */
+public record IndexReport(long fileBytes, int files, boolean full) {
+    public static final IndexReport EMPTY = new IndexReport(0, 0, false);
+
+    public IndexReport plus(IndexReport other) {
+        return new IndexReport(fileBytes + other.fileBytes, files + other.files, full || other.full);
+    }
+}
