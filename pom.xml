@@ -56,7 +56,6 @@
     <lz4.version>1.16.0</lz4.version>
     <kotlin.version>2.5.0</kotlin.version>
     <eclipse-collections.version>10.4.0</eclipse-collections.version>
-    <helidon.version>4.5.0</helidon.version>
     <prometheus.version>1.10.0</prometheus.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
@@ -124,7 +123,6 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId><version>${javaoperatorsdk.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-bom</artifactId><version>${fabric8.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.helidon</groupId><artifactId>helidon-bom</artifactId><version>${helidon.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-bom</artifactId><version>${prometheus.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${aws-sdk.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-api</artifactId><version>${opentelemetry.version}</version></dependency>

@@ -123,17 +123,19 @@ final class Node {
         Tracing tracing = new Tracing(GlobalOpenTelemetry.get(), info.name());
         RpcBackend httpBackend = new RpcBackend(
                 info, access, access, access, access, access, health::forClients, page, tracing.requests());
+        EventLoops eventLoops = environment.network(config.loops());
         ListenAddresses httpAddresses = listenAddresses(config.httpPort(), config.leaderHttpPort());
         SecurityComponents security = SecurityComponents.load(
                 config.securityDir(),
                 environment,
                 metrics.security(),
                 health,
-                () -> HttpServer.startProbesOnly(httpAddresses.main(), httpBackend, environment.clock(), rpcLimits)
-                        ::close);
+                () -> HttpServer.startProbesOnly(
+                        httpAddresses.main(), eventLoops, httpBackend, environment.clock(), rpcLimits)::close);
         http = HttpServer.start(
                 httpAddresses,
                 listenAddresses(config.httpsPort(), config.leaderHttpsPort()),
+                eventLoops,
                 security.clients(),
                 httpBackend,
                 environment.clock(),
@@ -142,7 +144,6 @@ final class Node {
 
         // 2. store recovery, stored ring, peers and replicas
         OperationTelemetry operations = new OperationTelemetry(metrics, tracing);
-        EventLoops eventLoops = environment.network(config.loops());
         transport = new GrpcTransport(
                 new GrpcTransport.Config(config.bindAddress(), config.peerPort(), config.peerPort()),
                 eventLoops,

@@ -204,11 +204,6 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyRpcImportsHelidon() {
-        onlyIn("io.helidon..", "rpc").check(NODE);
-    }
-
-    @Test
     void grpcAndHttpDoNotDependOnEachOther() {
         slices().matching(ROOT + ".rpc.(*)..").should().notDependOnEachOther().check(NODE);
     }

@@ -104,6 +104,7 @@ public final class RpcFixture implements AutoCloseable {
         http = HttpServer.start(
                 ListenAddresses.of(free),
                 ListenAddresses.of(free),
+                eventLoops,
                 ClientSecurity.none(),
                 backend,
                 CLOCK,

@@ -31,7 +31,7 @@ class LogFormatTest {
             var log = context.getLogger("io.kvcluster.node.rpc.Example");
             log.info("event=started port={}", 8080);
             log.debug("event=hidden");
-            context.getLogger("io.helidon.Example").info("chatter of a library");
+            context.getLogger("io.grpc.Example").info("chatter of a library");
             log.error("event=broken\r\nforged=line", new IllegalStateException("two\nlines"));
             context.stop();
         } finally {

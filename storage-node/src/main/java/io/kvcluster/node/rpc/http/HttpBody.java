@@ -1,16 +1,14 @@
 package io.kvcluster.node.rpc.http;
 
-import io.helidon.http.RequestException;
-import io.helidon.http.Status;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.RpcLimits;
-import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.InvalidRequestException;
 import io.kvcluster.node.wire.RequestRules;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.OptionalLong;
@@ -19,17 +17,13 @@ import java.util.function.Supplier;
 
 /** A request body, read once, with a size limit and a timeout. Confined to the request's thread. */
 final class HttpBody {
-    private static final int SLICE_BYTES = 64 * 1024;
     /** Initial buffer size for a body of unknown length. The buffer doubles as needed. */
     private static final int INITIAL_BUFFER_BYTES = 4 * 1024;
-
-    private static final int MAX_DISCARD_BYTES = 2 * RpcLimits.BODY_BYTES;
 
     private final boolean present;
     private final OptionalLong declaredLength;
     private final Supplier<InputStream> stream;
     private final AdmissionControl admission;
-    private final Clock clock;
     private final Duration timeout;
     private long reservedBytes;
     private boolean finished;
@@ -39,13 +33,11 @@ final class HttpBody {
             OptionalLong declaredLength,
             Supplier<InputStream> stream,
             AdmissionControl admission,
-            Clock clock,
             Duration timeout) {
         this.present = present;
         this.declaredLength = declaredLength;
         this.stream = stream;
         this.admission = admission;
-        this.clock = clock;
         this.timeout = timeout;
         this.finished = !present;
     }
@@ -87,6 +79,8 @@ final class HttpBody {
             byte[] body = readAll(stream.get(), limit, tooLarge);
             finished = true;
             return body;
+        } catch (SocketTimeoutException late) {
+            throw incomplete("did not arrive within " + timeout.toMillis() + " ms");
         } catch (IOException cutOff) {
             throw incomplete("ended before its declared length, or its chunks are malformed");
         }
@@ -94,7 +88,6 @@ final class HttpBody {
 
     private byte[] readAll(InputStream in, int limit, LongFunction<InvalidRequestException> tooLarge)
             throws IOException {
-        long deadline = clock.nanos() + timeout.toNanos();
         byte[] body = new byte[0];
         int length = 0;
         while (true) {
@@ -104,7 +97,7 @@ final class HttpBody {
                 reserve(grown - length);
                 body = Arrays.copyOf(body, grown);
             }
-            int read = readSlice(in, body, length, tooLarge);
+            int read = in.read(body, length, body.length - length);
             if (read < 0) {
                 return length == body.length ? body : Arrays.copyOf(body, length);
             }
@@ -112,48 +105,11 @@ final class HttpBody {
             if (length > limit) {
                 throw tooLarge.apply(length);
             }
-            if (clock.nanos() - deadline > 0) {
-                throw incomplete("did not arrive within " + timeout.toMillis() + " ms");
-            }
-        }
-    }
-
-    /** Reads and discards a limited amount of a rejected body. */
-    void discard() {
-        long deadline = clock.nanos() + timeout.toNanos();
-        byte[] slice = new byte[SLICE_BYTES];
-        try {
-            InputStream in = stream.get();
-            for (long left = MAX_DISCARD_BYTES; left > 0 && clock.nanos() - deadline < 0; left -= SLICE_BYTES) {
-                if (in.readNBytes(slice, 0, SLICE_BYTES) < SLICE_BYTES) {
-                    finished = true;
-                    return;
-                }
-            }
-        } catch (IOException | RuntimeException broken) {
-            // The response is already decided and the connection will be closed, so the error does not matter.
-            finished = false;
         }
     }
 
     static InvalidRequestException tooLarge(long length) {
         return RequestRules.limitExceeded(Reason.BODY_TOO_LARGE, "body", length, "bytes", RpcLimits.BODY_BYTES);
-    }
-
-    /** Reads one slice. Helidon reports closed connections and malformed chunks with various unchecked exceptions. */
-    private static int readSlice(
-            InputStream in, byte[] body, int length, LongFunction<InvalidRequestException> tooLarge)
-            throws IOException {
-        try {
-            return in.read(body, length, Math.min(SLICE_BYTES, body.length - length));
-        } catch (RequestException refused) {
-            if (refused.status().code() == Status.REQUEST_ENTITY_TOO_LARGE_413.code()) {
-                throw tooLarge.apply(RpcLimits.BODY_BYTES + 1L);
-            }
-            throw new IOException(refused);
-        } catch (RuntimeException malformed) {
-            throw new IOException(malformed);
-        }
     }
 
     private void reserve(int bytes) {

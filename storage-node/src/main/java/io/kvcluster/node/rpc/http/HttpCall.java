@@ -21,6 +21,7 @@ record HttpCall(
         Function<String, Optional<String>> headers,
         HttpBody body,
         ResponseMemory.Reservation memory,
+        RequestThread thread,
         long arrivedNanos) {
 
     static final String REQUEST_ID = "X-Request-Id";

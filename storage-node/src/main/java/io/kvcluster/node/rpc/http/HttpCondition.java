@@ -128,6 +128,12 @@ final class HttpCondition {
                         + " times while its condition was evaluated; nothing was applied, try again");
     }
 
+    /** Returns true if a write may need several attempts; see {@link #write}. */
+    static boolean hasEntityTags(Function<String, Optional<String>> headers) {
+        return headers.apply(IF_MATCH).isPresent()
+                || headers.apply(IF_NONE_MATCH).isPresent();
+    }
+
     private static boolean accepts(HttpCall call, long version) {
         return tags(call, IF_MATCH)
                         .filter(tags -> tags.strongVersions().contains(version))

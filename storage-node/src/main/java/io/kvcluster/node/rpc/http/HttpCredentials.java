@@ -1,8 +1,7 @@
 package io.kvcluster.node.rpc.http;
 
-import io.helidon.http.HeaderName;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.Headers;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
 import io.kvcluster.node.access.Evidence;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -13,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The credentials of one request. A browser adds a remembered Basic password and a client certificate to requests from any
  * web page, so a cross-origin request is authenticated only by a Bearer token, which the page itself must know.
  */
-record HttpCredentials(HttpConnection connection, Headers headers) {
-    private static final HeaderName FETCH_SITE = HeaderNames.create("Sec-Fetch-Site");
+record HttpCredentials(HttpConnection connection, HttpHeaders headers) {
+    private static final String FETCH_SITE = "Sec-Fetch-Site";
     private static final String BEARER = "Bearer ";
     private static final String BEARER_CHALLENGE = "Bearer realm=\"kvcluster\"";
     private static final String BASIC_CHALLENGE = "Basic realm=\"kvcluster\"";
@@ -33,11 +32,7 @@ record HttpCredentials(HttpConnection connection, Headers headers) {
     }
 
     private Evidence evidence(List<X509Certificate> certificates, @Nullable String authorization) {
-        return new Evidence(
-                connection.isSecure(),
-                certificates,
-                authorization,
-                connection.remotePeer().host());
+        return new Evidence(connection.isSecure(), certificates, authorization, connection.remoteHost());
     }
 
     /** The values of WWW-Authenticate. Basic opens a browser's password dialog, which other sites must not be able to do. */
@@ -49,20 +44,19 @@ record HttpCredentials(HttpConnection connection, Headers headers) {
 
     /** Browsers omit Origin from links, images and scripts. Older ones do not send Sec-Fetch-Site. */
     boolean isCrossOrigin() {
-        Optional<String> site = headers.first(FETCH_SITE);
+        Optional<String> site = Optional.ofNullable(headers.get(FETCH_SITE));
         if (site.isPresent()) {
             return !site.get().equals("same-origin") && !site.get().equals("none");
         }
-        return headers.first(HeaderNames.ORIGIN)
-                .filter(origin -> !origin.equalsIgnoreCase(
-                        "https://" + headers.first(HeaderNames.HOST).orElse("")))
+        return Optional.ofNullable(headers.get(HttpHeaderNames.ORIGIN))
+                .filter(origin -> !origin.equalsIgnoreCase("https://" + headers.get(HttpHeaderNames.HOST)))
                 .isPresent();
     }
 
     /** Repeated headers are joined, which makes them invalid. */
     private @Nullable String authorization() {
-        return headers.contains(HeaderNames.AUTHORIZATION)
-                ? String.join(",", headers.get(HeaderNames.AUTHORIZATION).allValues())
+        return headers.contains(HttpHeaderNames.AUTHORIZATION)
+                ? String.join(",", headers.getAll(HttpHeaderNames.AUTHORIZATION))
                 : null;
     }
 

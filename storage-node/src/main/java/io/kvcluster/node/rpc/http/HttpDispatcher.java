@@ -2,7 +2,6 @@ package io.kvcluster.node.rpc.http;
 
 import io.kvcluster.node.access.AccessControl;
 import io.kvcluster.node.access.Caller;
-import io.kvcluster.node.access.Evidence;
 import io.kvcluster.node.access.Requirement;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
@@ -30,24 +29,21 @@ final class HttpDispatcher {
         this.probesOnly = probesOnly;
     }
 
-    HttpReply dispatch(HttpCall call, HttpCredentials credentials) {
+    CompletableFuture<HttpReply> dispatch(HttpCall call, HttpCredentials credentials) {
         HttpRoutes.Route route = HttpRoutes.find(call, credentials.connection().isSecure());
         boolean anonymous = route.requirement() == Requirement.ANONYMOUS;
         if (probesOnly && !anonymous) {
-            return HttpProblems.toResponse(PROBES_ONLY);
+            return CompletableFuture.completedFuture(HttpProblems.toResponse(PROBES_ONLY));
         }
-        Caller caller = authenticate(anonymous ? credentials.ignored() : credentials.evidence());
-        Outcome.NotApplied denial = caller.check(route.requirement(), route.name());
-        if (denial != null) {
-            return HttpProblems.toResponse(Problem.of(explain(denial, credentials)));
-        }
-        return route.endpoint().handle(new HttpEndpoints(backend, operations, caller), call);
-    }
-
-    private Caller authenticate(Evidence evidence) {
-        CompletableFuture<Caller> caller = new CompletableFuture<>();
-        access.authenticate(evidence, caller::complete);
-        return caller.join();
+        CompletableFuture<Caller> authenticated = new CompletableFuture<>();
+        access.authenticate(anonymous ? credentials.ignored() : credentials.evidence(), authenticated::complete);
+        return call.thread().resume(authenticated).thenCompose(caller -> {
+            Outcome.NotApplied denial = caller.check(route.requirement(), route.name());
+            return denial == null
+                    ? route.endpoint().start(new HttpEndpoints(backend, operations, caller), call)
+                    : CompletableFuture.completedFuture(
+                            HttpProblems.toResponse(Problem.of(explain(denial, credentials))));
+        });
     }
 
     private static Outcome.NotApplied explain(Outcome.NotApplied denial, HttpCredentials credentials) {

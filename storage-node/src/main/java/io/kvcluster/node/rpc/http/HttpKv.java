@@ -6,12 +6,14 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.rpc.Problem;
+import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.RequestRules;
 import io.kvcluster.node.wire.ResponseCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Handles /kv/{key}. */
 final class HttpKv {
@@ -23,6 +25,9 @@ final class HttpKv {
     private static final List<String> DELETE_PARAMETERS =
             HttpParameters.withWriteParameters(HttpParameters.KEY_ENCODING, HttpParameters.IF_VERSION);
 
+    /** Encoding larger values would delay an event loop, and may wait for memory. */
+    private static final int LARGE_JSON_BYTES = ResponseMemory.SMALL_BYTES / 4;
+
     private final HttpOperations operations;
     private final DeleteWarning deleteWarning;
 
@@ -31,13 +36,27 @@ final class HttpKv {
         this.operations = operations;
     }
 
-    HttpReply get(HttpCall call) {
+    /** Returns true if the request can run on an event loop, provided that its body has arrived. */
+    static boolean neverBlocks(RequestHead request) {
+        return request.path().startsWith(PREFIX) && !HttpCondition.hasEntityTags(request::header);
+    }
+
+    CompletableFuture<HttpReply> get(HttpCall call) {
         HttpQuery.Parameters query = call.query().read(GET_PARAMETERS);
         call.body().requireAbsent("GET");
         Key key = key(call, query);
         RequestContext context = HttpParameters.context(call, query);
         boolean bytes = call.prefersRawBytes();
-        HttpReply response = switch (operations.run(new Command.Get(key, context), call.memory())) {
+        return operations
+                .start(new Command.Get(key, context), call)
+                .thenCompose(outcome ->
+                        !bytes && outcome instanceof Outcome.Read read && HttpOperations.bytes(read) > LARGE_JSON_BYTES
+                                ? call.thread().callBlocking(() -> readResponse(key, outcome, false))
+                                : CompletableFuture.completedFuture(readResponse(key, outcome, bytes)));
+    }
+
+    private HttpReply readResponse(Key key, Outcome outcome, boolean bytes) {
+        HttpReply response = switch (outcome) {
             case Outcome.Read read ->
                 ResponseCodec.newestLiveVersion(read)
                         .map(shown -> bytes
@@ -53,31 +72,32 @@ final class HttpKv {
         return response.withHeader("Vary", "Accept");
     }
 
-    HttpReply put(HttpCall call) {
+    CompletableFuture<HttpReply> put(HttpCall call) {
         HttpQuery.Parameters query = call.query().read(PUT_PARAMETERS);
         Key key = key(call, query);
         RequestContext context = HttpParameters.writeContext(call, query);
         long ttl = HttpParameters.ttlMillis(HttpParameters.TTL, query.text(HttpParameters.TTL));
         call.rejectContentRange();
         HttpContent content = HttpContent.of(call);
-        return writeResponse(
-                key,
-                operations.write(
+        return operations
+                .startWrite(
                         call,
                         context,
-                        attempt -> new Command.Put(key, content.value(), content.context(), ttl, attempt)));
+                        attempt -> new Command.Put(key, content.value(), content.context(), ttl, attempt))
+                .thenApply(outcome -> writeResponse(key, outcome));
     }
 
-    HttpReply delete(HttpCall call) {
+    CompletableFuture<HttpReply> delete(HttpCall call) {
         HttpQuery.Parameters query = call.query().read(DELETE_PARAMETERS);
         call.body().requireAbsent("DELETE");
         Key key = key(call, query);
         RequestContext context = HttpParameters.writeContext(call, query);
         byte[] token = HttpParameters.contextToken(HttpCall.CONTEXT, call.header(HttpCall.CONTEXT));
-        Outcome outcome = operations.write(call, context, attempt -> new Command.Delete(key, token, attempt));
-        return outcome instanceof Outcome.Applied done
-                ? applied(deleteWarning.addTo(HttpJson.newObject(), token), key, done)
-                : writeResponse(key, outcome);
+        return operations
+                .startWrite(call, context, attempt -> new Command.Delete(key, token, attempt))
+                .thenApply(outcome -> outcome instanceof Outcome.Applied done
+                        ? applied(deleteWarning.addTo(HttpJson.newObject(), token), key, done)
+                        : writeResponse(key, outcome));
     }
 
     /** The key is the whole path after the prefix, including slashes. */

@@ -14,14 +14,12 @@ import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.ValuePageRead;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Submits commands, and blocks the request's virtual thread until their outcomes are available. */
+/** Submits commands. Methods that return no future block the request's virtual thread until the outcome is available. */
 final class HttpOperations {
     /** Extra wait after the deadline. A handler that takes longer has a bug, and the request times out without it. */
     private static final long DEADLINE_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -73,6 +71,21 @@ final class HttpOperations {
         CompletableFuture<Outcome> done = new CompletableFuture<>();
         handler.handle(command, outcome -> done.complete(reserveReadMemory(outcome, memory)));
         return await(done, command.request().deadlineNanos(), timedOut());
+    }
+
+    /** Like {@link #run}. The result completes on the request's thread. */
+    CompletableFuture<Outcome> start(Command command, HttpCall call) {
+        CompletableFuture<Outcome> done = new CompletableFuture<>();
+        handler.handle(command, outcome -> done.complete(reserveReadMemory(outcome, call.memory())));
+        return call.thread().resume(done, timeoutNanos(command.request().deadlineNanos()), timedOut());
+    }
+
+    /** Like {@link #write}. Blocks only if the request has a conditional header. */
+    CompletableFuture<Outcome> startWrite(
+            HttpCall call, RequestContext context, Function<RequestContext, Command> command) {
+        return HttpCondition.hasEntityTags(call.headers())
+                ? CompletableFuture.completedFuture(write(call, context, command))
+                : start(command.apply(context), call);
     }
 
     /** Runs a write under the conditional headers of the request. */
@@ -129,17 +142,13 @@ final class HttpOperations {
     }
 
     private <T> T await(CompletableFuture<T> done, long deadlineNanos, T timeoutResult) {
-        try {
-            return done.get(
-                    Math.max(0, deadlines.remainingNanos(deadlineNanos)) + DEADLINE_GRACE_NANOS, TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
-            return timeoutResult;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return timeoutResult;
-        } catch (ExecutionException never) {
-            throw new IllegalStateException(never);
-        }
+        return RequestThread.VIRTUAL
+                .resume(done, timeoutNanos(deadlineNanos), timeoutResult)
+                .join();
+    }
+
+    private long timeoutNanos(long deadlineNanos) {
+        return Math.max(0, deadlines.remainingNanos(deadlineNanos)) + DEADLINE_GRACE_NANOS;
     }
 
     private static Outcome timedOut() {

@@ -1,12 +1,7 @@
 package io.kvcluster.node.rpc.http;
 
-import io.helidon.http.HeaderName;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.HeaderValues;
-import io.helidon.http.Status;
-import io.helidon.webserver.CloseConnectionException;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestTracing;
@@ -16,19 +11,20 @@ import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.InvalidRequestException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entry point for requests from Helidon. Applies admission control, converts exceptions to problem responses, and
- * writes the response.
+ * The entry point for requests. Applies admission control, converts exceptions to problem responses, and sends the response.
  *
- * <p>If a request was not fully read, its connection is closed after the response. A limited amount of the remaining
- * body is discarded first, because closing a socket with unread data resets it, and the client could lose the response.
+ * <p>A small request for one key runs on the connection's event loop, which saves two thread wake-ups. Every other request runs on a
+ * virtual thread of its own. If a request was not fully read, its connection is closed after the response.
  */
 final class HttpRequestHandler {
     private static final Logger log = LoggerFactory.getLogger(HttpRequestHandler.class);
@@ -36,7 +32,6 @@ final class HttpRequestHandler {
     private final HttpDispatcher dispatcher;
     private final HttpOrigins origins;
     private final AdmissionControl admission;
-    private final ResponseMemory responses;
     private final Clock clock;
     private final Duration bodyTimeout;
     private final RequestTracing tracing;
@@ -45,212 +40,211 @@ final class HttpRequestHandler {
             HttpDispatcher dispatcher,
             HttpOrigins origins,
             AdmissionControl admission,
-            ResponseMemory responses,
             Clock clock,
             Duration bodyTimeout,
             RequestTracing tracing) {
         this.dispatcher = dispatcher;
         this.origins = origins;
         this.admission = admission;
-        this.responses = responses;
         this.clock = clock;
         this.bodyTimeout = bodyTimeout;
         this.tracing = tracing;
     }
 
-    void handle(HttpConnection connection, ServerRequest request, ServerResponse response) {
-        HttpCredentials credentials = new HttpCredentials(connection, request.headers());
-        HttpBody body = body(request);
-        ResponseMemory.Client client = responses.registerClient(Thread.currentThread()::interrupt);
-        ResponseMemory.Reservation memory = client.newReservation();
-        HttpReply answer;
-        String path = request.prologue().uriPath().rawPath();
-        WatchStream stream = null;
-        try {
-            try (RequestTracing.HttpSpan span = span(connection, request, path)) {
-                answer = connection.kind() == HttpConnection.Kind.HTTP_ON_HTTPS_PORT
-                        ? httpsOnly(connection)
-                        : admitAndDispatch(request, credentials, path, body, memory);
-                stream = answer.stream();
-                answer = path.equals(HttpWatch.PATH) ? forEventSource(request, answer) : answer;
-                if (stream == null || request.prologue().method().text().equals("HEAD")) {
-                    HttpReply sent = reserveResponseMemory(
-                            request, body.finished() ? answer : answer.withConnectionClose(), memory);
-                    span.status(sent.status());
-                    if (sent.status() == Status.UNAUTHORIZED_401.code()) {
-                        // One line for each scheme, because browsers parse only the first scheme of a line.
-                        response.header(HeaderValues.create(HeaderNames.WWW_AUTHENTICATE, credentials.challenges()));
-                    }
-                    send(request, response, sent);
-                } else {
-                    span.status(answer.status());
-                }
-            }
-            if (stream != null && !response.isSent()) {
-                // Neither admission control nor the span covers the lifetime of a watch.
-                stream.sendTo(StreamedResponse.begin(connection, answer));
-                throw new CloseConnectionException("closing the connection after its event stream");
-            }
-        } finally {
-            if (stream != null) {
-                stream.close();
-            }
-            memory.close();
-            client.unregister();
-        }
-        if (!body.finished() && !request.headers().contains(HeaderNames.EXPECT)) {
-            body.discard();
-        }
-        if (!body.finished() || answer.close() || request.headers().containsToken(HeaderValues.CONNECTION_CLOSE)) {
-            // Helidon sends "Connection: close" but leaves the socket open. An HTTP/1.0 proxy waits for the server to
-            // close it.
-            throw new CloseConnectionException("closing the connection after its last response");
-        }
-    }
-
-    private static HttpReply httpsOnly(HttpConnection connection) {
-        String message = "port " + connection.localPeer().port()
-                + " serves only HTTPS, but the request was sent in plaintext; use a URL with https://";
-        return HttpProblems.toResponse(Problem.of(new Outcome.NotApplied(Reason.TLS_REQUIRED, false, message)))
-                .withConnectionClose();
-    }
-
-    private HttpReply forEventSource(ServerRequest request, HttpReply reply) {
-        return HttpWatch.forEventSource(
-                reply,
-                String.join(",", request.headers().all(HeaderNames.ACCEPT, List::of)),
-                request.headers().first(HeaderNames.ORIGIN).filter(origins::mayRead));
-    }
-
-    /** Probes and scrapes are not traced. */
-    private RequestTracing.HttpSpan span(HttpConnection connection, ServerRequest request, String path) {
-        if (!tracing.isEnabled() || HttpRoutes.isMonitoringPath(path)) {
-            return RequestTracing.HttpSpan.NONE;
-        }
-        return tracing.beginHttp(
-                connection.isSecure(),
-                request.prologue().method().text(),
-                HttpRoutes.template(path),
-                name -> header(request, name));
-    }
-
-    /** A condition may be spread over several header lines, which form one list (RFC 9110, 5.3). */
-    private static Optional<String> header(ServerRequest request, String name) {
-        HeaderName header = HeaderNames.create(name);
-        if (HttpCondition.isList(name) && request.headers().contains(header)) {
-            return Optional.of(String.join(", ", request.headers().get(header).allValues()));
-        }
-        return request.headers().first(header);
-    }
-
-    private HttpReply admitAndDispatch(
-            ServerRequest request,
-            HttpCredentials credentials,
-            String path,
-            HttpBody body,
-            ResponseMemory.Reservation memory) {
-        if (HttpRoutes.isMonitoringPath(path)) {
-            return dispatch(request, credentials, path, body, memory);
-        }
-        switch (admission.tryAdmit()) {
-            case OVERLOADED -> {
-                return HttpProblems.toResponse(Problem.overloaded("this node has too many requests in flight"));
-            }
-            case CLOSED -> {
-                return HttpProblems.toResponse(Problem.shuttingDown()).withConnectionClose();
-            }
-            case ADMITTED -> {
-                try {
-                    return dispatch(request, credentials, path, body, memory);
-                } finally {
-                    admission.release(body.reservedBytes());
-                }
-            }
-        }
-        throw new AssertionError("unknown admission result");
-    }
-
-    private HttpReply dispatch(
-            ServerRequest request,
-            HttpCredentials credentials,
-            String path,
-            HttpBody body,
-            ResponseMemory.Reservation memory) {
-        String method = request.prologue().method().text();
-        try {
-            refuseFragment(request);
-            request.headers()
-                    .first(HeaderNames.ORIGIN)
-                    .ifPresent(origin -> origins.requireAllowed(
-                            origin, request.headers().first(HeaderNames.HOST).orElse("")));
-            HttpQuery query = new HttpQuery(request.query().rawValue());
-            return dispatcher.dispatch(
-                    new HttpCall(method, path, query, name -> header(request, name), body, memory, clock.nanos()),
-                    credentials);
-        } catch (InvalidRequestException invalid) {
-            return HttpProblems.toResponse(Problem.of(invalid.error()));
-        } catch (RuntimeException bug) {
-            log.error("event=request_failed method={}", InvalidRequest.shorten(method), bug);
-            return HttpProblems.toResponse(Problem.internal(!method.equals("GET") && !method.equals("HEAD")));
-        }
-    }
-
-    /** Rejects an unescaped '#', which would silently truncate the key. */
-    private static void refuseFragment(ServerRequest request) {
-        if (request.prologue().fragment().hasValue()) {
-            throw HttpParameters.refusal(
-                    Reason.INVALID_KEY_ENCODING, "path", "#", "percent-encoded; write '#' in a key as %23");
-        }
-    }
-
-    private HttpBody body(ServerRequest request) {
-        OptionalLong length = request.headers().contentLength();
-        // Helidon rejects every transfer coding except chunked.
-        boolean chunked = request.headers().contains(HeaderNames.TRANSFER_ENCODING);
-        boolean present = chunked || length.orElse(0) > 0;
-        return new HttpBody(
-                present,
-                chunked ? OptionalLong.empty() : length,
-                () -> request.content().inputStream(),
-                admission,
-                clock,
-                bodyTimeout);
+    Duration bodyTimeout() {
+        return bodyTimeout;
     }
 
     /**
-     * Charges the response to the memory budget until it is delivered. Under memory pressure, a stalled client is
-     * disconnected.
+     * Call on the connection's loop.
+     *
+     * @param body the whole body, or null if it must be read from the channel
      */
-    private static HttpReply reserveResponseMemory(
-            ServerRequest request, HttpReply response, ResponseMemory.Reservation memory) {
-        memory.release();
-        // Helidon copies the headers and body into one buffer.
-        long bytes = 2L * response.body().length;
-        String method = request.prologue().method().text();
-        if (!method.equals("GET") && !method.equals("POST")) {
-            memory.forceReserve(bytes);
-            return response;
+    void handle(HttpChannel channel, RequestHead request, byte @Nullable [] body) {
+        // A span is bound to its thread.
+        if (body != null && !tracing.isEnabled() && HttpKv.neverBlocks(request)) {
+            Exchange exchange = new Exchange(channel, request, body, new RequestThread.OnLoop(channel.loop()));
+            var _ = exchange.admitAndDispatch().thenAccept(exchange::send).exceptionally(exchange::abort);
+        } else {
+            Thread.startVirtualThread(new Exchange(channel, request, body, RequestThread.VIRTUAL)::serveBlocking);
         }
-        return memory.tryReserve(bytes)
-                ? response
-                : HttpProblems.toResponse(ResponseMemory.full(method.equals("POST")));
     }
 
-    private static void send(ServerRequest request, ServerResponse response, HttpReply answer) {
-        response.status(Status.create(answer.status()));
-        response.header(HeaderNames.CONTENT_TYPE, answer.contentType());
+    /** One request and its response. */
+    private final class Exchange {
+        private final HttpChannel channel;
+        private final RequestHead request;
+        private final RequestThread thread;
+        private final HttpCredentials credentials;
+        private final HttpBody body;
+        private final ResponseMemory.Reservation memory;
 
-        // Caches must not serve an old value, or a 404 for a key that has been written since.
-        response.header(HeaderNames.CACHE_CONTROL, "no-store");
-        answer.headers().forEach(response::header);
-        if (answer.close()) {
-            response.header(HeaderValues.CONNECTION_CLOSE);
+        Exchange(HttpChannel channel, RequestHead request, byte @Nullable [] buffered, RequestThread thread) {
+            this.channel = channel;
+            this.request = request;
+            this.thread = thread;
+            this.credentials = new HttpCredentials(channel.connection(), request.headers());
+            this.memory = channel.memory().newReservation();
+            this.body = new HttpBody(
+                    request.hasBody(),
+                    request.bodyLength(),
+                    () -> buffered == null
+                            ? new BodyStream(channel, request, clock, bodyTimeout)
+                            : new ByteArrayInputStream(buffered),
+                    admission,
+                    bodyTimeout);
         }
-        if (request.prologue().method().text().equals("HEAD")) {
-            response.contentLength(answer.body().length);
-            response.send();
-        } else {
-            response.send(answer.body());
+
+        void serveBlocking() {
+            WatchStream stream = null;
+            try {
+                HttpReply reply;
+                try (RequestTracing.HttpSpan span = span()) {
+                    reply = admitAndDispatch().join();
+                    stream = reply.stream();
+                    reply = request.path().equals(HttpWatch.PATH) ? forEventSource(reply) : reply;
+                    if (stream == null || request.method().equals("HEAD")) {
+                        HttpReply sent = reserveResponseMemory(reply);
+                        span.status(sent.status());
+                        write(sent);
+                        return;
+                    }
+                    span.status(reply.status());
+                }
+                // Neither admission control nor the span covers the lifetime of a watch.
+                memory.close();
+                stream.sendTo(StreamedResponse.begin(channel, request, reply, clock.wallMillis()));
+                channel.close();
+            } catch (RuntimeException failure) {
+                abort(failure);
+            } finally {
+                if (stream != null) {
+                    stream.close();
+                }
+            }
+        }
+
+        private @Nullable Void abort(Throwable failure) {
+            if (!(failure.getCause() instanceof IOException)) {
+                log.error("event=request_failed method={}", InvalidRequest.shorten(request.method()), failure);
+            }
+            memory.close();
+            channel.close();
+            return null;
+        }
+
+        private HttpReply forEventSource(HttpReply reply) {
+            return HttpWatch.forEventSource(
+                    reply,
+                    String.join(",", request.headers().getAll(HttpHeaderNames.ACCEPT)),
+                    request.header("Origin").filter(origins::mayRead));
+        }
+
+        /** Probes and scrapes are not traced. */
+        private RequestTracing.HttpSpan span() {
+            if (!tracing.isEnabled() || HttpRoutes.isMonitoringPath(request.path())) {
+                return RequestTracing.HttpSpan.NONE;
+            }
+            return tracing.beginHttp(
+                    channel.connection().isSecure(),
+                    request.method(),
+                    HttpRoutes.template(request.path()),
+                    request::header);
+        }
+
+        CompletableFuture<HttpReply> admitAndDispatch() {
+            if (channel.connection().kind() == HttpConnection.Kind.HTTP_ON_HTTPS_PORT) {
+                return CompletableFuture.completedFuture(httpsOnly());
+            }
+            if (HttpRoutes.isMonitoringPath(request.path())) {
+                return dispatch();
+            }
+            return switch (admission.tryAdmit()) {
+                case OVERLOADED ->
+                    CompletableFuture.completedFuture(
+                            HttpProblems.toResponse(Problem.overloaded("this node has too many requests in flight")));
+                case CLOSED ->
+                    CompletableFuture.completedFuture(
+                            HttpProblems.toResponse(Problem.shuttingDown()).withConnectionClose());
+                case ADMITTED -> dispatch().whenComplete((_, _) -> admission.release(body.reservedBytes()));
+            };
+        }
+
+        private HttpReply httpsOnly() {
+            String message = "port " + channel.connection().localPort()
+                    + " serves only HTTPS, but the request was sent in plaintext; use a URL with https://";
+            return HttpProblems.toResponse(Problem.of(new Outcome.NotApplied(Reason.TLS_REQUIRED, false, message)))
+                    .withConnectionClose();
+        }
+
+        private CompletableFuture<HttpReply> dispatch() {
+            try {
+                if (request.hasFragment()) {
+                    // An unescaped '#' would silently truncate the key.
+                    throw HttpParameters.refusal(
+                            Reason.INVALID_KEY_ENCODING, "path", "#", "percent-encoded; write '#' in a key as %23");
+                }
+                request.header("Origin")
+                        .ifPresent(origin -> origins.requireAllowed(
+                                origin, request.header("Host").orElse("")));
+                HttpCall call = new HttpCall(
+                        request.method(),
+                        request.path(),
+                        new HttpQuery(request.query()),
+                        request::header,
+                        body,
+                        memory,
+                        thread,
+                        clock.nanos());
+                return dispatcher.dispatch(call, credentials).exceptionally(this::problem);
+            } catch (RuntimeException failure) {
+                return CompletableFuture.completedFuture(problem(failure));
+            }
+        }
+
+        private HttpReply problem(Throwable failure) {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            if (cause instanceof InvalidRequestException invalid) {
+                return HttpProblems.toResponse(Problem.of(invalid.error()));
+            }
+            String method = request.method();
+            log.error("event=request_failed method={}", InvalidRequest.shorten(method), cause);
+            return HttpProblems.toResponse(Problem.internal(!method.equals("GET") && !method.equals("HEAD")));
+        }
+
+        void send(HttpReply reply) {
+            write(reserveResponseMemory(reply));
+        }
+
+        /**
+         * Charges the response to the memory budget until it is delivered. Under memory pressure, a stalled client is
+         * disconnected.
+         */
+        private HttpReply reserveResponseMemory(HttpReply reply) {
+            memory.release();
+            // The body, and its copy in direct memory.
+            long bytes = 2L * reply.body().length;
+            String method = request.method();
+            if (!method.equals("GET") && !method.equals("POST")) {
+                memory.forceReserve(bytes);
+                return reply;
+            }
+            return memory.tryReserve(bytes)
+                    ? reply
+                    : HttpProblems.toResponse(ResponseMemory.full(method.equals("POST")));
+        }
+
+        private void write(HttpReply reply) {
+            boolean last = reply.close() || !body.finished() || !request.keepsAlive();
+            ResponseHead head = new ResponseHead(last ? reply.withConnectionClose() : reply, clock.wallMillis());
+            if (reply.status() != HttpResponseStatus.NO_CONTENT.code()) {
+                head.add("Content-Length", Integer.toString(reply.body().length));
+            }
+            if (reply.status() == HttpResponseStatus.UNAUTHORIZED.code()) {
+                // One line for each scheme, because browsers parse only the first scheme of a line.
+                credentials.challenges().forEach(challenge -> head.add("WWW-Authenticate", challenge));
+            }
+            channel.respond(head, request.method().equals("HEAD") ? new byte[0] : reply.body(), last, memory::close);
         }
     }
 }

@@ -12,6 +12,7 @@ import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.wire.InvalidRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,21 @@ import org.jspecify.annotations.Nullable;
 final class HttpRoutes {
     interface Endpoint {
         HttpReply handle(HttpEndpoints api, HttpCall call);
+
+        default CompletableFuture<HttpReply> start(HttpEndpoints api, HttpCall call) {
+            return CompletableFuture.completedFuture(handle(api, call));
+        }
+    }
+
+    /** An endpoint that can run on an event loop. */
+    interface AsyncEndpoint extends Endpoint {
+        @Override
+        CompletableFuture<HttpReply> start(HttpEndpoints api, HttpCall call);
+
+        @Override
+        default HttpReply handle(HttpEndpoints api, HttpCall call) {
+            return start(api, call).join();
+        }
     }
 
     /** @param path an exact path, or a prefix followed by {key} */
@@ -48,23 +64,11 @@ final class HttpRoutes {
     private static final HttpOpenApi OPEN_API = new HttpOpenApi();
 
     static final List<Route> ROUTES = List.of(
-            new Route(
-                    "GET",
-                    "/kv/{key}",
-                    KEYS,
-                    "read a value",
+            new Route("GET", "/kv/{key}", KEYS, "read a value", (AsyncEndpoint)
                     (api, call) -> api.kv().get(call)),
-            new Route(
-                    "PUT",
-                    "/kv/{key}",
-                    KEYS,
-                    "write a value",
+            new Route("PUT", "/kv/{key}", KEYS, "write a value", (AsyncEndpoint)
                     (api, call) -> api.kv().put(call)),
-            new Route(
-                    "DELETE",
-                    "/kv/{key}",
-                    KEYS,
-                    "delete a value",
+            new Route("DELETE", "/kv/{key}", KEYS, "delete a value", (AsyncEndpoint)
                     (api, call) -> api.kv().delete(call)),
             new Route(
                     "GET",

@@ -1,7 +1,5 @@
 package io.kvcluster.node.rpc.http;
 
-import io.helidon.common.socket.SocketOptions;
-import io.helidon.webserver.WebServer;
 import io.kvcluster.node.access.AccessControl;
 import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.ClientSecurity;
@@ -11,8 +9,8 @@ import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.seams.Clock;
+import io.kvcluster.node.seams.EventLoops;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,22 +18,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The HTTP and HTTPS server for the JSON API, cluster information, probes and metrics. Each request runs on its own virtual
- * thread.
+ * The HTTP and HTTPS server for the JSON API, cluster information, probes and metrics. Its connections share the
+ * core loops (ADR 41).
  */
 public final class HttpServer {
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
-
+    private final EventLoops loops;
     private final Clock clock;
     private final RpcLimits limits;
     private final HttpOrigins origins;
     private final AdmissionControl admission;
     private final ResponseMemory responses;
     private final HttpOperations operations;
-    private final List<WebServer> plaintext = new ArrayList<>();
+    private final List<HttpListener> plaintext = new ArrayList<>();
     private Optional<HttpsPorts> https = Optional.empty();
 
-    private HttpServer(RpcBackend backend, Clock clock, RpcLimits limits, HttpOrigins origins) {
+    private HttpServer(EventLoops loops, RpcBackend backend, Clock clock, RpcLimits limits, HttpOrigins origins) {
+        this.loops = loops;
         this.clock = clock;
         this.limits = limits;
         this.origins = origins;
@@ -53,6 +51,7 @@ public final class HttpServer {
     public static HttpServer start(
             ListenAddresses addresses,
             ListenAddresses httpsAddresses,
+            EventLoops loops,
             ClientSecurity security,
             RpcBackend backend,
             Clock clock,
@@ -62,6 +61,7 @@ public final class HttpServer {
         return start(
                 addresses,
                 httpsAddresses,
+                loops,
                 security,
                 backend,
                 clock,
@@ -74,6 +74,7 @@ public final class HttpServer {
     static HttpServer start(
             ListenAddresses addresses,
             ListenAddresses httpsAddresses,
+            EventLoops loops,
             ClientSecurity security,
             RpcBackend backend,
             Clock clock,
@@ -82,7 +83,7 @@ public final class HttpServer {
             TlsAcceptor tls,
             Duration retryInterval)
             throws IOException {
-        HttpServer server = new HttpServer(backend, clock, limits, origins);
+        HttpServer server = new HttpServer(loops, backend, clock, limits, origins);
         HttpRequestHandler main = server.handler(backend, security.access(), false);
         HttpRequestHandler leader = server.handler(backend.forwardingToLeader(), security.access(), false);
         server.plaintext.add(server.listen(addresses.main(), main, Optional.empty()));
@@ -106,8 +107,9 @@ public final class HttpServer {
      * @throws IOException if the address cannot be bound
      */
     public static HttpServer startProbesOnly(
-            InetSocketAddress address, RpcBackend backend, Clock clock, RpcLimits limits) throws IOException {
-        HttpServer server = new HttpServer(backend, clock, limits, HttpOrigins.SAME_ORIGIN_ONLY);
+            InetSocketAddress address, EventLoops loops, RpcBackend backend, Clock clock, RpcLimits limits)
+            throws IOException {
+        HttpServer server = new HttpServer(loops, backend, clock, limits, HttpOrigins.SAME_ORIGIN_ONLY);
         server.plaintext.add(
                 server.listen(address, server.handler(backend, AccessControl.NONE, true), Optional.empty()));
         return server;
@@ -118,7 +120,6 @@ public final class HttpServer {
                 new HttpDispatcher(backend, operations, access, probesOnly),
                 origins,
                 admission,
-                responses,
                 clock,
                 limits.bodyTimeout(),
                 backend.tracing());
@@ -128,31 +129,13 @@ public final class HttpServer {
         return new HttpsPorts.Port(address, () -> listen(address, handler, Optional.of(tls)));
     }
 
-    private WebServer listen(InetSocketAddress address, HttpRequestHandler handler, Optional<TlsAcceptor> tls)
+    private HttpListener listen(InetSocketAddress address, HttpRequestHandler handler, Optional<TlsAcceptor> tls)
             throws IOException {
-        WebServer server = WebServer.builder()
-                .bindAddress(address)
-                // The node controls the shutdown order.
-                .shutdownHook(false)
-                .featuresDiscoverServices(false)
-                .maxTcpConnections(RpcLimits.HTTP_CONNECTIONS)
-                .maxPayloadSize(RpcLimits.BODY_BYTES)
-                // Request decompression is disabled, because a small body could expand without limit.
-                .contentEncoding(encodings -> encodings.contentEncodingsDiscoverServices(false))
-                .connectionOptions(SocketOptions.builder()
-                        .readTimeout(READ_TIMEOUT)
-                        .tcpNoDelay(true)
-                        .build())
-                .protocolsDiscoverServices(false)
-                .addConnectionSelector(new HttpConnections(new DirectRouting(handler), tls, clock))
-                .directHandlers(HttpTransportProblems.handlers())
-                .build();
-        try {
-            server.start();
-        } catch (UncheckedIOException e) {
-            throw new IOException("cannot listen for HTTP on " + address, e.getCause());
-        }
-        return server;
+        return new HttpListener(
+                address,
+                loops,
+                () -> new ProtocolDetector(
+                        tls, (channel, connection) -> new HttpChannel(channel, connection, handler, responses, clock)));
     }
 
     public int port() {
@@ -193,6 +176,6 @@ public final class HttpServer {
     /** Closes the ports without waiting for requests. */
     public void close() {
         https.ifPresent(HttpsPorts::stop);
-        plaintext.forEach(WebServer::stop);
+        plaintext.forEach(HttpListener::stop);
     }
 }

@@ -1,11 +1,9 @@
 package io.kvcluster.node.rpc.http;
 
-import io.helidon.webserver.WebServer;
 import io.kvcluster.proto.security.ClientAuthMode;
 import io.kvcluster.security.SecurityVolume;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
@@ -30,14 +28,14 @@ final class HttpsPorts {
     private static final Logger log = LoggerFactory.getLogger(HttpsPorts.class);
 
     interface Listener {
-        WebServer listen() throws IOException;
+        HttpListener listen() throws IOException;
     }
 
     /** One port. Its fields are written only on the executor. */
     static final class Port {
         private final InetSocketAddress address;
         private final Listener listener;
-        private volatile @Nullable WebServer server;
+        private volatile @Nullable HttpListener server;
         private boolean failureLogged;
 
         Port(InetSocketAddress address, Listener listener) {
@@ -50,12 +48,7 @@ final class HttpsPorts {
                 return;
             }
             try {
-                // Each failed start of Helidon leaks a socket and a thread.
-                try (ServerSocket probe = new ServerSocket()) {
-                    probe.setReuseAddress(true);
-                    probe.bind(address);
-                }
-                WebServer started = listener.listen();
+                HttpListener started = listener.listen();
                 server = started;
                 log.info("event=https_opened port={}", started.port());
             } catch (IOException | RuntimeException failure) {
@@ -71,7 +64,7 @@ final class HttpsPorts {
         }
 
         private void close() {
-            WebServer open = server;
+            HttpListener open = server;
             server = null;
             failureLogged = false;
             if (open != null) {
@@ -131,7 +124,7 @@ final class HttpsPorts {
     List<Integer> openPorts() {
         return ports.stream()
                 .flatMap(port -> Stream.ofNullable(port.server))
-                .map(WebServer::port)
+                .map(HttpListener::port)
                 .toList();
     }
 

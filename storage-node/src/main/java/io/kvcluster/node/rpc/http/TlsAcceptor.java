@@ -1,18 +1,21 @@
 package io.kvcluster.node.rpc.http;
 
-import io.helidon.webserver.ConnectionContext;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.kvcluster.node.security.ServerTls;
 import io.kvcluster.security.SecurityVolume;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +47,12 @@ final class TlsAcceptor {
         certificates = new Certificates(context, !volume.clientCas().isEmpty());
     }
 
-    /** Returns a connection whose handshake has not begun. */
-    TlsConnection newConnection(ConnectionContext socket) {
+    /** Returns the time that a new connection has to complete its handshake. */
+    Duration timeout() {
+        return timeout;
+    }
+
+    SslHandler newHandler(Channel channel) {
         Certificates current = Objects.requireNonNull(certificates, "an HTTPS port was opened without certificates");
         SSLEngine engine = current.context().createSSLEngine();
         engine.setUseClientMode(false);
@@ -54,26 +61,39 @@ final class TlsAcceptor {
         parameters.setApplicationProtocols(new String[] {"http/1.1", "http/1.0"});
         parameters.setWantClientAuth(current.requestClientCertificate());
         engine.setSSLParameters(parameters);
-        return new TlsConnection(engine, socket.dataReader(), socket.dataWriter());
+        SslHandler handler = new SslHandler(engine, task -> runHandshakeStep(channel, task));
+        handler.setHandshakeTimeoutMillis(0);
+        return handler;
     }
 
-    void handshake(TlsConnection connection) throws InterruptedException {
-        connection.handshake(cpuPermits);
+    /** Runs the expensive part of a handshake off the event loop. A permit is never held while waiting for the client. */
+    private void runHandshakeStep(Channel channel, Runnable task) {
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        if (handler == null || handler.handshakeFuture().isDone()) {
+            // Renegotiation would bypass the handshake timeout, and could change the client certificate.
+            HttpListener.abort(channel);
+            return;
+        }
+        Thread.startVirtualThread(() -> {
+            cpuPermits.acquireUninterruptibly();
+            try {
+                if (channel.isActive()) {
+                    task.run();
+                }
+            } finally {
+                cpuPermits.release();
+            }
+        });
     }
 
-    /**
-     * Interrupts the calling thread, which closes its socket, unless the result is completed within the handshake timeout.
-     * Helidon's sockets have no timeouts of their own.
-     */
-    CompletableFuture<Boolean> startTimeout() {
-        Thread thread = Thread.currentThread();
-        CompletableFuture<Boolean> inTime = new CompletableFuture<>();
-        var _ = inTime.completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .thenAccept(completed -> {
-                    if (!completed) {
-                        thread.interrupt();
-                    }
-                });
-        return inTime;
+    /** Returns the chain that the client presented in the handshake, which may be empty. */
+    static List<X509Certificate> clientCertificates(SSLEngine engine) {
+        try {
+            return Stream.of(engine.getSession().getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
+        } catch (SSLPeerUnverifiedException none) {
+            return List.of();
+        }
     }
 }

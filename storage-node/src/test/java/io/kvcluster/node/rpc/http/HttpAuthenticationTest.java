@@ -183,7 +183,6 @@ class HttpAuthenticationTest {
             }
             await().until(() ->
                     log.list.stream().anyMatch(event -> event.getLoggerName().equals("audit")));
-            assertThat(log.list).anyMatch(event -> event.getLoggerName().startsWith("io.helidon"));
             assertThat(log.list)
                     .allSatisfy(event -> assertThat(event.getFormattedMessage()
                                     + ThrowableProxyUtil.asString(event.getThrowableProxy()))
@@ -251,8 +250,8 @@ class HttpAuthenticationTest {
 
     @Test
     void aServerForProbesServesNothingElse() throws Exception {
-        HttpServer probes =
-                HttpServer.startProbesOnly(FREE_PORT, node.backend, RpcFixture.CLOCK, RpcFixture.LONG_TIMEOUT_LIMITS);
+        HttpServer probes = HttpServer.startProbesOnly(
+                FREE_PORT, node.loops(), node.backend, RpcFixture.CLOCK, RpcFixture.LONG_TIMEOUT_LIMITS);
         try {
             for (HttpRoutes.Route route : HttpRoutes.ROUTES) {
                 RawHttp.Response response =

@@ -102,7 +102,7 @@ class HttpFuzzTest {
         assertThat(answer.text())
                 .doesNotContain("\tat ")
                 .doesNotContain("java.")
-                .doesNotContain("io.helidon");
+                .doesNotContain("io.netty");
         if (answer.status() >= 400 && answer.body().length > 0) {
             assertThat(answer.json().get("status").intValue()).isEqualTo(answer.status());
             Reason.valueOf(answer.json().get("reason").textValue());

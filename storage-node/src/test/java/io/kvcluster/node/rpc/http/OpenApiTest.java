@@ -227,7 +227,11 @@ class OpenApiTest {
                         secure.request(SecureHttpFixture.TLS, line, SecureHttpFixture.bearer(token), body(operation)));
             }
             HttpServer probes = HttpServer.startProbesOnly(
-                    SecureHttpFixture.FREE_PORT, secure.backend, RpcFixture.CLOCK, RpcFixture.LONG_TIMEOUT_LIMITS);
+                    SecureHttpFixture.FREE_PORT,
+                    secure.loops(),
+                    secure.backend,
+                    RpcFixture.CLOCK,
+                    RpcFixture.LONG_TIMEOUT_LIMITS);
             try {
                 document.assertDescribes("GET /status", RawHttp.request(probes.port(), "GET /status HTTP/1.1"));
             } finally {

@@ -11,6 +11,9 @@ import io.kvcluster.node.rpc.RpcFixture;
 import io.kvcluster.node.rpc.RpcLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,6 +187,58 @@ class OtherClientsTest {
             assertThat(probe.response().status()).isEqualTo(200);
         }
         assertThat(stored()).isEqualTo("value");
+    }
+
+    /** {@code nc -N} closes its output after the request. The response is larger than the socket buffers. */
+    @Test
+    void aClientThatClosedItsOutputReceivesALargeResponse() throws Exception {
+        node.store.values.put(Key.of("k"), new byte[1 << 20]);
+        Socket socket = new Socket();
+        socket.setReceiveBufferSize(4_096);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.http.port()));
+        try (RawHttp http = new RawHttp(socket)) {
+            for (int i = 0; i < 4; i++) {
+                http.send("GET /kv/k HTTP/1.1\r\nAccept: application/octet-stream", new byte[0]);
+            }
+            http.finishSending();
+            for (int i = 0; i < 4; i++) {
+                assertThat(http.response().body()).hasSize(1 << 20);
+            }
+            assertThat(http.isClosed()).isTrue();
+        }
+    }
+
+    @Test
+    void pipelinedRequestsAreServedInOrder() throws Exception {
+        StringBuilder requests = new StringBuilder();
+        for (int i = 1_000; i < 2_000; i++) {
+            // Every tenth write is chunked, and so runs on a virtual thread instead of the event loop.
+            requests.append("PUT /kv/k HTTP/1.1\r\nHost: a\r\n")
+                    .append(
+                            i % 10 == 0
+                                    ? "Transfer-Encoding: chunked\r\n\r\n4\r\n" + i + "\r\n0\r\n\r\n"
+                                    : "Content-Length: 4\r\n\r\n" + i)
+                    .append("GET /kv/k HTTP/1.1\r\nHost: a\r\nAccept: application/octet-stream\r\n\r\n");
+        }
+        try (RawHttp http = new RawHttp(node.http.port())) {
+            http.sendBytes(requests.toString().getBytes(UTF_8));
+            for (int i = 1_000; i < 2_000; i++) {
+                assertThat(http.response().status()).isEqualTo(200);
+                assertThat(http.response().text()).isEqualTo(Integer.toString(i));
+            }
+        }
+    }
+
+    @Test
+    void aSmallBodyMayFollowItsHeadersLater() throws Exception {
+        try (RawHttp http = new RawHttp(node.http.port())) {
+            http.send("PUT /kv/k HTTP/1.1\r\nContent-Length: 5", "va".getBytes(UTF_8));
+            await().until(() -> node.http.inFlightRequests() == 1);
+            http.sendBytes("lue".getBytes(UTF_8));
+            assertThat(http.response().status()).isEqualTo(200);
+            http.send("GET /kv/k HTTP/1.1\r\nAccept: application/octet-stream", new byte[0]);
+            assertThat(http.response().text()).isEqualTo("value");
+        }
     }
 
     @Test

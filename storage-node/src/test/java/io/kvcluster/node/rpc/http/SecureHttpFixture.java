@@ -20,6 +20,7 @@ import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.rpc.RpcFixture;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.rpc.ScriptedWatcher;
+import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SystemEnvironment;
@@ -105,6 +106,7 @@ final class SecureHttpFixture implements AutoCloseable {
         http = HttpServer.start(
                 ListenAddresses.of(FREE_PORT),
                 https,
+                loops(),
                 new ClientSecurity(security, access),
                 backend,
                 RpcFixture.CLOCK,
@@ -112,6 +114,10 @@ final class SecureHttpFixture implements AutoCloseable {
                 new HttpOrigins(Set.of(ALLOWED_ORIGIN)),
                 tls,
                 Duration.ofMillis(50));
+    }
+
+    EventLoops loops() {
+        return environment.network(2);
     }
 
     /** A volume that trusts {@link #CLIENT_CA} and the tokens of {@link #serviceAccountToken}. */

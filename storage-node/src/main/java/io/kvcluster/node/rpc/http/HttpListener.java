@@ -1,0 +1,129 @@
+package io.kvcluster.node.rpc.http;
+
+import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
+import io.grpc.netty.shaded.io.netty.buffer.AbstractByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.FixedRecvByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
+import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
+import io.kvcluster.node.rpc.RpcLimits;
+import io.kvcluster.node.seams.EventLoops;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.function.Supplier;
+
+/** One listening port and its connections. Thread-safe. */
+final class HttpListener {
+    /** The event that asks a connection to close after its current response. */
+    record Stopping() {}
+
+    private static final int READ_BYTES = 16 * 1024;
+
+    /** Bounds the input of a connection that was half-closed, which Netty reads without flow control. */
+    private static final int SOCKET_RECEIVE_BYTES = 256 * 1024;
+
+    private static final long RESPONSE_GRACE_MILLIS = 500;
+    private static final long CLOSE_MILLIS = 5_000;
+
+    private final ChannelGroup connections;
+    private final Channel server;
+
+    /** @param protocol creates the first handler of a connection */
+    HttpListener(InetSocketAddress address, EventLoops loops, Supplier<ChannelHandler> protocol) throws IOException {
+        connections = new DefaultChannelGroup(loops.group().next(), true);
+        ChannelFuture bound = new ServerBootstrap()
+                .group(loops.group())
+                .channel(loops.serverChannel())
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.SO_RCVBUF, SOCKET_RECEIVE_BYTES)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+                .childOption(ChannelOption.ALLOCATOR, new Allocator())
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(READ_BYTES))
+                .handler(new ConnectionLimit())
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        connections.add(channel);
+                        channel.pipeline().addLast(protocol.get());
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(
+                    "cannot listen for HTTP on " + address + ": "
+                            + bound.cause().getMessage(),
+                    bound.cause());
+        }
+        server = bound.channel();
+    }
+
+    int port() {
+        return ((InetSocketAddress) server.localAddress()).getPort();
+    }
+
+    /** Closes the port and its connections, after a brief wait for responses that are being written. Blocks. */
+    void stop() {
+        server.close().awaitUninterruptibly(CLOSE_MILLIS);
+        connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(new Stopping()));
+        connections.newCloseFuture().awaitUninterruptibly(RESPONSE_GRACE_MILLIS);
+        connections.forEach(HttpListener::abort);
+        connections.close().awaitUninterruptibly(CLOSE_MILLIS);
+    }
+
+    /** Closes the socket without waiting for TLS to deliver its pending output. */
+    static void abort(Channel channel) {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        var _ = first == null ? channel.close() : first.close();
+    }
+
+    /** Leaves further connections in the kernel's backlog while the limit is reached. Confined to the server's loop. */
+    private static final class ConnectionLimit extends ChannelInboundHandlerAdapter {
+        private int open;
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object accepted) {
+            context.fireChannelRead(accepted);
+            count(context, 1);
+            var _ = ((Channel) accepted).closeFuture().addListener(_ -> {
+                if (context.channel().isOpen()) {
+                    context.executor().execute(() -> count(context, -1));
+                }
+            });
+        }
+
+        private void count(ChannelHandlerContext context, int change) {
+            open += change;
+            context.channel().config().setAutoRead(open < RpcLimits.HTTP_CONNECTIONS);
+        }
+    }
+
+    /** Uses direct memory, which is scarce and shared with the peer connections, only where a socket needs it. */
+    private static final class Allocator extends AbstractByteBufAllocator {
+        @Override
+        protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
+            return Unpooled.buffer(initialCapacity, maxCapacity);
+        }
+
+        @Override
+        protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+            return ByteBufAllocator.DEFAULT.directBuffer(initialCapacity, maxCapacity);
+        }
+
+        @Override
+        public boolean isDirectBufferPooled() {
+            return true;
+        }
+    }
+}

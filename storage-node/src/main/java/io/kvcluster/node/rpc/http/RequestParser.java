@@ -1,0 +1,129 @@
+package io.kvcluster.node.rpc.http;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpContent;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMessage;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequestDecoder;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
+import io.kvcluster.node.rpc.RpcLimits;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Buffers the input of a connection on the heap, and runs Netty's decoder only on demand. As a pipeline stage, the decoder
+ * would parse pipelined requests and bodies before admission control has counted them. Confined to the connection's loop.
+ */
+final class RequestParser extends HttpRequestDecoder {
+    /** The line with a chunk's size, after the end of the previous chunk. */
+    private static final Pattern CHUNK_SIZE = Pattern.compile("\\s*([0-9a-fA-F]{7,8})\\b[^\n]*\n");
+
+    private final List<Object> decoded = new ArrayList<>();
+    private ByteBuf input = Unpooled.EMPTY_BUFFER;
+    private boolean inBody;
+
+    RequestParser() {
+        super(new HttpDecoderConfig()
+                .setMaxInitialLineLength(RpcLimits.REQUEST_LINE_BYTES)
+                .setMaxHeaderSize(RpcLimits.HEADER_BYTES)
+                .setMaxChunkSize(HttpChannel.SLICE_BYTES));
+    }
+
+    /** Copies the bytes. */
+    void add(ByteBuf bytes) {
+        input = input.isReadable() ? input.discardSomeReadBytes() : Unpooled.buffer(bytes.readableBytes());
+        input.writeBytes(bytes);
+    }
+
+    int bufferedBytes() {
+        return input.readableBytes();
+    }
+
+    void discardInput() {
+        input = Unpooled.EMPTY_BUFFER;
+    }
+
+    /**
+     * Returns the next request, or null if more input is needed. The previous body must have been read.
+     *
+     * @throws InvalidRequestException if the request is malformed
+     */
+    @Nullable RequestHead nextHead(ChannelHandlerContext context) {
+        Object next = next(context);
+        if (next == null) {
+            return null;
+        }
+        RequestHead head = RequestHead.of((HttpRequest) next);
+        inBody = head.hasBody();
+        if (!inBody && !LastHttpContent.EMPTY_LAST_CONTENT.equals(next(context))) {
+            throw RequestHead.malformed();
+        }
+        return head;
+    }
+
+    boolean isInBody() {
+        return inBody;
+    }
+
+    /**
+     * Returns the next part of the body, which may be empty, or null if more input is needed.
+     *
+     * @throws IOException if the chunks are malformed
+     */
+    byte @Nullable [] nextPart(ChannelHandlerContext context) throws IOException {
+        if (!(next(context) instanceof HttpContent part)) {
+            return null;
+        }
+        try {
+            if (part.decoderResult().isFailure()) {
+                throw new IOException("malformed chunks", part.decoderResult().cause());
+            }
+            inBody = !(part instanceof LastHttpContent);
+            return ByteBufUtil.getBytes(part.content());
+        } finally {
+            part.release();
+        }
+    }
+
+    private @Nullable Object next(ChannelHandlerContext context) {
+        while (decoded.isEmpty() && input.isReadable()) {
+            int start = input.readerIndex();
+            try {
+                decode(context, input, decoded);
+            } catch (Exception unexpected) {
+                throw RequestHead.malformed(); // The decoder reports known errors in its output.
+            }
+            if (input.readerIndex() == start) {
+                break;
+            }
+            if (inBody && decoded.isEmpty()) {
+                rejectOversizedChunk(input.toString(start, input.readerIndex() - start, StandardCharsets.US_ASCII));
+            }
+        }
+        if (!input.isReadable()) {
+            discardInput();
+        }
+        return decoded.isEmpty() ? null : decoded.removeFirst();
+    }
+
+    /** Spares the client from sending a chunk that cannot be accepted. */
+    private static void rejectOversizedChunk(String consumed) {
+        Matcher size = CHUNK_SIZE.matcher(consumed);
+        if (size.matches() && Long.parseLong(size.group(1), 16) > RpcLimits.BODY_BYTES) {
+            throw HttpBody.tooLarge(Long.parseLong(size.group(1), 16));
+        }
+    }
+
+    /** Keeps both headers, so that {@link RequestHead} rejects the request. A proxy might have used the other one. */
+    @Override
+    protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {}
+}
