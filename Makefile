@@ -192,8 +192,19 @@ comparison-classes: package
 .PHONY: bench-peers
 bench-peers: comparison-classes ## Compare with etcd and Redis (docs/results/peers.md)
 #> BENCH="20 3"  rounds, and seconds per round
+#> BENCH="20 3 kvcluster:quorum@5000000 redis@5000000"  other stores and data sets; see build/bench-peers
 #> LED=2  use single-leader mode with this write quorum
 	@LED=$(LED) build/bench-peers $(BENCH)
+
+.PHONY: bench-steady
+bench-steady: package ## Measure latency at fixed rates, and the slowest second at full load
+#> BENCH="300 20"  seconds at full load, and per rate
+	@build/bench-steady $(BENCH)
+
+.PHONY: bench-large
+bench-large: package ## Measure restart, index size and GC pauses with millions of keys (docs/results/large.md)
+#> BENCH="restart expiry pauses"  parts to run
+	@build/bench-large $(BENCH)
 
 .PHONY: bench-watch
 bench-watch: comparison-classes ## Measure the latency and the cost of watches (docs/results/watch.md)

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Starts the storage node with JVM memory sized from the container's memory limit. Without a limit it assumes 1 GiB; requests have no effect.
 #   heap           40% of the limit, between 96 MiB and 4 GiB
+#   collector      serial, or G1 from a heap of 512 MiB
 #   direct memory  15% of the limit, at least 64 MiB, in two Netty arenas
 #   metaspace      at most 128 MiB (256 MiB with the tracing agent)
 #   code cache     at most 96 MiB
@@ -36,10 +37,14 @@ cache="" # the JVM cannot use the AOT cache together with an agent
 if [ -z "$agent" ] && [ -f /app/start.cache ]; then cache="-XX:AOTCache=/app/start.cache"; fi
 # The AOT cache must contain no machine code: the JVM would run it on a CPU that lacks features of the build machine.
 portable="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"
-# The JVM refuses to start with two collectors.
+# The serial collector needs the least memory, but its pauses grow with the heap until they cause Raft elections.
+# G1's regions must be large enough for the caches' slabs, which live long and are promoted at once (ADR 42).
 collector=-XX:+UseSerialGC
+[ "$heap" -ge 512 ] &&
+    collector="-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxGCPauseMillis=10 -XX:MaxTenuringThreshold=1 -XX:+AlwaysPreTouch"
+# The JVM refuses to start with two collectors.
 case "${JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
-    *+UseG1GC* | *+UseParallelGC* | *+UseZGC* | *+UseShenandoahGC*) collector="" ;;
+    *+UseSerialGC* | *+UseG1GC* | *+UseParallelGC* | *+UseZGC* | *+UseShenandoahGC*) collector="" ;;
 esac
 # The AOT cache is valid for one class path order, and the JVM would expand a wildcard in the order of the file system.
 classpath=/app/storage-node.jar:$(printf '%s\n' /app/lib/*.jar | LC_ALL=C sort | paste -sd:)

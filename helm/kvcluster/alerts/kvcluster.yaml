@@ -59,6 +59,14 @@ groups:
           summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} is rejecting requests because it is overloaded"
           description: "A queue or concurrency limit is full. Reduce the load or add capacity."
           runbook_url: "docs/guides/troubleshooting.md#kvoverloaded"
+      - alert: KvIndexBehind
+        expr: avg_over_time(kvstore_index_full[10m]) > 0.1 unless on (namespace, cluster, pod) kvstore_disk_full > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} is rejecting writes because its index cannot write its files fast enough"
+          description: "Reduce the write rate, or give the node a faster disk or more CPU."
+          runbook_url: "docs/guides/troubleshooting.md#kvindexbehind"
       - alert: KvRingEpochsDiffer
         expr: max by (namespace, cluster) (kvstore_ring_epoch) - min by (namespace, cluster) (kvstore_ring_epoch) > 0
         for: 5m

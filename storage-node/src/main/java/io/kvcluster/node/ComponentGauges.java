@@ -136,6 +136,7 @@ record ComponentGauges(
     public IndexState index() {
         StorageReport report = storage();
         return new IndexState(
+                report.keys(),
                 report.index().fileBytes(),
                 report.index().files(),
                 report.index().full(),

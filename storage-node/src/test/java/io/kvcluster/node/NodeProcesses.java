@@ -11,8 +11,11 @@ import io.kvcluster.proto.admin.PushRingResponse;
 import io.kvcluster.proto.admin.WatchStatusRequest;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.ring.change.RingChange;
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs storage nodes as separate processes without Kubernetes, for benchmarks and tests. The main method starts them on
  * loopback addresses, pushes the first ring as the operator would, prints "ready", and stops them when standard input
- * is closed.
+ * is closed. Each line of input kills and restarts the first node.
  */
 final class NodeProcesses implements AutoCloseable {
     /** System property that selects single-leader mode. Its value is the write quorum. */
@@ -56,7 +59,11 @@ final class NodeProcesses implements AutoCloseable {
                             all.processes.stream()
                                     .map(process -> Long.toString(process.pid()))
                                     .toList()));
-            while (System.in.read() >= 0) {}
+            BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            for (int restarts = 1; commands.readLine() != null; restarts++) {
+                all.killAndStart(Path.of(args[0]), 0, List.of(args).subList(3, args.length));
+                System.out.println("restarted " + restarts);
+            }
         }
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Bench {
     /** The maximum number of samples in a timeline. The sampling interval is about one second, or more in long runs. */
-    public static final int MAX_SAMPLES = 240;
+    public static final int MAX_SAMPLES = 300;
 
     private static final int LOAD_ATTEMPTS = 100;
 

@@ -38,8 +38,16 @@ class LaunchScriptsTest {
     @ParameterizedTest
     @CsvSource({"536870912, 204", "137438953472, 4096", "max, 409", "9223372036854771712, 409"})
     void theHeapFollowsTheMemoryLimit(String limit, String heap) throws Exception {
-        Result result = entrypoint("node", limit, "");
+        Result result = entrypoint("node", limit, "-XX:-AlwaysPreTouch");
         assertThat(result.output()).contains("heapMiB=" + heap + " ");
+        assertThat(result.exitCode()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1073741824, '', Serial", "1342177280, '', G1", "1342177280, -XX:+UseSerialGC, Serial"})
+    void theCollectorFollowsTheMemoryLimit(String limit, String options, String collector) throws Exception {
+        Result result = entrypoint("node", limit, options + " -Xlog:gc");
+        assertThat(result.output()).contains("Using " + collector);
         assertThat(result.exitCode()).isZero();
     }
 

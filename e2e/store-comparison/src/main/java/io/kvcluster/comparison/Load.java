@@ -5,10 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.HdrHistogram.ConcurrentHistogram;
 
 /** A closed-loop workload of blocking callers on a {@link DataSet}. */
 final class Load {
+    private static final int LOAD_KEYS = 100;
+
     private final DataSet data;
     private final List<Peer.Caller> callers = new ArrayList<>();
     private final double reads;
@@ -56,8 +59,9 @@ final class Load {
     void fill() throws Exception {
         each(
                 (caller, number) -> {
-                    for (int key = number; key < data.keys(); key += callers.size()) {
-                        caller.put(data.key(key), value);
+                    for (int first = number * LOAD_KEYS; first < data.keys(); first += callers.size() * LOAD_KEYS) {
+                        IntStream keys = IntStream.range(first, Math.min(first + LOAD_KEYS, data.keys()));
+                        caller.load(keys.mapToObj(data::key).toList(), value);
                     }
                 },
                 new AtomicReference<>());

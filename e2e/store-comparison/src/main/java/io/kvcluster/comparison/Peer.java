@@ -1,5 +1,7 @@
 package io.kvcluster.comparison;
 
+import java.util.List;
+
 /**
  * A client of a store under test. Each {@link Caller} is used by one thread at a time, and its calls block until the
  * store responds.
@@ -12,6 +14,13 @@ interface Peer extends AutoCloseable {
 
     interface Caller {
         void put(String key, byte[] value) throws Exception;
+
+        /** Writes keys of the initial load. */
+        default void load(List<String> keys, byte[] value) throws Exception {
+            for (String key : keys) {
+                put(key, value);
+            }
+        }
 
         /** @return whether there is a value */
         boolean get(String key) throws Exception;

@@ -124,7 +124,7 @@ public final class PeerBench {
     }
 
     private static void initialLoads(StringBuilder page, List<Contender> stores) {
-        page.append("\nThe initial load writes each key once, without a warm-up:\n\n")
+        page.append("\nThe initial load writes each key once, without a warm-up. Only Redis is loaded through a pipeline.\n\n")
                 .append("| store | keys/s | bytes written to disk per byte of key and value, on each node |\n")
                 .append("|---|---|---|\n");
         for (Contender store : stores) {

@@ -26,8 +26,13 @@ final class RedisPeer implements Peer {
         return new Caller() {
             @Override
             public void put(String key, byte[] value) {
+                load(List.of(key), value);
+            }
+
+            @Override
+            public void load(List<String> keys, byte[] value) {
                 Pipeline both = connection.pipelined();
-                both.set(key.getBytes(StandardCharsets.UTF_8), value);
+                keys.forEach(key -> both.set(key.getBytes(StandardCharsets.UTF_8), value));
                 Response<Long> replicas = both.waitReplicas(1, WAIT_MILLIS);
                 both.sync();
                 if (replicas.get() < 1) {

@@ -87,6 +87,11 @@ final class GaugeMetrics {
     private static void index(NodeGauges node, PrometheusRegistry registry) {
         gauge(
                 registry,
+                "kvstore_index_keys",
+                "Keys in the index, including tombstones",
+                () -> node.index().keys());
+        gauge(
+                registry,
                 "kvstore_index_bytes",
                 "Size of the index files in bytes",
                 () -> node.index().bytes());

@@ -28,7 +28,7 @@ public interface NodeGauges {
      * @param full whether writes are rejected until the index has written its files
      * @param rebuilds rebuilds from the log since startup
      */
-    record IndexState(long bytes, int files, boolean full, long rebuilds) {}
+    record IndexState(long keys, long bytes, int files, boolean full, long rebuilds) {}
 
     IndexState index();
 

@@ -137,6 +137,7 @@ class NodeMetricsTest {
                 .contains("kvstore_overload_rejections_total{where=\"loop\"} 11.0")
                 .contains("kvstore_index_rebuilds_total 1.0")
                 .contains("kvstore_index_bytes 4096.0")
+                .contains("kvstore_index_keys 50.0")
                 .contains("kvstore_index_files 3.0")
                 .contains("kvstore_index_full 1.0")
                 .contains("kvstore_record_reads_total{source=\"page_cache\"} 7.0")
@@ -351,7 +352,7 @@ class NodeMetricsTest {
 
         @Override
         public IndexState index() {
-            return new IndexState(4096, 3, true, 1);
+            return new IndexState(50, 4096, 3, true, 1);
         }
 
         @Override

@@ -90,10 +90,9 @@ public final class LogRecovery {
         DiskFile file = disk.create(temporary, segmentBytes);
         file.write(header.encode(), 0);
         file.force();
-        SegmentFile.publish(disk, temporary, 1);
         return new RecoveredLog(
                 List.of(),
-                new SegmentFile(1, 1, file),
+                new SegmentFile(1, 1, SegmentFile.publish(disk, file, 1)),
                 header.format(),
                 SegmentHeader.BYTES,
                 0,

@@ -71,9 +71,15 @@ record SegmentFile(int number, long firstLsn, DiskFile file, ReferenceCount read
         return header != null && header.number() == number ? header : null;
     }
 
-    /** Durably renames a synced temporary file to its final name, which makes it part of the log. */
-    static void publish(Disk disk, String temporary, int number) throws IOException {
-        disk.rename(temporary, name(number));
+    /**
+     * Durably renames a synced temporary file to its final name, which makes it part of the log.
+     *
+     * @return the file, reopened under that name as {@link DiskFile#enableCachedReads} requires
+     */
+    static DiskFile publish(Disk disk, DiskFile temporary, int number) throws IOException {
+        temporary.close();
+        disk.rename(path(number, TEMPORARY), name(number));
         disk.syncDirectory(DIRECTORY);
+        return disk.open(name(number));
     }
 }

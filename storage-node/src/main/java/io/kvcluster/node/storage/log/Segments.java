@@ -176,10 +176,7 @@ final class Segments {
             next.close();
             return null;
         }
-        SegmentFile.publish(disk, SegmentAllocator.temporary(number), number);
-        // Cached reads need a file that was opened under its final name.
-        DiskFile file = disk.open(SegmentFile.name(number));
-        next.close();
+        DiskFile file = SegmentFile.publish(disk, next, number);
         SealedSegment finished = new SealedSegment(active, writtenLsn, position);
         sealed.add(finished);
         meter.recordSegmentSealed(position);

@@ -68,8 +68,8 @@ final class TailRecovery implements SegmentScan.Visitor {
                 "the log tail must not change during recovery");
         target.write(header.withDurableLsn(copy.lastLsn).encode(), 0);
         target.force();
-        SegmentFile.publish(disk, temporary, header.number());
-        return new Result(new SegmentFile(header.number(), header.firstLsn(), target), copy.position, copy.lastLsn);
+        DiskFile published = SegmentFile.publish(disk, target, header.number());
+        return new Result(new SegmentFile(header.number(), header.firstLsn(), published), copy.position, copy.lastLsn);
     }
 
     /** Returns the size of the tail plus batch headers: one per chunk, and one per entry larger than a chunk. */
