@@ -445,7 +445,7 @@ e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
 #> OPERATOR_IMAGE= NODE_IMAGE=  images available on its machines
 #> S3_HOST=ADDRESS SHARED_STORAGE_CLASS=NAME  also run the backup and link outage scenarios
 #> EARLIER_TAG=b0fcee6 CURL_IMAGE=IMAGE  also run the upgrade to TLS, and ServiceAccount tokens
-#> SUITE=chaos|security  run the chaos suite (also for e2e-k3d) or only the security scenarios
+#> SUITE=chaos|security|healing  run the chaos suite (also for e2e-k3d), the security scenarios or the healing benchmark
 	$(SUITE_$(SUITE))
 
 SUITE_scenarios = $(E2E) $(K8S) \
@@ -453,6 +453,7 @@ SUITE_scenarios = $(E2E) $(K8S) \
 	  -De2e.earlierTag=$(EARLIER_TAG) -De2e.curlImage=$(CURL_IMAGE) \
 	  -De2e.s3.host=$(S3_HOST) -De2e.sharedStorageClass=$(SHARED_STORAGE_CLASS) '-De2e.minio=$(MINIO)' \
 	  -De2e.kubectl=$(KUBECTL) -De2e.auditLog=$(AUDIT_LOG) -De2e.results=$(E2E_RESULTS)
+SUITE_healing = $(SUITE_scenarios) -Dit.test=HealingBench -Dfailsafe.failIfNoSpecifiedTests=false
 SUITE_security = $(SUITE_scenarios) '-Dit.test=$(SECURITY_SCENARIOS)' -Dfailsafe.failIfNoSpecifiedTests=false
 
 .PHONY: e2e-k3d

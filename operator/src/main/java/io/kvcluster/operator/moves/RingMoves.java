@@ -235,8 +235,7 @@ public final class RingMoves {
     }
 
     private String placementRemedy() {
-        return ring.members().stream().anyMatch(member -> member.getState() == MemberState.REPLACED)
-                        || ReplacedStores.isRebuilding(ring)
+        return !ReplacedStores.hasNoReplacement(observation, ring) || ReplacedStores.isRebuilding(ring)
                 ? "start the replacement pods on empty volumes, raise spec.replicas, or lower spec.replicationFactor"
                 : "correct the spec";
     }

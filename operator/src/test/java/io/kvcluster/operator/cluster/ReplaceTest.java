@@ -29,6 +29,15 @@ class ReplaceTest {
     }
 
     @Test
+    void aReplacementWithoutASpareMemberDoesNotBlameTheSpec() {
+        ClusterSimulator stage = ClusterSimulator.settled("{replicas: 3, partitions: 16}");
+        stage.losePvc("demo-1").runUntil(now -> now.waits().toString().contains("NoPlacement"));
+        assertThat(stage.status().blockedBy().toString())
+                .contains("replacement pods")
+                .doesNotContain("correct the spec");
+    }
+
+    @Test
     void replacementSurvivesOperatorCrashAtAnyWrite() {
         for (int writes = 0; ; writes++) {
             ClusterSimulator stage = ClusterSimulator.settled(SIX);

@@ -103,7 +103,7 @@ final class SortedRun {
         }
         items.sort(ORDER);
         ByteBuffer sorted = ByteBuffer.allocate(entries.position());
-        items.forEach(item -> sorted.put(entries.array(), item.at, item.bytes()));
+        items.forEach(item -> sorted.put(entries.slice(item.at, item.bytes())));
         return sorted.flip();
     }
 

@@ -310,8 +310,9 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
         // Netty's epoll transport removes a half-closed socket from its interest list, and then fails when it has to
         // wait
         // for space in the send buffer. A new registration adds the socket again.
-        var _ = channel.deregister()
-                .addListener(_ -> loop().register(channel).addListener(_ -> writeNow(prefix, bytes, offset, written)));
+        var _ = channel.deregister().addListener(_ -> {
+            var _ = loop().register(channel).addListener(_ -> writeNow(prefix, bytes, offset, written));
+        });
     }
 
     private void writeNow(byte[] prefix, byte[] bytes, int offset, CompletableFuture<Boolean> written) {
@@ -349,8 +350,9 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
     private void finish() {
         discardInput();
         SslHandler tls = channel.pipeline().get(SslHandler.class);
-        var _ = (tls == null ? channel.newSucceededFuture() : tls.closeOutbound())
-                .addListener(_ -> ((SocketChannel) channel).shutdownOutput());
+        var _ = (tls == null ? channel.newSucceededFuture() : tls.closeOutbound()).addListener(_ -> {
+            var _ = ((SocketChannel) channel).shutdownOutput();
+        });
         cancel(idleTimer);
         if (closeWhenIdle) {
             close();

@@ -1,5 +1,6 @@
 package io.kvcluster.node.rpc.http;
 
+import io.grpc.netty.shaded.io.netty.handler.codec.TooLongFrameException;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
@@ -41,6 +42,10 @@ record RequestHead(
      */
     static RequestHead of(HttpRequest request) {
         boolean http10 = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        if (request.decoderResult().cause() instanceof TooLongFrameException) {
+            throw malformed("its request line exceeds " + RpcLimits.REQUEST_LINE_BYTES
+                    + " bytes, or its headers exceed " + RpcLimits.HEADER_BYTES);
+        }
         if (request.decoderResult().isFailure()
                 || !(http10 || request.protocolVersion().equals(HttpVersion.HTTP_1_1))) {
             throw malformed();
@@ -51,7 +56,7 @@ record RequestHead(
         }
         List<String> hosts = headers.getAll(HttpHeaderNames.HOST);
         if (hosts.size() != 1 || !HOST.matcher(hosts.getFirst()).matches()) {
-            throw malformed();
+            throw malformed("it must have exactly one valid Host header");
         }
         String target = toOriginForm(request.uri());
         int fragment = target.indexOf('#');
@@ -91,7 +96,7 @@ record RequestHead(
             return OptionalLong.of(length);
         }
         if (declared != null || http10) {
-            throw malformed();
+            throw malformed("Transfer-Encoding cannot be combined with Content-Length or HTTP/1.0");
         }
         String codings = String.join(", ", headers.getAll(HttpHeaderNames.TRANSFER_ENCODING));
         if (!codings.equalsIgnoreCase("chunked")) {
@@ -114,14 +119,19 @@ record RequestHead(
     }
 
     static InvalidRequestException malformed() {
+        // The decoder's message may quote a header with a token.
+        return malformed(
+                "its request line, a header or its Content-Length is malformed, or a line does not end with CRLF");
+    }
+
+    private static InvalidRequestException malformed(String cause) {
         return new InvalidRequest(
                         Reason.INVALID_PARAMETER,
                         "request",
                         "",
                         "HTTP/1.1, request line of " + RpcLimits.REQUEST_LINE_BYTES + " bytes, headers of "
                                 + RpcLimits.HEADER_BYTES + " bytes",
-                        "the request is not valid HTTP/1.1, or its request line exceeds " + RpcLimits.REQUEST_LINE_BYTES
-                                + " bytes, or its headers exceed " + RpcLimits.HEADER_BYTES)
+                        "the request is not valid HTTP/1.1: " + cause)
                 .toException();
     }
 
