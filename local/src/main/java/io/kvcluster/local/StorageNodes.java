@@ -22,6 +22,8 @@ public final class StorageNodes {
             "-XX:+UseCompactObjectHeaders",
             "-XX:+UseTransparentHugePages",
             "-XX:TrimNativeHeapInterval=60000",
+            "-XX:MetaspaceSize=128m",
+            "-XX:SweeperThreshold=50",
             "-Dio.grpc.netty.shaded.io.netty.allocator.numDirectArenas=2",
             "-Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled",
             "-XX:InlineSmallCode=800",
