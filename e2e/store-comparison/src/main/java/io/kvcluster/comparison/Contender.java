@@ -12,6 +12,8 @@ import java.util.List;
 /** One store under test, with its load driver process and its measurements. */
 final class Contender implements AutoCloseable {
     private static final double TICKS_PER_SECOND = 100;
+    private static final int SECTOR_BYTES = 512;
+    private static final int SECTORS_WRITTEN_FIELD = 6;
 
     /**
      * The result of one round.
@@ -63,14 +65,18 @@ final class Contender implements AutoCloseable {
         return initialLoad;
     }
 
-    private double writtenBytes() throws IOException {
-        double bytes = 0;
-        for (String pid : servers) {
-            for (String line : Files.readAllLines(Path.of("/proc", pid, "io"))) {
-                bytes += line.startsWith("write_bytes: ") ? Double.parseDouble(line.split(" ")[1]) : 0;
-            }
-        }
-        return bytes;
+    /**
+     * Returns the bytes that the whole machine has written to the block device of the servers' data, or NaN if it has none. The
+     * counters of a process would be far too high, because they count a whole folio for every small write.
+     */
+    private static double writtenBytes() throws IOException {
+        long device = (Long) Files.getAttribute(Path.of(System.getProperty("comparison.directory")), "unix:dev");
+        long major = device >> 8 & 0xfff;
+        long minor = (device & 0xff) | (device >> 12 & 0xfff00);
+        Path counters = Path.of("/sys/dev/block", major + ":" + minor, "stat");
+        return Files.exists(counters)
+                ? SECTOR_BYTES * Double.parseDouble(Files.readString(counters).strip().split(" +")[SECTORS_WRITTEN_FIELD])
+                : Double.NaN;
     }
 
     private String readResult() throws IOException {
