@@ -15,10 +15,11 @@ import java.util.List;
 final class HttpPeer implements Peer {
     private static final int PORT = 8080;
     private static final int TIMEOUT_MILLIS = 15_000;
+    private static final long MAX_IDLE_NANOS = 60_000_000_000L;
 
     private final String level;
     private final String[] nodes;
-    private final List<Socket> sockets = new ArrayList<>();
+    private final List<Connection> connections = new ArrayList<>();
 
     HttpPeer(String level, String[] nodes) {
         this.level = level;
@@ -27,22 +28,16 @@ final class HttpPeer implements Peer {
 
     @Override
     public Caller caller() {
-        try {
-            Socket socket = new Socket(nodes[sockets.size() % nodes.length], PORT);
-            sockets.add(socket);
-            socket.setTcpNoDelay(true);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
-            return new Connection(socket);
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+        Connection connection = new Connection(nodes[connections.size() % nodes.length]);
+        connections.add(connection);
+        return connection;
     }
 
     @Override
     public void close() {
         try {
-            for (Socket socket : sockets) {
-                socket.close();
+            for (Connection connection : connections) {
+                connection.socket.close();
             }
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
@@ -53,11 +48,25 @@ final class HttpPeer implements Peer {
         private static final String LENGTH = "\r\nContent-Length: ";
         private static final String END_OF_HEADERS = "\r\n\r\n";
 
-        private final Socket socket;
+        private final String node;
         private final byte[] buffer = new byte[16 << 10];
+        private Socket socket = new Socket();
+        private long usedNanos;
 
-        Connection(Socket socket) {
-            this.socket = socket;
+        Connection(String node) {
+            this.node = node;
+        }
+
+        /** A node closes a connection that stays idle while the other stores warm up. */
+        private void connectIfIdle() throws IOException {
+            long now = System.nanoTime();
+            if (!socket.isConnected() || now - usedNanos > MAX_IDLE_NANOS) {
+                socket.close();
+                socket = new Socket(node, PORT);
+                socket.setTcpNoDelay(true);
+                socket.setSoTimeout(TIMEOUT_MILLIS);
+            }
+            usedNanos = now;
         }
 
         @Override
@@ -74,6 +83,7 @@ final class HttpPeer implements Peer {
 
         /** Returns true for status 200 and false for 404. */
         private boolean exchange(String method, String key, String headers, byte[] body) throws IOException {
+            connectIfIdle();
             byte[] head = (method + " /kv/" + key + "?consistency=" + level + " HTTP/1.1\r\nHost: kvcluster\r\n"
                             + headers + END_OF_HEADERS)
                     .getBytes(StandardCharsets.US_ASCII);

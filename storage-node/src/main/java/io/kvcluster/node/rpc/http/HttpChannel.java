@@ -38,7 +38,10 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
     private static final int SMALL_BODY_BYTES = 16 * 1024;
 
     private static final long SMALL_BODY_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    /** Longer than the idle timeouts of common proxies and clients, so that they close a connection first. */
+    static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
     private static final int MAX_DISCARD_BYTES = 2 * RpcLimits.BODY_BYTES;
     private static final byte[] NO_BYTES = {};
     private static final Logger log = LoggerFactory.getLogger(HttpChannel.class);

@@ -23,7 +23,7 @@ import javax.net.ssl.SSLEngine;
 /** Detects TLS by the first byte of a connection, completes the handshake, and then installs an {@link HttpChannel}. */
 final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     private static final byte TLS_HANDSHAKE_RECORD = 0x16;
-    private static final Duration PLAINTEXT_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration PLAINTEXT_TIMEOUT = Duration.ofNanos(HttpChannel.IDLE_NANOS);
 
     /** TLS clients recognize an HTTP response, and most report that the port does not use TLS. */
     private static final String NOT_A_TLS_PORT =
