@@ -58,8 +58,10 @@ final class HealingBench {
     private void measure(String name, int keys, Path directory) throws Exception {
         Cluster cluster = new Cluster(target, name);
         // The scenarios' pod template disables the optimizing JIT compiler.
-        cluster.apply(
-                Spec.of(target).without("podTemplate").with("partitions", 64).with("storage", Map.of("size", "4Gi", "reclaim", "Delete")));
+        cluster.apply(Spec.of(target)
+                .without("podTemplate")
+                .with("partitions", 64)
+                .with("storage", Map.of("size", "4Gi", "reclaim", "Delete")));
         cluster.awaitSettled();
         double importSeconds = importKeys(cluster, keys, directory);
         String victim = cluster.podNames().getLast();
