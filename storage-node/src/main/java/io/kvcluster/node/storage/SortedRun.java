@@ -5,11 +5,13 @@ import io.kvcluster.node.storage.index.IndexEntry;
 import io.kvcluster.node.storage.log.IndexedEntry;
 import io.kvcluster.node.storage.log.Location;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +72,9 @@ final class SortedRun {
     }
 
     private final PriorityQueue<Item> heads = new PriorityQueue<>(ORDER);
+    /** The chunks that {@link #feed} has not read yet. Only that method handles I/O errors in mapped memory. */
+    private final Queue<ByteBuffer> unopened;
+
     private final long droppedBefore;
     private final Runnable release;
     private byte @Nullable [] previousKey;
@@ -81,7 +86,7 @@ final class SortedRun {
     SortedRun(List<ByteBuffer> chunks, long droppedBefore, Runnable release) {
         this.droppedBefore = droppedBefore;
         this.release = release;
-        chunks.forEach(chunk -> advance(chunk, 0));
+        this.unopened = new ArrayDeque<>(chunks);
     }
 
     static int encodedBytes(IndexedEntry record) {
@@ -110,6 +115,9 @@ final class SortedRun {
     /** Examines up to {@code limit} entries and passes the current ones to the sink. Returns false at the end. */
     boolean feed(int limit, Sink sink) {
         try {
+            while (!unopened.isEmpty()) {
+                advance(unopened.remove(), 0);
+            }
             for (int examined = 0; examined < limit && !heads.isEmpty(); examined++) {
                 Item item = heads.remove();
                 if (!Arrays.equals(item.key, previousKey) && item.lsn() >= droppedBefore) {
