@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A log-structured merge tree of keys and log locations (ADR 40). A lookup returns the first match in the active
- * memtable, the frozen memtables and the runs, each from newest to oldest.
+ * memtable, the frozen memtables, the memtable that was flushed last and the runs, each from newest to oldest.
  */
 final class RunIndex implements Index {
     /** Bounds the part of the log that recovery replays. */
@@ -45,7 +45,9 @@ final class RunIndex implements Index {
 
     private final Set<Run> merging = new HashSet<>();
     private Memtable active = new Memtable();
-    private @Nullable Memtable spare;
+    /** Keeps the frequently used keys in memory across a checkpoint, until it is reused as the active memtable. */
+    private @Nullable Memtable lastFlushed;
+
     private long frozenBytes;
     private int merges;
     private boolean started;
@@ -87,6 +89,10 @@ final class RunIndex implements Index {
             if (value != null) {
                 return value;
             }
+        }
+        byte[] flushed = lastFlushed == null ? null : lastFlushed.get(key, hash);
+        if (flushed != null) {
+            return flushed;
         }
         try {
             for (Run run : runs) {
@@ -252,14 +258,16 @@ final class RunIndex implements Index {
             throw new UncheckedIOException(failed);
         }
         writer.result().ifPresent(runs::addFirst);
+        lastFlushed = null;
         active.clear();
     }
 
     private void freeze() {
         frozen.addFirst(new Frozen(active, new ArrayList<>()));
         frozenBytes += active.bytes();
-        active = spare == null ? new Memtable() : spare;
-        spare = null;
+        active = lastFlushed == null ? new Memtable() : lastFlushed;
+        active.clear();
+        lastFlushed = null;
         checkpointRequested = false;
         if (frozen.size() == 1) {
             flushOldest();
@@ -276,8 +284,7 @@ final class RunIndex implements Index {
         run.ifPresent(runs::addFirst);
         Frozen flushed = frozen.removeLast();
         frozenBytes -= flushed.table.bytes();
-        flushed.table.clear();
-        spare = flushed.table;
+        lastFlushed = flushed.table;
         flushed.snapshots.forEach(snapshot -> snapshot.accept(Optional.of(new RunSet(runs))));
         if (!frozen.isEmpty()) {
             flushOldest();

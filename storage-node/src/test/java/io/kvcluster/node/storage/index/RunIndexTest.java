@@ -9,6 +9,7 @@ import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.log.Location;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -166,6 +167,20 @@ class RunIndexTest {
         assertMatchesModel(index);
         snapshot().release();
         assertMatchesModel(index);
+    }
+
+    @Test
+    void readsTheKeysOfTheLastFlushFromMemory(@TempDir Path directory) throws IOException {
+        FileDisk files = new FileDisk(directory);
+        start(files, 8 << 20);
+        put(0, Key.of("hot"), entry(1, 10));
+        snapshot().release();
+        List<String> names = files.list(RunDirectory.NAME);
+        assertThat(names).hasSize(1);
+        try (Disk.DiskFile run = files.open(RunDirectory.NAME + "/" + names.getFirst())) {
+            run.write(ByteBuffer.allocate((int) run.length()), 0);
+        }
+        assertThat(text(Key.of("hot"), index.get(0, Key.of("hot")))).isEqualTo(text(Key.of("hot"), entry(1, 10)));
     }
 
     @Test
