@@ -53,14 +53,13 @@ final class RecordRewrite implements SegmentRewrite {
         byShard.forEach((number, some) -> {
             Shard shard = shards[number];
             relocation.beginSubtask();
-            shard.loop()
-                    .post(() -> ShardRewrite.run(
-                            shard,
-                            some,
-                            (absent, result) -> logLoop.post(() -> {
-                                absent.forEach(this::add);
-                                relocation.completeSubtask(result);
-                            })));
+            shard.postCompaction(() -> ShardRewrite.run(
+                    shard,
+                    some,
+                    (absent, result) -> logLoop.post(() -> {
+                        absent.forEach(this::add);
+                        relocation.completeSubtask(result);
+                    })));
         });
     }
 

@@ -2,6 +2,7 @@ package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The records of the partitions that one core loop owns: their index, the record cache and the appends in flight.
- * Confined to that loop, except for {@link #report()}.
+ * Confined to that loop, except for {@link #report()} and {@link #postCompaction}.
  *
  * <p>A shard that loses its index requests a rebuild only after its last append in flight has completed, so that the
  * rebuild sees every acknowledged write.
@@ -38,6 +39,7 @@ final class Shard {
     /** Dependencies that the store provides. */
     record Dependencies(
             StoreConfig config,
+            Clock clock,
             Log log,
             RecordReader reader,
             Worker readers,
@@ -72,6 +74,7 @@ final class Shard {
     private final Set<Integer> partitions = new TreeSet<>();
     private final ShardIndex index;
     private final ShardReads reads;
+    private final PacedQueue compaction;
     private boolean closing;
     private boolean wakeupScheduled;
     private @Nullable Runnable onIdle;
@@ -88,6 +91,7 @@ final class Shard {
         }
         this.index = new ShardIndex(this, deps, partitions);
         this.reads = new ShardReads(loop, deps, deps.config.cacheBytes() / shards);
+        this.compaction = new PacedQueue(loop, deps.clock);
     }
 
     int number() {
@@ -239,6 +243,11 @@ final class Shard {
     }
 
     // --- compaction ---
+
+    /** Runs a slice of compaction on this loop, paced so that clients keep priority. Thread-safe. */
+    void postCompaction(Runnable slice) {
+        compaction.post(slice);
+    }
 
     /** Like {@link #lookup}, but reports the key as unavailable while the store is closing. */
     Lookup lookupUnlessClosing(int partition, Key key) {

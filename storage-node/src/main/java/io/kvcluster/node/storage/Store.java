@@ -142,7 +142,8 @@ public final class Store implements RecordStore, Scrub {
         this.hints = new LogBackedHints(config.hints(), storeLog, readers);
         this.raftLogs = new RaftLogs(storeLog, loops, readers);
         RecordReader reader = new RecordReader(storeLog.reader());
-        Shard.Dependencies deps = new Shard.Dependencies(config, storeLog, reader, readers, this::rebuild, listener);
+        Shard.Dependencies deps =
+                new Shard.Dependencies(config, environment.clock(), storeLog, reader, readers, this::rebuild, listener);
         this.shards = new Shard[loops.length];
         for (int i = 0; i < loops.length; i++) {
             shards[i] = new Shard(i, loops.length, loops[i], deps);
