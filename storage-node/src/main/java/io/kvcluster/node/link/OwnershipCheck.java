@@ -87,7 +87,7 @@ final class OwnershipCheck {
                 .distinct()
                 .count();
         if (page.upTo().isPresent()) {
-            loop.post(() -> scan(task, page.upTo()));
+            loop.postAfterIo(() -> scan(task, page.upTo()));
         } else {
             start();
         }

@@ -280,7 +280,7 @@ final class RepairSession {
         boolean rangeComplete =
                 page.upTo().isEmpty() || (end.isPresent() && page.upTo().get().compareTo(end.get()) >= 0);
         if (!rangeComplete) {
-            replica.loop().post(() -> listLocalPage(page.upTo(), end, localEntries, peerEntries));
+            replica.loop().postAfterIo(() -> listLocalPage(page.upTo(), end, localEntries, peerEntries));
             return;
         }
         comparePage(end, localEntries, peerEntries);

@@ -97,7 +97,7 @@ final class TombstoneCollection {
         if (after.isPresent() && pauseNanos > 0) {
             replica.loop().schedule(pauseNanos, this::collectSlice);
         } else if (after.isPresent()) {
-            replica.loop().post(this::collectSlice);
+            replica.loop().postAfterIo(this::collectSlice);
         } else {
             partition.onCollected(watermark);
             end();

@@ -18,6 +18,14 @@ public interface Loop {
     /** Schedules a task after at least the given delay. Call only on this loop, or before it starts. */
     Timer schedule(long nanos, Runnable task);
 
+    /**
+     * Submits the next slice of a long job, to run after the loop has served its connections and timers. A chain of
+     * {@link #post} calls would delay both for up to a second. Call only on this loop.
+     */
+    default void postAfterIo(Runnable task) {
+        schedule(0, task);
+    }
+
     /** Returns true if called on this loop's thread. */
     boolean isCurrent();
 

@@ -221,7 +221,7 @@ final class ShardIndex {
             try {
                 Optional<Key> next = PartitionDrops.removeSlice(index(), usage, partition, lsn, after);
                 if (next.isPresent()) {
-                    shard.loop().post(() -> dropSlice(partition, lsn, next, done));
+                    shard.loop().postAfterIo(() -> dropSlice(partition, lsn, next, done));
                     return;
                 }
             } catch (RuntimeException error) {
@@ -288,7 +288,7 @@ final class ShardIndex {
                 usage.recordPut(partition, null, entry.at());
             });
             if (more) {
-                shard.loop().post(() -> load(partition, run, done));
+                shard.loop().postAfterIo(() -> load(partition, run, done));
                 return;
             }
             markAvailable(partition);

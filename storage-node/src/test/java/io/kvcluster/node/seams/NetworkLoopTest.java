@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +77,23 @@ class NetworkLoopTest {
                     .succeedsWithin(SECONDS, TimeUnit.SECONDS)
                     .asString()
                     .contains("terminated unexpectedly");
+        }
+    }
+
+    @Test
+    void theSlicesOfALongJobDoNotDelayTimers() {
+        CompletableFuture<Integer> slicesBeforeTimer = new CompletableFuture<>();
+        AtomicInteger slices = new AtomicInteger();
+        loop.post(() -> {
+            loop.schedule(0, () -> slicesBeforeTimer.complete(slices.get()));
+            runSlices(slices, 1_000);
+        });
+        assertThat(slicesBeforeTimer).succeedsWithin(SECONDS, TimeUnit.SECONDS).isEqualTo(1);
+    }
+
+    private void runSlices(AtomicInteger completed, int total) {
+        if (completed.incrementAndGet() < total) {
+            loop.postAfterIo(() -> runSlices(completed, total));
         }
     }
 }
