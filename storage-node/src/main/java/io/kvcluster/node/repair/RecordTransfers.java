@@ -37,6 +37,9 @@ final class RecordTransfers {
 
     private static final int SMALL_RECORD_BYTES = 256 << 10;
 
+    /** Bounds the heap that large records use, because a recovering node runs several sessions at once. */
+    private static final int MAX_BYTES = 4 << 20;
+
     private sealed interface Work {
         default int bytes() {
             return 0;
@@ -216,9 +219,11 @@ final class RecordTransfers {
     }
 
     private boolean mayStart(Work work) {
-        return inFlightSizes.size() < window
-                || (inFlightSizes.size() < window * SMALL_RECORD_WINDOWS
-                        && inFlightBytes + work.bytes() <= SMALL_RECORD_BYTES);
+        int count = inFlightSizes.size();
+        long bytes = inFlightBytes + work.bytes();
+        return count == 0
+                || (count < window && bytes <= MAX_BYTES)
+                || (count < window * SMALL_RECORD_WINDOWS && bytes <= SMALL_RECORD_BYTES);
     }
 
     private void start(Work work) {

@@ -65,9 +65,7 @@ public record RepairReport(
      *
      * @param sinceMillis start time as Unix time
      */
-    public record RunningSession(int partition, String storeId, long sinceMillis) {
-        static final RunningSession NONE = new RunningSession(-1, "", 0);
-    }
+    public record RunningSession(int partition, String storeId, long sinceMillis) {}
 
     RepairReport plus(RepairReport other) {
         if (equals(EMPTY)) {

@@ -9,20 +9,26 @@ import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Schedules the repair work of one core loop: building Merkle trees, repair sessions, drains, tombstone collection,
- * restoring corrupt records and hint replay. It initiates at most one session and one collection at a time. Checks for
- * due work every {@link RepairConfig#tick}. Long tasks yield the loop after each slice.
+ * restoring corrupt records and hint replay. It initiates one session and one collection at a time, and several
+ * sessions only for replicas that lack data. Checks for due work every {@link RepairConfig#tick}. Long tasks yield the loop after each slice.
  */
 final class RepairScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(RepairScheduler.class);
+
+    /** A session alternates between the CPUs and disks of two nodes, so a single one leaves them idle part of the time. */
+    private static final int MIN_RECOVERY_SESSIONS_PER_NODE = 4;
+
+    private record Running(RepairSession session, RunningSession report) {}
 
     private final RepairContext setup;
     private final RepairEvents events;
@@ -35,12 +41,14 @@ final class RepairScheduler {
     /** Partitions that are draining, or waiting to retry a failed drain. */
     private final Set<PartitionRepair> draining = new HashSet<>();
 
+    /** The sessions that this loop initiated, by partition. */
+    private final Map<Integer, Running> sessions = new TreeMap<>();
+
+    private final int maxSessions;
     private int nextPartition;
     private int nextToDrain;
     private int nextToCollect;
     private boolean buildingTrees;
-    private @Nullable RepairSession session;
-    private RunningSession running = RunningSession.NONE;
     private boolean collecting;
     private boolean restoring;
     private boolean drainingData;
@@ -65,6 +73,8 @@ final class RepairScheduler {
         this.events = events;
         this.loop = setup.node().loops().get(loopNumber);
         this.partitions = List.copyOf(partitions);
+        this.maxSessions = Math.ceilDiv(
+                MIN_RECOVERY_SESSIONS_PER_NODE, setup.node().loops().size());
         this.client = new RepairClient(setup, events, loop);
         this.scrubber = new Scrubber(setup, events, loop);
         this.hints = new HintReplayScheduler(loopNumber, setup, events, client, markDirty);
@@ -78,10 +88,7 @@ final class RepairScheduler {
     void stop() {
         stopped = true;
         scrubber.stop();
-        RepairSession now = session;
-        if (now != null) {
-            now.cancel();
-        }
+        cancelSessions();
     }
 
     /** Thread-safe. */
@@ -94,13 +101,10 @@ final class RepairScheduler {
         return drainedEpoch;
     }
 
-    /** Cancels the scrub and the running session. The session is retried later. */
+    /** Cancels the scrub and the running sessions. The sessions are retried later. */
     void cancel() {
         scrubber.cancel();
-        RepairSession now = session;
-        if (now != null) {
-            now.cancel();
-        }
+        cancelSessions();
     }
 
     /**
@@ -145,7 +149,7 @@ final class RepairScheduler {
         }
         startDrains();
         buildTrees();
-        startNextSession();
+        startSessions();
         collectTombstones();
         restoreCorruptRecord();
         hints.startNext(ring);
@@ -168,7 +172,7 @@ final class RepairScheduler {
                         || partition.replica().isTreeBuilding();
                 if (moved) {
                     buildingTrees = true;
-                    loop.post(this::buildTreeSlice);
+                    loop.postAfterIo(this::buildTreeSlice);
                     return;
                 }
             }
@@ -177,43 +181,60 @@ final class RepairScheduler {
 
     // --- repair sessions
 
-    private void startNextSession() {
-        if (session != null || partitions.isEmpty()) {
-            return;
+    private void cancelSessions() {
+        List.copyOf(sessions.values()).forEach(running -> running.session().cancel());
+    }
+
+    private void startSessions() {
+        for (int free = maxSessions - sessions.size(); free > 0 && !stopped; free--) {
+            if (!startNextSession()) {
+                return;
+            }
         }
+    }
+
+    private boolean mayStartSession(PartitionRepair partition) {
+        return partition.isAssigned()
+                && partition.replica().isTreeReady()
+                && !partition.schedule().isReserved()
+                && !sessions.containsKey(partition.partition())
+                && (sessions.isEmpty() || partition.suspect());
+    }
+
+    /** Returns false if no session is due. */
+    private boolean startNextSession() {
         PartitionRepair next = null;
         ReplicaPair nextPair = null;
         for (int i = 0; i < partitions.size() && (nextPair == null || !nextPair.priority); i++) {
             PartitionRepair partition = partitions.get((nextPartition + i) % partitions.size());
-            SessionSchedule schedule = partition.schedule();
-            boolean eligible = partition.isAssigned() && partition.replica().isTreeReady() && !schedule.isReserved();
-            ReplicaPair pair = eligible ? schedule.nextDue(client::isReachable) : null;
+            ReplicaPair pair = mayStartSession(partition) ? partition.schedule().nextDue(client::isReachable) : null;
             if (pair != null && (nextPair == null || pair.priority)) {
                 next = partition;
                 nextPair = pair;
             }
         }
-        if (next != null && nextPair != null) {
-            nextPartition = (partitions.indexOf(next) + 1) % partitions.size();
-            startSession(next, nextPair);
+        if (next == null || nextPair == null) {
+            return false;
         }
+        nextPartition = (partitions.indexOf(next) + 1) % partitions.size();
+        startSession(next, nextPair);
+        return true;
     }
 
     private void startSession(PartitionRepair partition, ReplicaPair pair) {
         pair.dirty = false;
-        running = new RunningSession(
+        RunningSession running = new RunningSession(
                 partition.partition(), pair.storeId, setup.node().clock().wallMillis());
         RepairSession newSession = new RepairSession(
                 partition, pair, client, setup.config(), events, result -> onSessionEnded(partition, pair, result));
-        session = newSession;
+        sessions.put(partition.partition(), new Running(newSession, running));
         partition.schedule().setLocalSession(newSession);
         newSession.start();
     }
 
     private void onSessionEnded(PartitionRepair partition, ReplicaPair pair, RepairSession.Result result) {
-        session = null;
+        sessions.remove(partition.partition());
         partition.schedule().setLocalSession(null);
-        running = RunningSession.NONE;
         switch (result) {
             case RepairSession.Result.Complete complete -> {
                 events.sessionEnded(complete.keys() == 0 ? SessionOutcome.EQUAL : SessionOutcome.REPAIRED);
@@ -238,7 +259,7 @@ final class RepairScheduler {
             }
         }
         if (!stopped) {
-            loop.post(this::startNextSession);
+            loop.post(this::startSessions);
         }
     }
 
@@ -379,7 +400,7 @@ final class RepairScheduler {
                 damaged,
                 repairedUpTo == Long.MAX_VALUE ? 0 : Hlc.millis(repairedUpTo),
                 oldestMillis == Long.MAX_VALUE ? 0 : oldestMillis,
-                running.equals(RunningSession.NONE) ? List.of() : List.of(running),
+                sessions.values().stream().map(Running::report).toList(),
                 scrubber.report(),
                 drainingReplicas,
                 copies);

@@ -230,6 +230,40 @@ class RepairSimTest {
     }
 
     @Test
+    void runsFourSessionsAtOnceOnlyForReplicasThatLackData() {
+        RepairCluster cluster = new RepairCluster(7, 3);
+        cluster.hints = NO_HINTS;
+        cluster.config = RepairConfigs.slow(64 << 10);
+        cluster.start();
+        cluster.load(cluster.machine(0), "key-", 0, 300, 512);
+        cluster.runUntilReplicasEqual(20_000);
+        Machine away = cluster.machine(2);
+
+        away.kill();
+        cluster.load(cluster.machine(0), "missed-", 0, 800, 1_024);
+        away.boot();
+        assertThat(mostSessionsUntilRepaired(cluster, away))
+                .as("one on each loop")
+                .isEqualTo(2);
+
+        away.kill();
+        cluster.damage(away);
+        cluster.load(cluster.machine(0), "later-", 0, 800, 1_024);
+        away.boot();
+        assertThat(mostSessionsUntilRepaired(cluster, away)).isEqualTo(4);
+    }
+
+    private static int mostSessionsUntilRepaired(RepairCluster cluster, Machine machine) {
+        int[] most = new int[1];
+        cluster.world.runUntil("the replicas are equal", 120_000, () -> {
+            most[0] =
+                    Math.max(most[0], machine.core().repair().report().running().size());
+            return cluster.replicasEqual();
+        });
+        return most[0];
+    }
+
+    @Test
     void damagedReplicaIsTrustedAgainAfterRepair() {
         RepairCluster cluster = new RepairCluster(7, 3).start();
         cluster.load(cluster.machine(0), "key-", 0, 300, 512);
