@@ -5,9 +5,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Adds latency to a {@link SimulatedDisk}: each I/O call blocks its caller in virtual time. */
+/**
+ * Adds latency to a {@link SimulatedDisk}: each I/O call blocks its caller in virtual time. Every other page
+ * of a file is in the page cache.
+ */
 public final class TimedDisk implements Disk {
     private static final long CALL_NANOS = 5_000;
+    private static final int PAGE_BYTES = 4_096;
 
     private final SimWorld world;
     private final RandomGenerator random;
@@ -19,6 +23,7 @@ public final class TimedDisk implements Disk {
         this.world = world;
         this.random = random;
         this.disk = disk;
+        disk.enablePageCache();
     }
 
     /** Sets the mean fsync duration. Each fsync takes between 0.5 and 1.5 times this value. */
@@ -124,6 +129,11 @@ public final class TimedDisk implements Disk {
         public int read(ByteBuffer into, long position) throws IOException {
             call();
             return file.read(into, position);
+        }
+
+        @Override
+        public boolean readIfCached(ByteBuffer into, long position) {
+            return position / PAGE_BYTES % 2 == 0 && file.readIfCached(into, position);
         }
 
         @Override
