@@ -60,11 +60,11 @@ final class GaugeMetrics {
                 "kvstore_clock_out_of_step",
                 "1 if the node does not coordinate requests because of clock skew against the majority",
                 () -> node.clock().skewed() ? 1 : 0);
-        CounterWithCallback.builder()
-                .name("kvstore_clock_frames_refused_total")
-                .help("Peer frames rejected because their timestamp was too far ahead")
-                .callback(counter -> counter.call(node.clock().framesRefused()))
-                .register(registry);
+        counter(
+                registry,
+                "kvstore_clock_frames_refused_total",
+                "Peer frames rejected because their timestamp was too far ahead",
+                () -> node.clock().framesRefused());
         counter(
                 registry,
                 "kvstore_unreadable_messages_total",
@@ -75,12 +75,12 @@ final class GaugeMetrics {
         feed(node, registry);
         archive(node, registry);
         link(node, registry);
-        CounterWithCallback.builder()
-                .name("kvstore_overload_rejections_total")
-                .help("Requests and tasks rejected because a queue or memory limit was reached")
-                .labelNames("where")
-                .callback(counter -> node.overloadRejections().forEach((where, count) -> counter.call(count, where)))
-                .register(registry);
+        counters(
+                registry,
+                "kvstore_overload_rejections_total",
+                "Requests and tasks rejected because a queue or memory limit was reached",
+                "where",
+                node::overloadRejections);
         index(node, registry);
     }
 
@@ -110,12 +110,7 @@ final class GaugeMetrics {
                 "kvstore_index_rebuilds_total",
                 "Index rebuilds from the log",
                 () -> node.index().rebuilds());
-        CounterWithCallback.builder()
-                .name("kvstore_record_reads_total")
-                .help("Records read from the store")
-                .labelNames("source")
-                .callback(counter -> node.recordReads().forEach((source, count) -> counter.call(count, source)))
-                .register(registry);
+        counters(registry, "kvstore_record_reads_total", "Records read from the store", "source", node::recordReads);
     }
 
     private static void storage(NodeGauges node, PrometheusRegistry registry) {
@@ -365,6 +360,20 @@ final class GaugeMetrics {
                 .help(help)
                 .labelNames(label)
                 .callback(gauge -> values.get().forEach((each, value) -> gauge.call(value.doubleValue(), each)))
+                .register(registry);
+    }
+
+    private static void counters(
+            PrometheusRegistry registry,
+            String name,
+            String help,
+            String label,
+            Supplier<Map<String, ? extends Number>> values) {
+        CounterWithCallback.builder()
+                .name(name)
+                .help(help)
+                .labelNames(label)
+                .callback(counter -> values.get().forEach((each, value) -> counter.call(value.doubleValue(), each)))
                 .register(registry);
     }
 }
