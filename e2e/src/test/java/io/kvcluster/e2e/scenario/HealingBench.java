@@ -35,6 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Scenario
 final class HealingBench {
     private static final Duration LIMIT = Duration.ofMinutes(20);
+
+    /** Frequent status requests would take CPU time from the copy. */
+    private static final Duration POLL = Duration.ofMillis(500);
+
     private static final int VALUE_BYTES = 1_024;
     private static final int SMALL_KEYS = 20_000;
     private static final int SAMPLED_KEYS = 2_000;
@@ -73,7 +77,7 @@ final class HealingBench {
                     "loss of the volume of " + victim, () -> LostVolumes.lose(cluster, List.of(victim)));
             await("the restored replicas of " + victim)
                     .atMost(LIMIT)
-                    .pollInterval(Cluster.POLL)
+                    .pollInterval(POLL)
                     .until(() -> cluster.status()
                             .filter(status -> Replacement.isReplacedInPod(status, victim, lostStore))
                             .isPresent());

@@ -8,7 +8,8 @@ import java.util.UUID;
  * A contender named {@code STORE@KEYS} has that many UUID keys, chosen uniformly, with values of 128 bytes.
  * {@code STORE@KEYSxBYTES} also sets the value size.
  *
- * @param name each contender has its own keys, because a key written at {@code strong} stays Raft-owned
+ * <p>The contenders of one cluster share their keys, so that the cluster caches as many keys as the other stores do.
+ * Only {@code strong} has keys of its own, because they stay Raft-owned.
  */
 record DataSet(String name, int keys, int valueBytes, boolean uniform) {
     static DataSet of(String contender) {
@@ -25,11 +26,15 @@ record DataSet(String name, int keys, int valueBytes, boolean uniform) {
         return name.split("@")[0];
     }
 
+    private String prefix() {
+        return name.contains(":strong") ? "strong/" : "shared/";
+    }
+
     String key(int number) {
         if (!uniform) {
-            return name + "/" + number;
+            return prefix() + number;
         }
-        SplittableRandom random = new SplittableRandom((long) name.hashCode() << Integer.SIZE | number);
+        SplittableRandom random = new SplittableRandom((long) prefix().hashCode() << Integer.SIZE | number);
         return new UUID(random.nextLong(), random.nextLong()).toString();
     }
 
