@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Schedules the repair work of one core loop: building Merkle trees, repair sessions, drains, tombstone collection,
  * restoring corrupt records and hint replay. It initiates one session and one collection at a time, and several
- * sessions only for replicas that lack data. Checks for due work every {@link RepairConfig#tick}. Long tasks yield the loop after each slice.
+ * sessions only for replicas that lack data. Checks for due work every {@link RepairConfig#tick}. Long tasks yield the
+ * loop after each slice.
  */
 final class RepairScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(RepairScheduler.class);
