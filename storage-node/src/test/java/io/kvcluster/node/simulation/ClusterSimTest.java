@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class ClusterSimTest {
     /** Few seeds detect {@link SeededFault#SKIP_WRITE_BACK}. */
-    private static final long WRITE_BACK_SEED = 534;
+    private static final long WRITE_BACK_SEED = 982;
 
     private static final int SEEDS = 200;
 
