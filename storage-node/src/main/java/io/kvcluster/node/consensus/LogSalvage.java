@@ -47,7 +47,7 @@ final class LogSalvage {
         requests.remove();
         Request next = requests.peek();
         if (next != null) {
-            context.loop().schedule(0, () -> read(next, next.first()));
+            context.loop().postAfterIo(() -> read(next, next.first()));
         }
         request.done().run();
     }
