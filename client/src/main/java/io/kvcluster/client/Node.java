@@ -84,13 +84,24 @@ final class Node {
             long timeoutNanos,
             String traceparent,
             Consumer<UnaryCall.CallResult<R>> callback) {
-        long generation = credentials.generation();
+        long generation = credentialGeneration();
         Consumer<UnaryCall.CallResult<R>> checked = result -> deliver(result, generation, callback);
         NodeChannel lane = nextChannel();
         Session session = lane.session(this);
         if (session == null || !session.offer(request, timeoutNanos, traceparent, checked)) {
             UnaryCall.send(this, lane.channel(), method, request, timeoutNanos, traceparent, checked);
         }
+    }
+
+    /** Returns the generation of credentials that is certain to be in effect on all channels. */
+    long credentialGeneration() {
+        long latest = credentials.generation(); // Read first, because it increases after the renewal has begun.
+        for (NodeChannel lane : channels) {
+            if (lane.isRenewing()) {
+                return latest - 1;
+            }
+        }
+        return latest;
     }
 
     /** Makes a rejection retryable if the credentials have changed since the request was sent. */

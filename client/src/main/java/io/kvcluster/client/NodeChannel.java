@@ -4,6 +4,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ final class NodeChannel {
     private final Connection connection;
     private final LongSupplier nanoTime;
     private final AtomicReference<@Nullable Session> session = new AtomicReference<>();
+    private final AtomicInteger pendingResets = new AtomicInteger();
     private volatile long nextSessionNanos;
 
     NodeChannel(Connection connection, LongSupplier nanoTime) {
@@ -60,13 +62,21 @@ final class NodeChannel {
     /** Applies new credentials. Calls in flight finish on the previous session and connection. */
     void renew(boolean newCertificate) {
         if (newCertificate || channel().getState(false) != ConnectivityState.READY) {
+            pendingResets.incrementAndGet();
             channel().enterIdle();
+            // gRPC runs both calls in order, possibly later and on another thread. A live channel calls back at once.
+            channel().notifyWhenStateChanged(ConnectivityState.SHUTDOWN, pendingResets::decrementAndGet);
             var _ = channel().getState(true);
         }
         Session outdated = session.getAndSet(null);
         if (outdated != null) {
             outdated.closeGracefully();
         }
+    }
+
+    /** Returns whether a call may still fail with the result of a handshake that used the previous credentials. */
+    boolean isRenewing() {
+        return pendingResets.get() > 0;
     }
 
     /** Called when a session has closed. Delays the next session. */

@@ -183,10 +183,11 @@ public final class Watch implements AutoCloseable {
     }
 
     private void connect() {
-        credentialGeneration = engine.nodes().credentials().generation();
+        Node node = watches.acquire(tried);
+        credentialGeneration = node.credentialGeneration();
         silentSinceNanos = engine.nanoTime();
         silenceLimitNanos = established ? SILENCE_NANOS : openingAttemptNanos();
-        call.set(WatchCall.start(watches.acquire(tried), options.resuming(token)));
+        call.set(WatchCall.start(node, options.resuming(token)));
         if (end.isDone()) {
             disconnect(); // A concurrent close did not see this call.
         }

@@ -10,8 +10,11 @@ import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.grpc.ConnectivityState;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.kvcluster.proto.kv.ClusterServiceGrpc;
+import io.kvcluster.proto.kv.GetRingResponse;
 import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.kv.SessionAnswers;
 import io.kvcluster.security.CertificateAuthority;
@@ -204,6 +207,55 @@ class CredentialsTest {
         access.present(next.issue("node", List.of(TlsNames.NODE), Instant.now(), FakeAccess.VALIDITY));
         restart();
         assertThat(client.get(KEY, QUORUM)).isInstanceOf(GetOutcome.Found.class);
+    }
+
+    /** gRPC defers the reset of a channel while another thread runs the channel's tasks. */
+    @Test
+    void aHandshakeFailureOfThePreviousCaIsRetryableUntilTheChannelIsReset() throws IOException {
+        FakeAccess.write(directory, access.newUser());
+        Path ca = directory.resolve(Credentials.CA);
+        Files.writeString(ca, Pem.write(List.of(new FakeAccess().ca.certificate())));
+        CredentialFiles files = new CredentialFiles(directory);
+        ChannelSecurity security = new ChannelSecurity(files.credentials());
+        CompletableFuture<Boolean> busy = new CompletableFuture<>();
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        try (NettyConnector connector = new NettyConnector(1, false, security);
+                CredentialReloader reloader = new CredentialReloader(files, security)) {
+            Connection connection = connector.apply(cluster.seed(0));
+            Node node = new Node(cluster.seed(0), List.of(connection), reloader, System::nanoTime);
+            reloader.start(node::renew);
+            try {
+                assertThat(handshakeFailure(node).retryable()).isFalse();
+                Thread.startVirtualThread(
+                        () -> connection.channel().notifyWhenStateChanged(ConnectivityState.SHUTDOWN, () -> {
+                            busy.complete(true);
+                            release.join();
+                        }));
+                busy.join();
+                Files.writeString(ca, Pem.write(List.of(access.ca.certificate())));
+                await().atMost(PATIENCE).until(() -> reloader.generation() > 0);
+
+                assertThat(handshakeFailure(node).retryable()).isTrue();
+
+                release.complete(true);
+                await().atMost(PATIENCE).until(() -> getRing(node) instanceof UnaryCall.CallResult.Success);
+            } finally {
+                release.complete(true);
+                node.close();
+            }
+        }
+    }
+
+    private static CallFailure handshakeFailure(Node node) {
+        CallFailure failure = ((UnaryCall.CallResult.Failed<?>) getRing(node)).failure();
+        assertThat(failure.reason()).isEqualTo("TLS_FAILED");
+        return failure;
+    }
+
+    private static UnaryCall.CallResult<GetRingResponse> getRing(Node node) {
+        CompletableFuture<UnaryCall.CallResult<GetRingResponse>> result = new CompletableFuture<>();
+        node.send(ClusterServiceGrpc.getGetRingMethod(), Discovery.RING_REQUEST, PATIENCE.toNanos(), result::complete);
+        return result.join();
     }
 
     @Test
