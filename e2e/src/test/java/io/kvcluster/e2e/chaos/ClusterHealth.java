@@ -6,8 +6,6 @@ import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
-import io.kvcluster.ring.RingCheck;
-import io.kvcluster.ring.RingJson;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,8 +18,6 @@ import java.util.stream.Collectors;
 
 /** Compares a cluster with its desired shape, by the published ring and the status of each node, without the operator's status. */
 final class ClusterHealth {
-    private static final String RING_KEY = "ring.json";
-
     private final Cluster cluster;
 
     ClusterHealth(Cluster cluster) {
@@ -42,11 +38,7 @@ final class ClusterHealth {
     }
 
     Optional<Ring> ring() {
-        return cluster.ringMap()
-                .flatMap(map -> Optional.ofNullable(map.getData()))
-                .flatMap(data -> Optional.ofNullable(data.get(RING_KEY)))
-                .map(RingJson::read)
-                .flatMap(check -> check instanceof RingCheck.Valid(Ring ring) ? Optional.of(ring) : Optional.empty());
+        return cluster.ring();
     }
 
     /** Returns true if every member of the ring serves and sees every other. */

@@ -25,6 +25,9 @@ import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.MemberStatus;
 import io.kvcluster.crd.Security;
 import io.kvcluster.e2e.testbed.Target;
+import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.RingCheck;
+import io.kvcluster.ring.RingJson;
 import io.kvcluster.security.Credentials;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,6 +55,7 @@ public final class Cluster {
             .withNamespaced(true)
             .build();
     private static final String FIELD_MANAGER = "kubectl";
+    private static final String RING_KEY = "ring.json";
 
     private final Target target;
     private final String name;
@@ -209,13 +213,14 @@ public final class Cluster {
                 .until(() -> nodes().stream().allMatch(node -> node.isReady() && node.seesAllUp()));
     }
 
-    /** In single-leader mode. A settled status may not name the leader yet. */
+    /**
+     * Returns the leader of a single-leader cluster whose members are all up. A settled status may name no leader yet,
+     * or a member that is about to hand leadership back to the first one in ring order.
+     */
     public String awaitLeader() {
-        return await(name + ": the status names the leader")
-                .atMost(target.patience())
-                .pollInterval(POLL)
-                .until(() -> status().map(KvClusterStatus::leader), Optional::isPresent)
-                .orElseThrow();
+        String first = ring().orElseThrow().primary(0).getName();
+        awaitStatus("led by " + first, status -> first.equals(status.leader()));
+        return first;
     }
 
     public void awaitStatus(String what, Predicate<KvClusterStatus> condition) {
@@ -348,6 +353,14 @@ public final class Cluster {
                 .inNamespace(target.namespace())
                 .withName(name + "-ring")
                 .get());
+    }
+
+    public Optional<Ring> ring() {
+        return ringMap()
+                .flatMap(map -> Optional.ofNullable(map.getData()))
+                .flatMap(data -> Optional.ofNullable(data.get(RING_KEY)))
+                .map(RingJson::read)
+                .flatMap(check -> check instanceof RingCheck.Valid(Ring ring) ? Optional.of(ring) : Optional.empty());
     }
 
     /** Returns the decoded files of the Secret {@code NAME-suffix}. */

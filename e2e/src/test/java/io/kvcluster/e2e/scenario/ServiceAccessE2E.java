@@ -64,7 +64,7 @@ final class ServiceAccessE2E {
                 .orElseThrow();
         await("the follower refuses writes")
                 .atMost(target.patience())
-                .until(() -> follower.put("direct", "value", "").status() == 403);
+                .until(() -> follower.put("direct", "value", ""), response -> response.status() == 403);
 
         for (Pod pod : cluster.pods()) {
             writeThroughLeaderService(cluster, pod);
