@@ -270,6 +270,15 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
         replicaSet.node().missed().markDirty(replicaSet.partition(), replicaSet.storeId(replica));
     }
 
+    /** A repair session that ran before the record was durable here has found no difference. */
+    private void markUnacknowledgedDirty() {
+        for (int replica = 0; replica < replicaSet.replicas().size(); replica++) {
+            if (!hasAcknowledged(replica)) {
+                markDirty(replica);
+            }
+        }
+    }
+
     // --- 3. count W acknowledgements
 
     private boolean hasAcknowledged(int replica) {
@@ -285,6 +294,8 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
         if (isFinished()) {
             if (failedLocally) {
                 markDirty(replica);
+            } else if (replica == replicaSet.self() && outcome() instanceof Outcome.Unknown) {
+                markUnacknowledgedDirty();
             }
             return;
         }

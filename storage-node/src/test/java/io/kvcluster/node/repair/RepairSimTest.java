@@ -13,9 +13,17 @@ import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.command.RequestContexts;
 import io.kvcluster.node.repair.RepairCluster.Machine;
 import io.kvcluster.node.repair.RepairEvents.SessionOutcome;
+import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.storage.ForwardingRecordStore;
+import io.kvcluster.node.storage.RecordStore;
+import io.kvcluster.node.storage.Store;
 import io.kvcluster.node.storage.hints.HintBounds;
+import io.kvcluster.node.storage.log.SpacePriority;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +71,62 @@ class RepairSimTest {
         assertThat(cluster.counts.bytes - bytesBefore).isLessThanOrEqualTo(missed * 3 / 2);
         assertThat(cluster.counts.keysRepaired - keysBefore).isEqualTo(200);
         assertThat(cluster.counts.sessions).containsKey(SessionOutcome.REPAIRED);
+    }
+
+    /** The sessions that follow the timeout find equal replicas, because the coordinator's disk is still busy. */
+    @Test
+    void repairsAWriteThatBecomesDurableAfterItsDeadline() {
+        List<Runnable> stalled = new ArrayList<>();
+        boolean[] stalling = new boolean[1];
+        RepairCluster cluster = new RepairCluster(17, 3);
+        cluster.components = new NodeComponents() {
+            @Override
+            public RecordStore records(Store store) {
+                return new ForwardingRecordStore(store) {
+                    @Override
+                    public void append(
+                            int partition,
+                            Key key,
+                            byte[] meta,
+                            byte[] record,
+                            long hlc,
+                            SpacePriority priority,
+                            Consumer<AppendResult> done) {
+                        Runnable append = () -> store.append(partition, key, meta, record, hlc, priority, done);
+                        if (stalling[0]) {
+                            Loop loop = cluster.machine(0)
+                                    .core()
+                                    .replicas()
+                                    .get(partition)
+                                    .repair()
+                                    .loop();
+                            stalled.add(() -> loop.post(append));
+                        } else {
+                            append.run();
+                        }
+                    }
+                };
+            }
+        };
+        Machine coordinator = cluster.start().machine(0);
+        cluster.network.partition("node-0", "node-1");
+        cluster.network.partition("node-0", "node-2");
+        cluster.world.runForMillis(5_000);
+        stalling[0] = true;
+        assertThat(cluster.put(coordinator, "late", "value".getBytes(StandardCharsets.UTF_8), ConsistencyLevel.LOCAL))
+                .isInstanceOf(Outcome.Unknown.class);
+        stalling[0] = false;
+        cluster.network.heal("node-0", "node-1");
+        cluster.network.heal("node-0", "node-2");
+        cluster.world.runForMillis(30_000);
+        assertThat(dirty(cluster, coordinator)).isZero();
+
+        assertThat(stalled).hasSize(1);
+        stalled.getFirst().run();
+        cluster.world.runForMillis(5_000);
+
+        assertThat(cluster.machines)
+                .allSatisfy(machine -> assertThat(machine.readLocal("late")).contains("value"));
     }
 
     /** Writes at level strong wait for this state transfer. */
@@ -472,8 +536,8 @@ class RepairSimTest {
                 });
     }
 
-    private static java.util.List<PartitionReport> partitionReports(RepairCluster cluster, Machine machine) {
-        java.util.List<PartitionReport> told = new java.util.ArrayList<>();
+    private static List<PartitionReport> partitionReports(RepairCluster cluster, Machine machine) {
+        List<PartitionReport> told = new ArrayList<>();
         machine.core().repair().describe(told::addAll);
         cluster.world.runUntil("it is told", 1_000, () -> !told.isEmpty());
         return told;
