@@ -199,6 +199,7 @@ bench-peers: comparison-classes ## Compare with etcd and Redis (docs/results/pee
 .PHONY: bench-steady
 bench-steady: package ## Measure latency at fixed rates, and the slowest second at full load
 #> BENCH="300 20"  seconds at full load, and per rate
+#> WARM=120  seconds of warm-up before each measurement
 	@build/bench-steady $(BENCH)
 
 .PHONY: bench-large
