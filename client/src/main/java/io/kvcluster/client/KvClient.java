@@ -36,6 +36,7 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +91,7 @@ public final class KvClient implements AutoCloseable {
             case null -> connectWith(config, null);
             case CredentialSource.Fixed fixed -> connectWith(config, new ChannelSecurity(fixed.credentials()));
             case CredentialSource.Directory directory ->
-                connectReloading(config, new CredentialFiles(directory.path()));
+                connectReloading(config, new CredentialFiles(directory.path()), UnaryOperator.identity());
         };
     }
 
@@ -99,7 +100,9 @@ public final class KvClient implements AutoCloseable {
         return new KvClient(config, connector, connector, CredentialChanges.NONE, System::nanoTime);
     }
 
-    private static KvClient connectReloading(KvClientConfig config, CredentialFiles files) {
+    /** Creates a client that reloads its credentials. Each new connection passes through {@code interceptor}. */
+    static KvClient connectReloading(
+            KvClientConfig config, CredentialFiles files, UnaryOperator<Connection> interceptor) {
         ChannelSecurity security = new ChannelSecurity(files.credentials());
         NettyConnector connector = new NettyConnector(config.networkThreads(), config.sessions(), security);
         CredentialReloader reloader = new CredentialReloader(files, security);
@@ -107,7 +110,7 @@ public final class KvClient implements AutoCloseable {
             reloader.close();
             connector.close();
         };
-        KvClient client = new KvClient(config, connector, network, reloader, System::nanoTime);
+        KvClient client = new KvClient(config, connector.andThen(interceptor), network, reloader, System::nanoTime);
         reloader.start(newCertificate -> client.engine.nodes().all().forEach(node -> node.renew(newCertificate)));
         return client;
     }

@@ -241,7 +241,8 @@ public final class Watch implements AutoCloseable {
                         .credentials()
                         .changedSince(credentialGeneration)
                         .join()) {
-            return; // The next step connects with the new credentials.
+            backOff(failure); // The channel may not use the new credentials yet.
+            return;
         }
         // During a rolling upgrade or downgrade, another node or a later attempt can serve an established watch.
         boolean mixedReleases = established && failure.reason().equals(Reason.NOT_BUILT.name());
@@ -256,14 +257,20 @@ public final class Watch implements AutoCloseable {
         if (!tried.add(node)) {
             tried.retainAll(Set.of(node)); // Every usable node was tried, so start over.
         }
+        backOff(failure);
+        if (established) {
+            LOG.debug("reconnecting a watch: {} [{}]", failure.message(), failure.reason());
+            reconnectListener.accept(WatchException.of(failure));
+        }
+    }
+
+    /** Delays the next attempt, or ends the watch if it cannot open before its deadline. */
+    private void backOff(CallFailure failure) {
         failuresSinceSynced++;
         connectAtNanos = engine.nanoTime()
                 + engine.backoffNanos(
                         INITIAL_BACKOFF, established ? MAX_BACKOFF : MAX_OPENING_BACKOFF, failuresSinceSynced);
-        if (established) {
-            LOG.debug("reconnecting a watch: {} [{}]", failure.message(), failure.reason());
-            reconnectListener.accept(WatchException.of(failure));
-        } else {
+        if (!established) {
             endIfOutOfTime(failure);
         }
     }

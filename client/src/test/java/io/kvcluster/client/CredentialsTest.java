@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -217,7 +218,6 @@ class CredentialsTest {
         Files.writeString(ca, Pem.write(List.of(new FakeAccess().ca.certificate())));
         CredentialFiles files = new CredentialFiles(directory);
         ChannelSecurity security = new ChannelSecurity(files.credentials());
-        CompletableFuture<Boolean> busy = new CompletableFuture<>();
         CompletableFuture<Boolean> release = new CompletableFuture<>();
         try (NettyConnector connector = new NettyConnector(1, false, security);
                 CredentialReloader reloader = new CredentialReloader(files, security)) {
@@ -226,12 +226,7 @@ class CredentialsTest {
             reloader.start(node::renew);
             try {
                 assertThat(handshakeFailure(node).retryable()).isFalse();
-                Thread.startVirtualThread(
-                        () -> connection.channel().notifyWhenStateChanged(ConnectivityState.SHUTDOWN, () -> {
-                            busy.complete(true);
-                            release.join();
-                        }));
-                busy.join();
+                deferTasks(connection, release);
                 Files.writeString(ca, Pem.write(List.of(access.ca.certificate())));
                 await().atMost(PATIENCE).until(() -> reloader.generation() > 0);
 
@@ -244,6 +239,48 @@ class CredentialsTest {
                 node.close();
             }
         }
+    }
+
+    @Test
+    void aWatchWaitsForTheResetOfTheChannelUntilItsDeadline() throws IOException {
+        FakeAccess.write(directory, access.newUser());
+        Path ca = directory.resolve(Credentials.CA);
+        Files.writeString(ca, Pem.write(List.of(new FakeAccess().ca.certificate())));
+        List<Connection> connections = new CopyOnWriteArrayList<>();
+        KvClient client = KvClient.connectReloading(
+                KvClientConfig.of(cluster.seed(0)), new CredentialFiles(directory), connection -> {
+                    connections.add(connection);
+                    return connection;
+                });
+        clients.add(client);
+        WatchOptions patient = WatchOptions.key(KEY).within(HOUR);
+        WatchOptions impatient = patient.within(Duration.ofMillis(300));
+        assertThatThrownBy(() -> client.watch(patient)).hasMessageContaining("is not trusted");
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        try {
+            connections.forEach(connection -> deferTasks(connection, release));
+            Files.writeString(ca, Pem.write(List.of(access.ca.certificate())));
+            assertThatThrownBy(() -> client.watch(impatient)).hasMessageContaining("is not trusted");
+
+            CompletableFuture<Watch> opening =
+                    CompletableFuture.supplyAsync(() -> client.watch(patient), Thread::startVirtualThread);
+            assertThatThrownBy(() -> client.watch(impatient)).hasMessageContaining("is not trusted");
+            release.complete(true);
+
+            assertThat(opening).succeedsWithin(PATIENCE);
+        } finally {
+            release.complete(true);
+        }
+    }
+
+    /** Occupies the channel's task queue until {@code release} completes. */
+    private static void deferTasks(Connection connection, CompletableFuture<Boolean> release) {
+        CompletableFuture<Boolean> busy = new CompletableFuture<>();
+        Thread.startVirtualThread(() -> connection.channel().notifyWhenStateChanged(ConnectivityState.SHUTDOWN, () -> {
+            busy.complete(true);
+            release.join();
+        }));
+        busy.join();
     }
 
     private static CallFailure handshakeFailure(Node node) {
