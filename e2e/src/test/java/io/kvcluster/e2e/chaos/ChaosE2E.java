@@ -110,7 +110,7 @@ final class ChaosE2E {
             Optional<WatchWorkload> workload = Optional.ofNullable(watchers);
             workload.ifPresent(WatchWorkload::stopWriting);
             progress.print("all clients have stopped; waiting until the replicas are equal");
-            Map<String, String> stores = stores(health);
+            Map<String, String> stores = stores(cluster);
             ReplicaReader.Settled settled =
                     new ReplicaReader(client, stores).awaitEqual(keys(populations), CONVERGENCE, progress::print);
             List<String> storeIds = List.copyOf(stores.keySet());
@@ -191,9 +191,9 @@ final class ChaosE2E {
     }
 
     /** Returns the member names by store ID. */
-    private static Map<String, String> stores(ClusterHealth health) {
+    private static Map<String, String> stores(Cluster cluster) {
         Map<String, String> stores = new LinkedHashMap<>();
-        for (Member member : health.ring().orElseThrow().members()) {
+        for (Member member : cluster.ring().orElseThrow().members()) {
             stores.put(member.getStoreId(), member.getName());
         }
         return stores;

@@ -37,17 +37,14 @@ final class ClusterHealth {
         }
     }
 
-    Optional<Ring> ring() {
-        return cluster.ring();
-    }
-
     /** Returns true if every member of the ring serves and sees every other. */
     boolean isHealthy() {
-        return ring().filter(ring -> memberProblems(ring).isEmpty()).isPresent();
+        return cluster.ring().filter(ring -> memberProblems(ring).isEmpty()).isPresent();
     }
 
     String describe() {
-        return ring().map(ring -> "epoch " + ring.epoch() + ", " + memberProblems(ring))
+        return cluster.ring()
+                .map(ring -> "epoch " + ring.epoch() + ", " + memberProblems(ring))
                 .orElse("no ring");
     }
 
@@ -96,7 +93,7 @@ final class ClusterHealth {
      * progress.
      */
     boolean hasShape(Shape shape) {
-        return ring().filter(ring -> flaws(ring, shape).isEmpty()).isPresent()
+        return cluster.ring().filter(ring -> flaws(ring, shape).isEmpty()).isPresent()
                 && cluster.pods().size() == shape.members();
     }
 
@@ -106,7 +103,7 @@ final class ClusterHealth {
 
     /** Returns the differences between the cluster and the shape. */
     List<String> flaws(Shape shape) {
-        Optional<Ring> ring = ring();
+        Optional<Ring> ring = cluster.ring();
         if (ring.isEmpty()) {
             return List.of("there is no ring");
         }

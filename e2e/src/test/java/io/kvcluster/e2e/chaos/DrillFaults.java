@@ -93,7 +93,7 @@ final class DrillFaults {
 
     private String follower() {
         String leader = cluster.status().map(KvClusterStatus::leader).orElse("");
-        String preferred = health.ring().orElseThrow().primary(0).getName();
+        String preferred = cluster.ring().orElseThrow().primary(0).getName();
         List<String> followers = cluster.podNames().stream()
                 .filter(pod ->
                         !kind.isSingleLeader() || !List.of(leader, preferred).contains(pod))
@@ -162,7 +162,7 @@ final class DrillFaults {
     }
 
     private void awaitEqualReplicas() {
-        List<String> stores = health.ring().orElseThrow().members().stream()
+        List<String> stores = cluster.ring().orElseThrow().members().stream()
                 .map(Member::getStoreId)
                 .toList();
         // A new client has the current address of every member, also of one that no request has needed since its

@@ -36,7 +36,7 @@ final class LostDisks {
                 return;
             }
             List<Member> members = new ArrayList<>();
-            state.withApi(() -> members.addAll(state.health.ring().orElseThrow().members()));
+            state.withApi(() -> members.addAll(cluster.ring().orElseThrow().members()));
             Member victim = members.get(random.nextInt(members.size()));
             AtomicBoolean done = new AtomicBoolean();
             FaultInterval fault = FaultInterval.measure("lost disk " + victim.getName(), () -> {
@@ -69,6 +69,6 @@ final class LostDisks {
             cluster.confirmReplacement(victim.getStoreId());
         }
         return state.health.hasShape(shape)
-                && state.health.ring().orElseThrow().member(victim.getStoreId()).isEmpty();
+                && cluster.ring().orElseThrow().member(victim.getStoreId()).isEmpty();
     }
 }

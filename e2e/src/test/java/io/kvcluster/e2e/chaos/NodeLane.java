@@ -48,7 +48,7 @@ final class NodeLane implements Runnable {
     private record Chosen(Ring ring, FaultKind kind, FaultInjector.Victim victim) {}
 
     private Chosen choose() {
-        Ring ring = state.health.ring().orElseThrow();
+        Ring ring = state.cluster.ring().orElseThrow();
         FaultKind kind = injector.nextKind(ring);
         return new Chosen(ring, kind, injector.victim(kind, ring));
     }

@@ -49,7 +49,7 @@ final class RecoveryCheck {
         this.health = new ClusterHealth(cluster);
         this.ledger = ledger;
         this.loss = loss;
-        this.earlierRecovery = health.ring().orElseThrow().recoveryEpoch();
+        this.earlierRecovery = cluster.ring().orElseThrow().recoveryEpoch();
     }
 
     /** Overwrites every key of the ledger, and records the new value in it. */
@@ -126,7 +126,7 @@ final class RecoveryCheck {
             return;
         }
         if (loss != DataLoss.NONE) {
-            Ring ring = health.ring().orElseThrow();
+            Ring ring = cluster.ring().orElseThrow();
             // The status lags behind the ring. One fault justifies one recovery.
             if (ring.recoveryEpoch() == earlierRecovery) {
                 cluster.annotate(FORCE_RECOVERY, Long.toString(ring.epoch()));
