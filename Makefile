@@ -231,6 +231,12 @@ bench-regions: linux jdk ## Measure linked and stretched clusters with a 50 ms r
 	$(E2E) -q -Dit.test=RegionsBench -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g \
 	  '-De2e.bench.parts=$(REGIONS_PARTS)' '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)' '-De2e.bench.rate=$(RATE)'
 
+.PHONY: bench-overload
+bench-overload: linux jdk ## Measure throughput at four times the saturating rate, and the recovery
+#> WARM=30 ROUND=20  seconds of warm-up, and of each overload
+	$(E2E) -q -Dit.test=OverloadBench -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xmx3g \
+	  '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)'
+
 .PHONY: bench-security
 bench-security: linux jdk ## Measure the cost of TLS and tokens (docs/results/security.md)
 #> SECURITY_PARTS="start throughput reconnects"  parts to run
@@ -362,7 +368,7 @@ NO_SHARED_VOLUME = $(if $(SHARED_STORAGE_CLASS),, | needs-shared-volume)
 NO_EARLIER_IMAGES = $(if $(EARLIER_TAG),, | needs-earlier-images)
 NO_CURL_POD = $(if $(CURL_IMAGE),, | needs-curl-pod)
 KUBERNETES_ONLY = needs-read-audit-log | needs-helm | needs-curl-pod
-K8S = -De2e.target=kubernetes -De2e.kubeconfig=$(KUBECONFIG) \
+K8S = -De2e.target=kubernetes -De2e.kubeconfig=$(KUBECONFIG) -De2e.s3.host=$(S3_HOST) \
 	  -De2e.operatorImage=$(OPERATOR_IMAGE) -De2e.nodeImage=$(NODE_IMAGE) -De2e.chart=$(CURDIR)/helm/kvcluster \
 	  '-De2e.hook.apiDown=$(API_DOWN)' '-De2e.hook.apiUp=$(API_UP)' '-De2e.hook.kill9=$(KILL9)' \
 	  '-De2e.hook.partition=$(PARTITION)' '-De2e.hook.partitionOut=$(PARTITION_OUT)' '-De2e.hook.partitionIn=$(PARTITION_IN)' \
@@ -411,6 +417,19 @@ rejoin: jdk ## Measure how a node catches up after an outage
 	$(E2E) -Dit.test=RejoinAfterAbsenceE2E -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) \
 	  -De2e.absence.seconds=$(ABSENCE) -De2e.absence.base=$(BASE) -De2e.results=$(E2E_RESULTS)
 
+OVERLOAD_MEMORY = 512Mi,default
+OVERLOAD_KEYS = 1500000
+CALLERS = 256
+PHASE = 20
+OVERLOAD = $(E2E) -q -Dit.test=OverloadE2E -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) -DargLine=-Xmx3g \
+	  -De2e.overload.memory=$(OVERLOAD_MEMORY) -De2e.overload.keys=$(OVERLOAD_KEYS) -De2e.overload.callers=$(CALLERS) -De2e.overload.seconds=$(PHASE)
+SUITE_overload = $(OVERLOAD) $(K8S)
+.PHONY: overload
+overload: jdk ## Overload the production configuration with 1 MiB values
+#> OVERLOAD_MEMORY=512Mi,default OVERLOAD_KEYS=1500000  memory limits in turn, and stored keys
+#> CALLERS=256 PHASE=20  callers, and seconds per level and protocol
+	$(OVERLOAD)
+
 MEMORY_MODE = Leaderless
 .PHONY: raft-memory
 raft-memory: jdk ## Test 512Mi pods with 1,024 partitions and 1 MiB strong writes
@@ -446,13 +465,13 @@ e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
 #> OPERATOR_IMAGE= NODE_IMAGE=  images available on its machines
 #> S3_HOST=ADDRESS SHARED_STORAGE_CLASS=NAME  also run the backup and link outage scenarios
 #> EARLIER_TAG=b0fcee6 CURL_IMAGE=IMAGE  also run the upgrade to TLS, and ServiceAccount tokens
-#> SUITE=chaos|security|healing  run the chaos suite (also for e2e-k3d), the security scenarios or the healing benchmark
+#> SUITE=chaos|overload|security|healing  run the chaos suite (also for e2e-k3d), the overload scenario, the security scenarios or the healing benchmark
 	$(SUITE_$(SUITE))
 
 SUITE_scenarios = $(E2E) $(K8S) \
 	  '-Dtest.groups.excluded=timing | chaos | experiment | large | needs-restart-everything | needs-clock-offset | needs-disk-faults$(NO_API_DOWN)$(NO_AUDIT_LOG)$(NO_KUBECTL)$(NO_PARTITION)$(NO_NODE_KILL)$(NO_S3)$(NO_SHARED_VOLUME)$(NO_EARLIER_IMAGES)$(NO_CURL_POD)' \
 	  -De2e.earlierTag=$(EARLIER_TAG) -De2e.curlImage=$(CURL_IMAGE) \
-	  -De2e.s3.host=$(S3_HOST) -De2e.sharedStorageClass=$(SHARED_STORAGE_CLASS) '-De2e.minio=$(MINIO)' \
+	  -De2e.sharedStorageClass=$(SHARED_STORAGE_CLASS) '-De2e.minio=$(MINIO)' \
 	  -De2e.kubectl=$(KUBECTL) -De2e.auditLog=$(AUDIT_LOG) -De2e.results=$(E2E_RESULTS)
 SUITE_healing = $(SUITE_scenarios) -Dit.test=HealingBench -Dfailsafe.failIfNoSpecifiedTests=false
 SUITE_security = $(SUITE_scenarios) '-Dit.test=$(SECURITY_SCENARIOS)' -Dfailsafe.failIfNoSpecifiedTests=false

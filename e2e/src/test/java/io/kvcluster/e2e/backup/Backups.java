@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Creates clusters and KvBackups that use one archive. Closing it deletes them. */
-final class Backups implements AutoCloseable {
+public final class Backups implements AutoCloseable {
     /** The shortest that the API allows. */
     static final Duration RPO = Duration.ofSeconds(10);
 
@@ -33,7 +33,7 @@ final class Backups implements AutoCloseable {
     private final Map<String, Object> location;
     private final Map<String, Cluster> clusters = new LinkedHashMap<>();
 
-    Backups(Target target, Map<String, Object> location) {
+    public Backups(Target target, Map<String, Object> location) {
         this.target = target;
         this.location = location;
     }
@@ -63,7 +63,7 @@ final class Backups implements AutoCloseable {
     }
 
     /** @param point {@code time} or {@code backup}; empty for the latest recovery point */
-    Spec restoring(Spec spec, Cluster source, Map<String, Object> point) {
+    public Spec restoring(Spec spec, Cluster source, Map<String, Object> point) {
         return spec.with("bootstrap", Map.of("restore", with(with(location, point), Map.of("cluster", source.name()))));
     }
 
@@ -74,11 +74,11 @@ final class Backups implements AutoCloseable {
     }
 
     /** Returns the cluster with this name, which need not exist yet. */
-    Cluster cluster(String name) {
+    public Cluster cluster(String name) {
         return clusters.computeIfAbsent(name, _ -> new Cluster(target, name));
     }
 
-    Cluster create(String name, Spec spec) {
+    public Cluster create(String name, Spec spec) {
         Cluster cluster = cluster(name);
         cluster.apply(spec);
         return cluster;
@@ -91,7 +91,7 @@ final class Backups implements AutoCloseable {
         return cluster;
     }
 
-    static void awaitRecoverable(Cluster cluster) {
+    public static void awaitRecoverable(Cluster cluster) {
         cluster.awaitStatus("recoverable", _ -> cluster.has("Recoverable", "True"));
         cluster.awaitSettled();
     }
@@ -152,7 +152,7 @@ final class Backups implements AutoCloseable {
     }
 
     /** Deletes the cluster with its pods, volumes, ring and KvBackups. Only the archive remains. */
-    void destroy(Cluster cluster) {
+    public void destroy(Cluster cluster) {
         backups().list().getItems().stream()
                 .filter(backup -> backup.getSpec().cluster().equals(cluster.name()))
                 .forEach(backup -> backups().resource(backup).delete());

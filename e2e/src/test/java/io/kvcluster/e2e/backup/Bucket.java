@@ -34,7 +34,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * A bucket on its own S3 server, and the Secret with its credentials. The server is S3Proxy, or MinIO if {@code e2e.minio} names the
  * binary. Nodes reach it through a {@link Gateway} on {@code e2e.s3.host}.
  */
-final class Bucket implements AutoCloseable {
+public final class Bucket implements AutoCloseable {
     private static final String NAME = "archive";
     private static final String PREFIX = "e2e";
     private static final String SECRET = "s3-keys";
@@ -48,7 +48,7 @@ final class Bucket implements AutoCloseable {
     private final Gateway gateway;
     private final S3Client s3;
 
-    Bucket(Target target, Path directory) throws IOException {
+    public Bucket(Target target, Path directory) throws IOException {
         this.target = target;
         int port = freePort();
         Path log = directory.resolve("s3-server.log");
@@ -127,7 +127,7 @@ final class Bucket implements AutoCloseable {
     }
 
     /** Returns the archive's fields of {@code spec.backup} and {@code spec.bootstrap.restore}. */
-    Map<String, Object> location() {
+    public Map<String, Object> location() {
         return location(NAME);
     }
 

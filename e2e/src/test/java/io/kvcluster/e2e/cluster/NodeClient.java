@@ -1,8 +1,15 @@
 package io.kvcluster.e2e.cluster;
 
+import java.io.InputStream;
+import java.util.List;
+import io.kvcluster.security.TlsManagers;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.ChannelCredentials;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.kvcluster.e2e.testbed.PodAddress;
 import io.kvcluster.security.Credentials;
@@ -174,14 +181,34 @@ public record NodeClient(String name, PodAddress address, Optional<Credentials> 
 
     /** Opens a gRPC channel to this node. The caller must shut it down. */
     public ManagedChannel channel() {
-        return NettyChannelBuilder.forAddress(address.host(), address.grpcPort())
-                .usePlaintext()
+        if (credentials.isEmpty()) {
+            return NettyChannelBuilder.forAddress(address.host(), address.grpcPort()).usePlaintext().build();
+        }
+        Metadata headers = new Metadata();
+        credentials.get().token().ifPresent(token -> headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token.reveal()));
+        ChannelCredentials tls = TlsChannelCredentials.newBuilder().trustManager(TlsManagers.trustManager(credentials.get().trust())).build();
+        return NettyChannelBuilder.forAddress(address.host(), address.grpcPort(), tls)
+                .overrideAuthority(credentials.get().serverName())
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .build();
+    }
+
+    /** Returns the value of each series whose name and labels start with this text. */
+    public List<Double> metric(String prefix) {
+        return plaintext().getPath("/metrics").text().lines()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1)))
+                .toList();
+    }
+
+    /** Returns once the headers have arrived. The caller must close the body. */
+    public HttpResponse<InputStream> stream(String path) {
+        return send("GET", path, new byte[0], Map.of(), BodyHandlers.ofInputStream());
     }
 
     private static HttpClient httpsClient(Credentials credentials) {
         return HttpClient.newBuilder()
-                .connectTimeout(Duration.ofSeconds(2))
+                .connectTimeout(LIMIT) // includes the handshake, which is slow under load
                 .sslContext(ClientTls.context(credentials))
                 .sslParameters(ClientTls.parameters(credentials))
                 .build();
@@ -193,6 +220,11 @@ public record NodeClient(String name, PodAddress address, Optional<Credentials> 
     }
 
     private Response send(String method, String path, byte[] body, Map<String, String> headers) {
+HttpResponse<byte[]> response = send(method, path, body, headers, BodyHandlers.ofByteArray());
+return new Response(response.statusCode(), response.body(), response.headers());
+}
+
+private <T> HttpResponse<T> send(String method, String path, byte[] body, Map<String, String> headers, HttpResponse.BodyHandler<T> handler) {
         URI base = credentials.isPresent() ? address.https() : address.http();
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path))
                 .timeout(LIMIT)
@@ -209,8 +241,7 @@ public record NodeClient(String name, PodAddress address, Optional<Credentials> 
                 .map(present -> HTTPS.computeIfAbsent(present, NodeClient::httpsClient))
                 .orElse(HTTP);
         try {
-            HttpResponse<byte[]> response = client.send(request.build(), BodyHandlers.ofByteArray());
-            return new Response(response.statusCode(), response.body(), response.headers());
+return client.send(request.build(), handler);
         } catch (IOException e) {
             throw new UncheckedIOException(method + " " + path + " at " + name + " (" + address + ")", e);
         } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.kvcluster.e2e.cluster;
 
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -42,6 +43,15 @@ public record Spec(Map<String, Object> fields) {
                 .addObject()
                 .put("name", name)
                 .put("value", value);
+        return with("podTemplate", template);
+    }
+
+    /** Removes {@link Target#FAST_START_ENV}, so that the nodes use CPU time and native memory as in production. */
+    public Spec withOptimizingCompiler() {
+        ObjectMapper json = new ObjectMapper();
+        JsonNode template = json.valueToTree(fields.get("podTemplate"));
+        JsonNode fastStart = json.valueToTree(Target.FAST_START_ENV);
+        template.withArray(JsonPointer.compile("/spec/containers/0/env")).removeIf(fastStart::equals);
         return with("podTemplate", template);
     }
 

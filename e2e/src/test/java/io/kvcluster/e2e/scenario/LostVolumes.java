@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Deletes PVCs and their data, so that the pods restart on empty volumes. */
-final class LostVolumes {
+public final class LostVolumes {
     private LostVolumes() {}
 
     /**
      * Deletes all victims together and waits until their new containers run. The PVCs are deleted first, or the
      * StatefulSet would reuse them.
      */
-    static void lose(Cluster cluster, List<String> victims) {
+    public static void lose(Cluster cluster, List<String> victims) {
         Target target = cluster.target();
         Map<String, String> uids = victims.stream()
                 .collect(Collectors.toMap(

@@ -3,11 +3,11 @@ package io.kvcluster.e2e.scenario;
 import io.kvcluster.crd.KvClusterStatus;
 
 /** Predicates on the status that detect when the replacement of a lost store is complete. */
-final class Replacement {
+public final class Replacement {
     private Replacement() {}
 
     /** Returns true if a new store in the same pod has replaced the lost one and no operation is in progress. */
-    static boolean isReplacedInPod(KvClusterStatus status, String pod, String lost) {
+    public static boolean isReplacedInPod(KvClusterStatus status, String pod, String lost) {
         return status.operation() == null
                 && status.ring().underReplicatedPartitions() == 0
                 && status.members().stream()

@@ -1,0 +1,40 @@
+package io.kvcluster.e2e.overload;
+
+import io.kvcluster.e2e.cluster.Cluster;
+import java.util.List;
+import io.kvcluster.e2e.scenario.LostVolumes;
+import io.kvcluster.e2e.scenario.Replacement;
+import static org.awaitility.Awaitility.await;
+/** Keeps one member healing, by deleting the volume of the next member whenever the previous one has been replaced. */
+final class Healing {
+    private final Cluster cluster;
+    private int losses;
+    private String pod = "";
+    private String lostStore = "";
+
+    Healing(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    boolean isComplete() {
+        return losses == 0 || cluster.status().filter(status -> Replacement.isReplacedInPod(status, pod, lostStore)).isPresent();
+    }
+
+    /** Returns the healing pod, once its new store has joined the ring. */
+    String ensureStarted() {
+        if (isComplete()) {
+            List<String> pods = cluster.podNames();
+            pod = pods.reversed().get(losses++ % pods.size());
+            lostStore = cluster.storeOf(pod);
+            LostVolumes.lose(cluster, List.of(pod));
+            await("the new store of " + pod + " joins").atMost(cluster.target().patience()).until(() -> {
+                if (cluster.isReplacementLimited(pod)) {
+                    cluster.confirmReplacement(lostStore);
+                }
+                return cluster.ring().orElseThrow().members().stream()
+                        .anyMatch(member -> member.getName().equals(pod) && !member.getStoreId().equals(lostStore));
+            });
+        }
+        return pod;
+    }
+}

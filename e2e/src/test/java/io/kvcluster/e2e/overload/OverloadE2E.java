@@ -1,0 +1,109 @@
+package io.kvcluster.e2e.overload;
+
+import io.kvcluster.e2e.testbed.Ability;
+import java.util.ArrayList;
+import io.kvcluster.e2e.cluster.Cluster;
+import java.util.Collection;
+import java.util.Collections;
+import io.kvcluster.e2e.production.CrashWatch;
+import java.time.Duration;
+import io.kvcluster.e2e.production.EventLoops;
+import io.kvcluster.client.Level;
+import java.util.List;
+import java.nio.file.Path;
+import io.kvcluster.e2e.production.Production;
+import io.kvcluster.e2e.testbed.Scenario;
+import java.util.Set;
+import io.kvcluster.e2e.testbed.Settings;
+import io.kvcluster.e2e.cluster.Spec;
+import org.junit.jupiter.api.Tag;
+import io.kvcluster.e2e.testbed.Target;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import java.util.TreeSet;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+/** No client can crash a node or starve another client. The defaults are a small version of {@code make overload}. */
+@Scenario
+@Tag(Scenario.LENGTHY)
+@Tag(Ability.NEEDS_S3)
+final class OverloadE2E {
+    private static final List<String> MEMORY = list("memory", Production.MEMORY);
+    private static final List<Level> LEVELS = list("levels", "eventual,quorum,strong").stream().map(Level::parse).toList();
+    private static final List<Protocol> PROTOCOLS = list("protocols", "JAVA,GRPC,HTTP").stream().map(Protocol::valueOf).toList();
+    private static final Duration RECOVERY = Duration.ofMinutes(10 * Settings.slowness());
+
+    private final Target target;
+    private final Keys stored = new Keys("stored/", (int) Settings.number("overload.keys", 20_000), 32);
+    private final List<String> violations = new ArrayList<>();
+    private final long startNanos = System.nanoTime();
+
+    OverloadE2E(Target target) {
+        this.target = target;
+    }
+
+    private static List<String> list(String name, String otherwise) {
+        return List.of(Settings.text("overload." + name).orElse(otherwise).split(","));
+    }
+
+    @Test
+    void nodesSurviveAndSmallOperationsSucceed(@TempDir Path directory) throws Exception {
+        List<Keys> all = new ArrayList<>(List.of(stored));
+        LEVELS.forEach(level -> all.addAll(List.of(Phase.smallKeys(level), Phase.largeKeys(level))));
+        try (Production production = new Production(target, directory)) {
+            Cluster cluster = production.create("overload", production.spec(MEMORY.getFirst()).withOptimizingCompiler());
+            try (CrashWatch watch = new CrashWatch(cluster)) {
+                progress("loading the keys");
+                all.forEach(keys -> keys.writeAll(cluster));
+                overload(cluster, watch, MEMORY.getFirst());
+                for (String memory : MEMORY.subList(1, MEMORY.size())) {
+                    progress("changing the memory to " + memory);
+                    rollOut(cluster, production.spec(memory).withOptimizingCompiler());
+                    overload(cluster, watch, memory);
+                }
+                progress("reading every key");
+                all.forEach(keys -> keys.readAll(cluster));
+                progress("writing every key");
+                all.forEach(keys -> keys.writeAll(cluster));
+                violations.addAll(watch.crashes());
+            }
+        }
+        progress(violations.size() + " violations");
+        assertThat(violations).isEmpty();
+    }
+
+    private static void rollOut(Cluster cluster, Spec spec) {
+        Collection<String> before = cluster.incarnations().values();
+        cluster.apply(spec);
+        await("every pod is recreated").atMost(RECOVERY).pollInterval(Duration.ofSeconds(1))
+                .until(() -> Collections.disjoint(before, cluster.incarnations().values()));
+        cluster.awaitSettled(RECOVERY);
+        EventLoops.assertDifferent(cluster);
+    }
+
+    private void overload(Cluster cluster, CrashWatch watch, String memory) throws Exception {
+        Healing healing = new Healing(cluster);
+        Set<String> neverServed = new TreeSet<>(Set.of(Phase.PREFIX_READS, Watches.CLIENT));
+        for (Level level : LEVELS) {
+            for (Protocol protocol : PROTOCOLS) {
+                String name = memory + ", " + level.label() + ", " + protocol;
+                progress(name + ": starting while " + healing.ensureStarted() + " heals");
+                Outcomes outcomes = new Phase(level, protocol).run(cluster, stored);
+                progress(name + ": healing " + (healing.isComplete() ? "is complete" : "continues") + "\n" + outcomes.table());
+                Phase.violations(outcomes).forEach(violation -> violations.add(name + ": " + violation));
+                neverServed.removeIf(client -> outcomes.successes(client) > 0);
+                assertThat(watch.crashes()).as("crashes at %s", name).isEmpty();
+            }
+        }
+        neverServed.forEach(client -> violations.add(memory + ": " + client + " succeeded in no phase"));
+        await("the member has healed").atMost(RECOVERY).pollInterval(Duration.ofSeconds(1)).until(healing::isComplete);
+        progress("the member has healed");
+        Production.awaitArchived(cluster, RECOVERY);
+        progress("the archive has caught up");
+        cluster.awaitSettled(RECOVERY);
+    }
+
+    private void progress(String what) {
+        System.out.println("overload " + Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() + " s: " + what);
+    }
+}
