@@ -456,7 +456,7 @@ watch-check: jdk ## Test watches with curl, an EventSource in Chromium, and ngin
 	$(E2E) -Dit.test=WatchCheck -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
 	  -De2e.chromium=$(CHROMIUM) -De2e.nginx=$(NGINX)
 
-# With SUITE=chaos, machine faults need their commands (at least PARTITION and HEAL).
+# SUITE=chaos and SUITE=overload need S3_HOST. Machine faults need their commands (at least PARTITION and HEAL).
 SUITE = scenarios
 OTHER_NODE_IMAGE ?=
 .PHONY: e2e-k8s
@@ -506,14 +506,16 @@ cap: jdk ## Measure each consistency level in a network partition (docs/results/
 # A run of at least 600 seconds writes to docs/results, a shorter one to e2e/target/chaos.
 SECONDS = 1800
 SEED = 1
+LINK ?= 0
 CHAOS_RESULTS = $(if $(shell [ $(SECONDS) -ge 600 ] && echo long),$(CURDIR)/docs/results,$(CURDIR)/e2e/target/chaos)
 CHAOS = $(MVN) verify -q -pl e2e -am -DskipTests -De2e.skip=false -Dit.test=ChaosE2E -Dfailsafe.failIfNoSpecifiedTests=false \
 	  $(ALL_TAGS) '-DargLine=-Xmx3g -XX:TieredStopAtLevel=1' -De2e.chaos.seconds=$(SECONDS) -De2e.chaos.seed=$(SEED) \
-	  -De2e.chaos.results=$(CHAOS_RESULTS) $(E2E_ARGS)
+	  -De2e.chaos.link=$(LINK) -De2e.chaos.results=$(CHAOS_RESULTS) $(E2E_ARGS)
 
 .PHONY: chaos
 chaos: jdk ## Inject faults under load and check the histories (docs/results/chaos.md)
 #> SECONDS=1800 SEED=1  duration and random seed
+#> LINK=1  also replicate to a secondary, and compare it with the store
 	$(CHAOS) -De2e.local.operator=process
 
 DRILLS = all

@@ -26,14 +26,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /** Checks a cluster that is being restored against the writes to its source. */
-record Restore(Cluster cluster, List<Write> history) {
+public record Restore(Cluster cluster, List<Write> history) {
     private static final Duration LAST_ROUND = Duration.ofSeconds(2);
     private static final int MIN_COVERED_KEYS = 5;
     private static final RequestOptions QUORUM =
             RequestOptions.DEFAULT.at(Level.QUORUM).within(Duration.ofSeconds(30));
 
     /** Waits for the restore to succeed, and returns {@code status.restore.completeUntil}. */
-    static Instant awaitCompleted(Cluster cluster) {
+    public static Instant awaitCompleted(Cluster cluster) {
         JsonNode status = awaitEnd(cluster, "Completed");
         assertThat(status.path("loadedPartitions").asInt())
                 .isPositive()
@@ -70,7 +70,7 @@ record Restore(Cluster cluster, List<Write> history) {
         return status;
     }
 
-    static String phase(Cluster cluster) {
+    public static String phase(Cluster cluster) {
         return Backups.status(cluster).at("/restore/phase").asText();
     }
 

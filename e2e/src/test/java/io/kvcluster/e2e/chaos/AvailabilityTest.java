@@ -46,6 +46,7 @@ class AvailabilityTest {
                 new Digests.Comparison(1, Set.of(), 0, 0),
                 List.of(),
                 List.of(),
+                Map.of(),
                 Optional.empty(),
                 Optional.empty(),
                 List.of()));

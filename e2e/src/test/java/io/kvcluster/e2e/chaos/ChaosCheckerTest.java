@@ -49,6 +49,7 @@ class ChaosCheckerTest {
     private Duration length = Duration.ofSeconds(SECONDS);
     private List<String> flaws = List.of();
     private List<Violation> stuck = List.of();
+    private final Map<Guarantee, List<String>> findings = new HashMap<>();
     private Optional<WatchRun> watches = Optional.empty();
     private Optional<RecoveryCheck.Result> recovery = Optional.empty();
     private final List<Drill.Result> drills = new ArrayList<>();
@@ -112,6 +113,7 @@ class ChaosCheckerTest {
                 digests,
                 flaws,
                 stuck,
+                findings,
                 watches,
                 recovery,
                 drills);
@@ -141,6 +143,17 @@ class ChaosCheckerTest {
                 REPLICAS.stream()
                         .map(replica -> new ReplicaValue(replica, value, valueVersion, ""))
                         .toList());
+    }
+
+    @Test
+    void aFindingIsAViolationAndAMissingCheckIsNotAPass() {
+        findings.put(Guarantee.NO_CRASH, List.of("kv-0 was OOMKilled"));
+        findings.put(Guarantee.BACKUP_EQUAL, List.of());
+
+        assertThat(new ChaosChecker(0).problems(run()))
+                .contains(new Violation(Guarantee.NO_CRASH, "kv-0 was OOMKilled"));
+        assertThat(ChaosChecker.isChecked(run(), Guarantee.BACKUP_EQUAL)).isTrue();
+        assertThat(ChaosChecker.isChecked(run(), Guarantee.SECONDARY_EQUAL)).isFalse();
     }
 
     @Test

@@ -3,9 +3,13 @@ package io.kvcluster.e2e.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.client.KvClient;
+import io.kvcluster.e2e.chaos.Violation.Guarantee;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.Digests;
 import io.kvcluster.e2e.cluster.Spec;
+import io.kvcluster.e2e.link.Regions;
+import io.kvcluster.e2e.production.CrashWatch;
+import io.kvcluster.e2e.production.Production;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Settings;
@@ -20,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +33,11 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The test behind {@code make chaos}. The package documentation lists its steps. */
 @Scenario
@@ -38,6 +45,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Ability.NEEDS_KILL_9)
 @Tag(Ability.NEEDS_PAUSE)
 @Tag(Ability.NEEDS_KILL_OPERATOR)
+@Tag(Ability.NEEDS_S3)
 final class ChaosE2E {
     private static final String NAME = "chaos";
     private static final int PARTITIONS = 16;
@@ -56,6 +64,8 @@ final class ChaosE2E {
     private static final boolean WATCH =
             !Settings.text("chaos.watch").orElse("true").equals("false");
 
+    private static final boolean LINK = Settings.number("chaos.link", 0) != 0;
+
     private final Target target;
 
     ChaosE2E(Target target) {
@@ -63,28 +73,43 @@ final class ChaosE2E {
     }
 
     @Test
-    void guaranteesHoldDuringNodeFaultsOperatorKillsAndRingChanges() throws Exception {
+    void guaranteesHoldDuringNodeFaultsOperatorKillsAndRingChanges(@TempDir Path directory) throws Exception {
         ChaosChecker checker = new ChaosChecker(MIN_RATE); // throws if its self-test fails
         List<FaultKind> kinds = FaultKind.of(target.abilities()).stream()
                 .filter(kind -> !EXCLUDED_FAULTS.contains(kind.name()))
                 .toList();
         List<DrillCluster> drills = RecoveryDrills.selected(target);
-        Cluster cluster = recreateCluster();
-        ChaosRun run = mainRun(cluster, kinds);
+        ChaosRun run;
+        try (Production production = new Production(target, directory)) {
+            Cluster cluster =
+                    production.create(NAME, production.spec(Production.MEMORY).with("partitions", PARTITIONS));
+            try (Regions link = LINK
+                            ? Regions.protectedLink(
+                                    cluster, production.absent(NAME + "-secondary"), oneMember(production))
+                            : null;
+                    CrashWatch crashes = new CrashWatch(cluster)) {
+                Optional<Cluster> secondary = Optional.ofNullable(link).map(Regions::west);
+                secondary.ifPresent(crashes::add);
+                run = mainRun(cluster, kinds, crashes, () -> checkCopies(production, cluster, secondary, crashes));
+            }
+        }
         System.out.println("chaos: checking " + run.populations().size() + " histories");
         if (!drills.isEmpty()) {
             // Written now as well, so that the main run has its results even if a drill aborts the test.
             write(run, checker.problems(run));
-            cluster.delete();
             run = run.withDrills(RecoveryDrills.run(target, drills, SEED));
         }
         List<Violation> problems = checker.problems(run);
         System.out.println(write(run, problems));
         assertThat(problems).as("%d problems", problems.size()).isEmpty();
-        cluster.delete();
     }
 
-    private ChaosRun mainRun(Cluster cluster, List<FaultKind> kinds) throws Exception {
+    private ChaosRun mainRun(
+            Cluster cluster,
+            List<FaultKind> kinds,
+            CrashWatch crashes,
+            Supplier<Map<Guarantee, List<String>>> checkCopies)
+            throws Exception {
         ClusterHealth health = new ClusterHealth(cluster);
         try (KvClient client = cluster.connect();
                 Probes probes = new Probes(client);
@@ -97,7 +122,7 @@ final class ChaosE2E {
             runLanes(
                     state,
                     List.of(
-                            new NodeLane(state, new FaultInjector(state, kinds, SEED), probes),
+                            new NodeLane(state, new FaultInjector(state, crashes, kinds, SEED), probes),
                             new ControlPlaneLane(state, kinds, SEED),
                             changes));
             Duration lasted = state.elapsed();
@@ -125,8 +150,12 @@ final class ChaosE2E {
                 running.close();
                 return finished;
             });
+            // Before the recovery check, which would replace every value that the faults could have affected.
+            progress.print("comparing the backup" + (LINK ? " and the secondary" : "") + " with the store");
+            Map<Guarantee, List<String>> findings = new EnumMap<>(checkCopies.get());
             progress.print("reading and writing every key at every level");
             RecoveryCheck.Result recovery = RecoveryCheck.run(cluster, client, ledger(settled), DataLoss.NONE);
+            findings.put(Guarantee.NO_CRASH, crashes.crashes());
             return new ChaosRun(
                     lasted,
                     kinds,
@@ -137,6 +166,7 @@ final class ChaosE2E {
                     digests,
                     flaws,
                     state.problems(),
+                    findings,
                     watches,
                     Optional.of(recovery),
                     List.of());
@@ -152,15 +182,21 @@ final class ChaosE2E {
         return ledger;
     }
 
-    /** Recreates the cluster, because one left by an earlier run holds values that no client of this run wrote. */
-    private Cluster recreateCluster() {
-        Cluster cluster = new Cluster(target, NAME);
-        if (cluster.find().isPresent()) {
-            cluster.delete();
-        }
-        cluster.apply(Spec.of(target).with("partitions", PARTITIONS));
-        cluster.awaitSettled();
-        return cluster;
+    private static Spec oneMember(Production production) {
+        return production.oneMember().with("partitions", PARTITIONS);
+    }
+
+    private static Map<Guarantee, List<String>> checkCopies(
+            Production production, Cluster cluster, Optional<Cluster> secondary, CrashWatch crashes) {
+        CopyCheck check = new CopyCheck(CopyCheck.read(cluster));
+        Map<Guarantee, List<String>> findings = new EnumMap<>(Guarantee.class);
+        secondary.ifPresent(linked -> findings.put(Guarantee.SECONDARY_EQUAL, check.ofSecondary(linked, CONVERGENCE)));
+        Cluster restored = production.absent(NAME + "-restored");
+        crashes.add(restored);
+        findings.put(
+                Guarantee.BACKUP_EQUAL,
+                check.ofRestore(() -> production.restore(cluster, restored, oneMember(production))));
+        return findings;
     }
 
     /**
@@ -231,7 +267,8 @@ final class ChaosE2E {
                 FaultFigures.of(run),
                 problems,
                 target.name(),
-                command + " SECONDS=" + LENGTH.toSeconds() + " SEED=" + SEED + other + arguments);
+                command + " SECONDS=" + LENGTH.toSeconds() + " SEED=" + SEED + (LINK ? " LINK=1" : "") + other
+                        + arguments);
         Path page = report.write(folder);
         return report.summary(page, Traffic.FOLDER);
     }

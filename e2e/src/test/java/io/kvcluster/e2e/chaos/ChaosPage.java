@@ -37,6 +37,20 @@ final class ChaosPage {
             | recovered | From the end of the fault until every member serves and sees every other, or until the operator works. |
             | replicas equal | From the end of the fault until every replica has all writes that were acknowledged during it. |
 
+            ### Configuration
+
+            The pods of the main run have a 512Mi memory limit, require TLS and tokens, and archive to S3. The members of the three zones have 1, 3 and 8 event
+            loops. Two groups of clients, at `quorum` and `strong`, write incompressible values from 0 bytes to 1 MiB, and every read verifies every byte.
+
+            A pod may restart once for each time that the suite killed its process or its machine. Any further restart is a violation, and so is an OOM kill or
+            an `OutOfMemoryError` in a node's log.
+
+            ### Backup and link
+
+            After the clients have stopped and the archive has caught up, its latest recovery point is restored into a new cluster with one 512Mi member. That
+            cluster must have exactly the keys, values, versions and expiry times of the store. With `LINK=1`, the store also replicates asynchronously to a
+            one-member secondary throughout the run, which must reach the same state. No fault targets the secondary, but it shares the faults of its machine.
+
             ### Availability
 
             "While a minority is faulty" covers the operations that overlap a node fault, a lost disk or a rolling restart, from the start of the fault until

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param digests the comparison of whole partitions after convergence
  * @param flaws the differences between the final cluster and its desired shape
  * @param timeouts the steps that timed out
+ * @param findings the results of the checks for crashes, the backup and the link; a check that did not run has no entry
  * @param watches the events of the watchers; empty if the run had none
  * @param recovery the recovery check after the main run; empty if it did not run
  * @param drills the recovery drills that ran
@@ -32,6 +33,7 @@ record ChaosRun(
         Digests.Comparison digests,
         List<String> flaws,
         List<Violation> timeouts,
+        Map<Violation.Guarantee, List<String>> findings,
         Optional<WatchRun> watches,
         Optional<RecoveryCheck.Result> recovery,
         List<Drill.Result> drills) {
@@ -42,6 +44,7 @@ record ChaosRun(
         replicaValues = Map.copyOf(replicaValues);
         flaws = List.copyOf(flaws);
         timeouts = List.copyOf(timeouts);
+        findings = Map.copyOf(findings);
         drills = List.copyOf(drills);
     }
 
@@ -56,6 +59,7 @@ record ChaosRun(
                 digests,
                 flaws,
                 timeouts,
+                findings,
                 watches,
                 recovery,
                 results);

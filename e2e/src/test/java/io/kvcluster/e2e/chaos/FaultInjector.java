@@ -2,6 +2,7 @@ package io.kvcluster.e2e.chaos;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvcluster.e2e.chaos.FaultKind.Lane;
+import io.kvcluster.e2e.production.CrashWatch;
 import io.kvcluster.e2e.testbed.Partition;
 import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.e2e.traffic.FaultInterval;
@@ -38,13 +39,15 @@ final class FaultInjector {
     private static final int JUMPS = 3;
 
     private final ChaosState state;
+    private final CrashWatch crashes;
     private final Target target;
     private final List<FaultKind> kinds;
     private final Random random;
     private final List<FaultKind> round = new ArrayList<>();
 
-    FaultInjector(ChaosState state, List<FaultKind> kinds, long seed) {
+    FaultInjector(ChaosState state, CrashWatch crashes, List<FaultKind> kinds, long seed) {
         this.state = state;
+        this.crashes = crashes;
         this.target = state.target;
         this.kinds = kinds.stream().filter(kind -> kind.lane() == Lane.NODES).toList();
         this.random = new Random(seed);
@@ -159,7 +162,7 @@ final class FaultInjector {
         switch (kind) {
             case KILL_9 -> {
                 AtomicBoolean killed = new AtomicBoolean();
-                state.withApi(() -> killed.set(target.kill9(pod)));
+                state.withApi(() -> killed.set(crashes.killing(Set.of(pod), () -> target.kill9(pod))));
                 return killed.get();
             }
             case PAUSE -> during(USUAL, () -> target.pause(pod), () -> target.resume(pod));
@@ -180,7 +183,7 @@ final class FaultInjector {
                         () -> target.heal(pod));
             case FULL_DISK -> during(USUAL, () -> target.fillDisk(pod), () -> target.freeDisk(pod));
             case CLOCK -> jump(pod);
-            case NODE_LOSS -> during(LONG, () -> target.killNode(pod), () -> target.startNode(pod));
+            case NODE_LOSS -> during(LONG, () -> killMachine(pod), () -> target.startNode(pod));
             case POD_DELETE -> {
                 return delete(pod);
             }
@@ -196,6 +199,13 @@ final class FaultInjector {
                     LOST_DISK -> throw new IllegalArgumentException(kind + " breaks no node");
         }
         return true;
+    }
+
+    private void killMachine(String pod) {
+        crashes.killing(target.podsOnSameMachine(pod), () -> {
+            target.killNode(pod);
+            return true;
+        });
     }
 
     private void cutAll(List<String> pods) {

@@ -8,6 +8,7 @@ import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.testbed.Settings;
+import io.kvcluster.e2e.traffic.SizedValues;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -60,8 +61,7 @@ final class KeySweep {
                 "get at " + level.label(),
                 keys,
                 key -> client.getAsync(bytes(key), options(level)).thenApply(outcome -> switch (outcome) {
-                    case GetOutcome.Found found ->
-                        new Attempt(key, found.value().toStringUtf8(), "");
+                    case GetOutcome.Found found -> new Attempt(key, SizedValues.label(found.value()), "");
                     case GetOutcome.NotFound _ -> new Attempt(key, Ledger.ABSENT, "");
                     case GetOutcome.Failed failed -> new Attempt(key, "", failed.toString());
                 }));

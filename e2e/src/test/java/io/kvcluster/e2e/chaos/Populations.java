@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The clients of a run: many on few keys, few on many keys, some at weaker levels, and some that mix levels on the same keys. */
+/** The clients of a run: many on few keys, few on many keys, some at weaker levels, some that mix levels, and some with values of all sizes. */
 final class Populations implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -22,7 +22,14 @@ final class Populations implements AutoCloseable {
             new TrafficPlan("strong", 16, 64, Duration.ofMillis(64), Level.STRONG, TIMEOUT, 50, 5)
                     .withCompareAndSet(30),
             new TrafficPlan("mixed", 4, 64, Duration.ofMillis(40), Level.STRONG, TIMEOUT, 50, 5)
-                    .mixedWith(Level.QUORUM));
+                    .mixedWith(Level.QUORUM),
+            // The TTL outlasts the run, so that a backup and a link have expiry times to preserve.
+            new TrafficPlan("sized", 2, 200, Duration.ofMillis(400), Level.QUORUM, TIMEOUT, 50, 5)
+                    .withAllSizes()
+                    .withTtl(Duration.ofDays(30)),
+            new TrafficPlan("sized-strong", 2, 100, Duration.ofMillis(400), Level.STRONG, TIMEOUT, 50, 5)
+                    .withAllSizes()
+                    .withCompareAndSet(30));
 
     private static final TrafficPlan HOT = PLANS.getFirst();
 

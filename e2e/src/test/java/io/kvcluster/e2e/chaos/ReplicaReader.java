@@ -7,6 +7,7 @@ import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
+import io.kvcluster.e2e.traffic.SizedValues;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -110,7 +111,8 @@ final class ReplicaReader {
 
     private CompletableFuture<ReplicaValue> readFromStore(String store, String name, String key) {
         return client.getFromAsync(store, ByteString.copyFromUtf8(key), LOCAL).thenApply(outcome -> switch (outcome) {
-            case GetOutcome.Found found -> new ReplicaValue(name, found.value().toStringUtf8(), found.version(), "");
+            case GetOutcome.Found found ->
+                new ReplicaValue(name, SizedValues.label(found.value()), found.version(), "");
             case GetOutcome.NotFound _ -> new ReplicaValue(name, "", 0, "");
             case GetOutcome.Failed(String reason, String message, boolean _) ->
                 new ReplicaValue(name, "", 0, reason + ": " + message);

@@ -1,19 +1,18 @@
 package io.kvcluster.e2e.cluster;
 
-import java.io.InputStream;
-import java.util.List;
-import io.kvcluster.security.TlsManagers;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.kvcluster.e2e.testbed.PodAddress;
 import io.kvcluster.security.Credentials;
+import io.kvcluster.security.TlsManagers;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -24,6 +23,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -182,11 +182,20 @@ public record NodeClient(String name, PodAddress address, Optional<Credentials> 
     /** Opens a gRPC channel to this node. The caller must shut it down. */
     public ManagedChannel channel() {
         if (credentials.isEmpty()) {
-            return NettyChannelBuilder.forAddress(address.host(), address.grpcPort()).usePlaintext().build();
+            return NettyChannelBuilder.forAddress(address.host(), address.grpcPort())
+                    .usePlaintext()
+                    .build();
         }
         Metadata headers = new Metadata();
-        credentials.get().token().ifPresent(token -> headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token.reveal()));
-        ChannelCredentials tls = TlsChannelCredentials.newBuilder().trustManager(TlsManagers.trustManager(credentials.get().trust())).build();
+        credentials
+                .get()
+                .token()
+                .ifPresent(token -> headers.put(
+                        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+                        "Bearer " + token.reveal()));
+        ChannelCredentials tls = TlsChannelCredentials.newBuilder()
+                .trustManager(TlsManagers.trustManager(credentials.get().trust()))
+                .build();
         return NettyChannelBuilder.forAddress(address.host(), address.grpcPort(), tls)
                 .overrideAuthority(credentials.get().serverName())
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
@@ -195,7 +204,10 @@ public record NodeClient(String name, PodAddress address, Optional<Credentials> 
 
     /** Returns the value of each series whose name and labels start with this text. */
     public List<Double> metric(String prefix) {
-        return plaintext().getPath("/metrics").text().lines()
+        return plaintext()
+                .getPath("/metrics")
+                .text()
+                .lines()
                 .filter(line -> line.startsWith(prefix))
                 .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1)))
                 .toList();
@@ -220,11 +232,12 @@ public record NodeClient(String name, PodAddress address, Optional<Credentials> 
     }
 
     private Response send(String method, String path, byte[] body, Map<String, String> headers) {
-HttpResponse<byte[]> response = send(method, path, body, headers, BodyHandlers.ofByteArray());
-return new Response(response.statusCode(), response.body(), response.headers());
-}
+        HttpResponse<byte[]> response = send(method, path, body, headers, BodyHandlers.ofByteArray());
+        return new Response(response.statusCode(), response.body(), response.headers());
+    }
 
-private <T> HttpResponse<T> send(String method, String path, byte[] body, Map<String, String> headers, HttpResponse.BodyHandler<T> handler) {
+    private <T> HttpResponse<T> send(
+            String method, String path, byte[] body, Map<String, String> headers, HttpResponse.BodyHandler<T> handler) {
         URI base = credentials.isPresent() ? address.https() : address.http();
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path))
                 .timeout(LIMIT)
@@ -241,7 +254,7 @@ private <T> HttpResponse<T> send(String method, String path, byte[] body, Map<St
                 .map(present -> HTTPS.computeIfAbsent(present, NodeClient::httpsClient))
                 .orElse(HTTP);
         try {
-return client.send(request.build(), handler);
+            return client.send(request.build(), handler);
         } catch (IOException e) {
             throw new UncheckedIOException(method + " " + path + " at " + name + " (" + address + ")", e);
         } catch (InterruptedException e) {

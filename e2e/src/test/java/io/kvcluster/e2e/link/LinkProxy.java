@@ -1,6 +1,7 @@
 package io.kvcluster.e2e.link;
 
 import com.google.protobuf.ByteString;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvcluster.client.Address;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -131,7 +132,7 @@ final class LinkProxy implements AutoCloseable {
                 relay(client, server);
                 relay(server, client);
                 connected = true;
-            } catch (IOException _) {
+            } catch (IOException | KubernetesClientException _) {
                 // The client sees a reset, or nothing while traffic is dropped.
             } finally {
                 if (!connected && !dropping) {

@@ -3,6 +3,7 @@ package io.kvcluster.e2e.link;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.client.Address;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.Spec;
@@ -39,6 +40,28 @@ public final class Regions implements AutoCloseable {
         this.east = new Cluster(target, "east");
         this.west = new Cluster(secondNamespace.orElse(target), "west");
         this.proxyRoundTrip = proxyRoundTrip;
+    }
+
+    private Regions(Cluster east, Cluster west) {
+        this.secondNamespace = Optional.empty();
+        this.east = east;
+        this.west = west;
+        this.proxyRoundTrip = Optional.empty();
+    }
+
+    /** Creates a secondary of a running cluster in the same namespace. Each uses the other's admin credentials. */
+    public static Regions protectedLink(Cluster primary, Cluster secondary, Spec spec) {
+        Regions regions = new Regions(primary, secondary);
+        secondary.apply(spec.with("link", regions.adminLink("Secondary", primary)));
+        secondary.awaitStatus("given an admin user", _ -> secondary.admin().isPresent());
+        primary.patchSpec(Serialization.asJson(Map.of("link", regions.adminLink("Primary", secondary))));
+        regions.awaitInSync();
+        return regions;
+    }
+
+    private Map<String, Object> adminLink(String role, Cluster remote) {
+        return Map.of(
+                "role", role, "address", addressOf(remote).toString(), "credentialsSecret", remote.name() + "-admin");
     }
 
     /** The clusters reach each other through their Services. Local mode has no DNS, so proxies replace them. */

@@ -1,10 +1,12 @@
 package io.kvcluster.e2e.overload;
 
+import static org.awaitility.Awaitility.await;
+
 import io.kvcluster.e2e.cluster.Cluster;
-import java.util.List;
 import io.kvcluster.e2e.scenario.LostVolumes;
 import io.kvcluster.e2e.scenario.Replacement;
-import static org.awaitility.Awaitility.await;
+import java.util.List;
+
 /** Keeps one member healing, by deleting the volume of the next member whenever the previous one has been replaced. */
 final class Healing {
     private final Cluster cluster;
@@ -17,7 +19,10 @@ final class Healing {
     }
 
     boolean isComplete() {
-        return losses == 0 || cluster.status().filter(status -> Replacement.isReplacedInPod(status, pod, lostStore)).isPresent();
+        return losses == 0
+                || cluster.status()
+                        .filter(status -> Replacement.isReplacedInPod(status, pod, lostStore))
+                        .isPresent();
     }
 
     /** Returns the healing pod, once its new store has joined the ring. */
@@ -27,13 +32,16 @@ final class Healing {
             pod = pods.reversed().get(losses++ % pods.size());
             lostStore = cluster.storeOf(pod);
             LostVolumes.lose(cluster, List.of(pod));
-            await("the new store of " + pod + " joins").atMost(cluster.target().patience()).until(() -> {
-                if (cluster.isReplacementLimited(pod)) {
-                    cluster.confirmReplacement(lostStore);
-                }
-                return cluster.ring().orElseThrow().members().stream()
-                        .anyMatch(member -> member.getName().equals(pod) && !member.getStoreId().equals(lostStore));
-            });
+            await("the new store of " + pod + " joins")
+                    .atMost(cluster.target().patience())
+                    .until(() -> {
+                        if (cluster.isReplacementLimited(pod)) {
+                            cluster.confirmReplacement(lostStore);
+                        }
+                        return cluster.ring().orElseThrow().members().stream()
+                                .anyMatch(member -> member.getName().equals(pod)
+                                        && !member.getStoreId().equals(lostStore));
+                    });
         }
         return pod;
     }

@@ -1,13 +1,13 @@
 package io.kvcluster.e2e.overload;
 
-import io.kvcluster.e2e.cluster.Cluster;
-import java.time.Duration;
-import java.io.IOException;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Probe;
-import java.net.URI;
+import io.kvcluster.e2e.cluster.Cluster;
+import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.URI;
+import java.time.Duration;
 
 /** Sends each pod's liveness probe every second. A kubelet probes less often, and does not report every failure as an event. */
 final class LivenessProbes {
@@ -18,7 +18,10 @@ final class LivenessProbes {
     static void start(Cluster cluster, Load load) {
         for (Pod pod : cluster.pods()) {
             Probe probe = pod.getSpec().getContainers().getFirst().getLivenessProbe();
-            URI uri = cluster.target().reach(pod).http().resolve(probe.getHttpGet().getPath());
+            URI uri = cluster.target()
+                    .reach(pod)
+                    .http()
+                    .resolve(probe.getHttpGet().getPath());
             load.repeat(() -> {
                 load.count(CLIENT, send(uri, probe.getTimeoutSeconds() * 1_000));
                 load.pause(Duration.ofSeconds(1));

@@ -1,15 +1,16 @@
 package io.kvcluster.e2e.overload;
 
-import java.util.ArrayList;
-import java.util.concurrent.CountDownLatch;
+import io.grpc.ManagedChannel;
+import io.kvcluster.e2e.cluster.NodeClient;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.List;
-import io.grpc.ManagedChannel;
-import io.kvcluster.e2e.cluster.NodeClient;
 import java.util.concurrent.TimeUnit;
+
 /** The threads and connections of clients that run until it is closed. */
 final class Load implements AutoCloseable {
     private static final Duration BACKOFF = Duration.ofMillis(100);

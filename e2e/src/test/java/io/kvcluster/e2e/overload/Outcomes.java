@@ -2,11 +2,11 @@ package io.kvcluster.e2e.overload;
 
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.GetOutcome;
+import io.kvcluster.client.Outcome;
+import io.kvcluster.client.WriteOutcome;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import io.kvcluster.client.WriteOutcome;
-import io.kvcluster.client.Outcome;
 
 /** Counts operations by client and outcome. Thread-safe. */
 final class Outcomes {
@@ -46,7 +46,8 @@ final class Outcomes {
 
     /** Returns 0 for a client without operations. */
     double successPercent(String client) {
-        long all = byOutcome(client).values().stream().mapToLong(Long::longValue).sum();
+        long all =
+                byOutcome(client).values().stream().mapToLong(Long::longValue).sum();
         return 100.0 * successes(client) / Math.max(1, all);
     }
 
@@ -56,7 +57,8 @@ final class Outcomes {
 
     synchronized String table() {
         StringBuilder table = new StringBuilder("| client | succeeded | outcomes |\n|---|---|---|\n");
-        counts.forEach((client, outcomes) -> table.append(String.format(Locale.ROOT, "| %s | %.2f%% | %s |\n", client, successPercent(client), outcomes)));
+        counts.forEach((client, outcomes) -> table.append(
+                String.format(Locale.ROOT, "| %s | %.2f%% | %s |\n", client, successPercent(client), outcomes)));
         return table.toString();
     }
 }

@@ -1,29 +1,30 @@
 package io.kvcluster.e2e.overload;
 
-import io.kvcluster.e2e.testbed.Ability;
-import io.kvcluster.e2e.cluster.Cluster;
-import io.kvcluster.e2e.production.CrashWatch;
-import java.time.Duration;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
-import java.util.List;
-import java.util.Locale;
-import io.kvcluster.e2e.result.Machine;
-import java.nio.file.Path;
-import io.kvcluster.e2e.production.Production;
 import io.kvcluster.client.RequestOptions;
-import io.kvcluster.e2e.testbed.Scenario;
-import io.kvcluster.e2e.testbed.Settings;
-import org.junit.jupiter.api.Tag;
-import io.kvcluster.e2e.testbed.Target;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.client.bench.Bench;
 import io.kvcluster.client.bench.BenchPlan;
 import io.kvcluster.client.bench.BenchResult;
 import io.kvcluster.client.bench.KeyDistribution;
 import io.kvcluster.client.bench.Pace;
+import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.production.CrashWatch;
+import io.kvcluster.e2e.production.Production;
+import io.kvcluster.e2e.result.Machine;
+import io.kvcluster.e2e.testbed.Ability;
+import io.kvcluster.e2e.testbed.Scenario;
+import io.kvcluster.e2e.testbed.Settings;
+import io.kvcluster.e2e.testbed.Target;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Offers four times the peak rate, and measures the successes and the latency afterwards. Fails only if a node crashes. */
 @Scenario
@@ -51,13 +52,16 @@ final class OverloadBench {
     @Test
     void fourTimesThePeak(@TempDir Path directory) throws Exception {
         try (Production production = new Production(target, directory)) {
-            Cluster cluster = production.create("saturated", production.spec(Production.MEMORY).withOptimizingCompiler());
-            try (CrashWatch watch = new CrashWatch(cluster); KvClient client = cluster.connect()) {
+            Cluster cluster = production.create(
+                    "saturated", production.spec(Production.MEMORY).withOptimizingCompiler());
+            try (CrashWatch watch = new CrashWatch(cluster);
+                    KvClient client = cluster.connect()) {
                 System.out.println(Machine.describe() + """
 
                         | bytes | generator | peak, op/s | successes at 4x, op/s | of peak | put p50, p99 before, ms | 10 s after | outcomes at 4x |
                         |---|---|---|---|---|---|---|---|""");
-                for (String size : List.of(Settings.text("bench.sizes").orElse("1024,102400").split(","))) {
+                for (String size : List.of(
+                        Settings.text("bench.sizes").orElse("1024,102400").split(","))) {
                     int bytes = Integer.parseInt(size);
                     Keys keys = new Keys("bench/", KEYS, bytes);
                     keys.writeAll(cluster);
@@ -73,34 +77,70 @@ final class OverloadBench {
     private static void measure(String name, KvClient client, int bytes, Generator generator) throws Exception {
         double peak = 0;
         for (int inFlight : List.of(48, 192, 768)) {
-            peak = Math.max(peak, generator.run(new Pace.Closed(inFlight), SAMPLE).successesPerSecond());
+            peak = Math.max(
+                    peak, generator.run(new Pace.Closed(inFlight), SAMPLE).successesPerSecond());
         }
         Pace light = new Pace.Open(peak / 10);
         String before = latency(client, plan(bytes, light, SAMPLE, SAMPLE));
         Round overload = generator.run(new Pace.Open(4 * peak), ROUND);
         Duration rest = Duration.ofNanos(Math.max(0, overload.endNanos() + RECOVERY.toNanos() - System.nanoTime()));
         String after = latency(client, plan(bytes, light, rest, SAMPLE));
-        System.out.printf(Locale.ROOT, "| %d | %s | %.0f | %.0f | %.2f | %s | %s | %s |%n",
-                bytes, name, peak, overload.successesPerSecond(), overload.successesPerSecond() / peak, before, after, overload.details());
+        System.out.printf(
+                Locale.ROOT,
+                "| %d | %s | %.0f | %.0f | %.2f | %s | %s | %s |%n",
+                bytes,
+                name,
+                peak,
+                overload.successesPerSecond(),
+                overload.successesPerSecond() / peak,
+                before,
+                after,
+                overload.details());
     }
 
     private static Round sessions(Cluster cluster, Keys keys, Pace pace, Duration length) throws Exception {
         Outcomes outcomes = SessionLoad.run(cluster, keys, pace, length);
-        return new Round((double) outcomes.successes(SessionLoad.CLIENT) / length.toSeconds(), outcomes.byOutcome(SessionLoad.CLIENT).toString(), System.nanoTime());
+        return new Round(
+                (double) outcomes.successes(SessionLoad.CLIENT) / length.toSeconds(),
+                outcomes.byOutcome(SessionLoad.CLIENT).toString(),
+                System.nanoTime());
     }
 
-    private static Round javaClient(KvClient client, int bytes, Pace pace, Duration length) throws InterruptedException {
+    private static Round javaClient(KvClient client, int bytes, Pace pace, Duration length)
+            throws InterruptedException {
         long endNanos = System.nanoTime() + length.toNanos();
         BenchResult result = new Bench(client, plan(bytes, pace, Duration.ZERO, length)).run(_ -> {});
-        return new Round(result.perSecond(), "failed gets %s, failed puts %s, backlog %d".formatted(result.reads().errors(), result.puts().errors(), result.backlog().orElse(0)), endNanos);
+        return new Round(
+                result.perSecond(),
+                "failed gets %s, failed puts %s, backlog %d"
+                        .formatted(
+                                result.reads().errors(),
+                                result.puts().errors(),
+                                result.backlog().orElse(0)),
+                endNanos);
     }
 
     private static String latency(KvClient client, BenchPlan plan) throws InterruptedException {
         BenchResult result = new Bench(client, plan).run(_ -> {});
-        return String.format(Locale.ROOT, "%.1f, %.1f (%d failed)", result.puts().p50() / 1e3, result.puts().p99() / 1e3, result.failures());
+        return String.format(
+                Locale.ROOT,
+                "%.1f, %.1f (%d failed)",
+                result.puts().p50() / 1e3,
+                result.puts().p99() / 1e3,
+                result.failures());
     }
 
     private static BenchPlan plan(int bytes, Pace pace, Duration warmUp, Duration length) {
-        return new BenchPlan(RequestOptions.DEFAULT.at(Level.QUORUM), pace, 50, KeyDistribution.UNIFORM, KEYS, bytes, false, warmUp, length, 1);
+        return new BenchPlan(
+                RequestOptions.DEFAULT.at(Level.QUORUM),
+                pace,
+                50,
+                KeyDistribution.UNIFORM,
+                KEYS,
+                bytes,
+                false,
+                warmUp,
+                length,
+                1);
     }
 }

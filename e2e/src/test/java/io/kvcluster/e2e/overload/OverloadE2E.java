@@ -1,36 +1,40 @@
 package io.kvcluster.e2e.overload;
 
-import io.kvcluster.e2e.testbed.Ability;
-import java.util.ArrayList;
-import io.kvcluster.e2e.cluster.Cluster;
-import java.util.Collection;
-import java.util.Collections;
-import io.kvcluster.e2e.production.CrashWatch;
-import java.time.Duration;
-import io.kvcluster.e2e.production.EventLoops;
-import io.kvcluster.client.Level;
-import java.util.List;
-import java.nio.file.Path;
-import io.kvcluster.e2e.production.Production;
-import io.kvcluster.e2e.testbed.Scenario;
-import java.util.Set;
-import io.kvcluster.e2e.testbed.Settings;
-import io.kvcluster.e2e.cluster.Spec;
-import org.junit.jupiter.api.Tag;
-import io.kvcluster.e2e.testbed.Target;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.TreeSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.kvcluster.client.Level;
+import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.Spec;
+import io.kvcluster.e2e.production.CrashWatch;
+import io.kvcluster.e2e.production.EventLoops;
+import io.kvcluster.e2e.production.Production;
+import io.kvcluster.e2e.testbed.Ability;
+import io.kvcluster.e2e.testbed.Scenario;
+import io.kvcluster.e2e.testbed.Settings;
+import io.kvcluster.e2e.testbed.Target;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** No client can crash a node or starve another client. The defaults are a small version of {@code make overload}. */
 @Scenario
 @Tag(Scenario.LENGTHY)
 @Tag(Ability.NEEDS_S3)
 final class OverloadE2E {
     private static final List<String> MEMORY = list("memory", Production.MEMORY);
-    private static final List<Level> LEVELS = list("levels", "eventual,quorum,strong").stream().map(Level::parse).toList();
-    private static final List<Protocol> PROTOCOLS = list("protocols", "JAVA,GRPC,HTTP").stream().map(Protocol::valueOf).toList();
+    private static final List<Level> LEVELS =
+            list("levels", "eventual,quorum,strong").stream().map(Level::parse).toList();
+    private static final List<Protocol> PROTOCOLS =
+            list("protocols", "JAVA,GRPC,HTTP").stream().map(Protocol::valueOf).toList();
     private static final Duration RECOVERY = Duration.ofMinutes(10 * Settings.slowness());
 
     private final Target target;
@@ -51,7 +55,8 @@ final class OverloadE2E {
         List<Keys> all = new ArrayList<>(List.of(stored));
         LEVELS.forEach(level -> all.addAll(List.of(Phase.smallKeys(level), Phase.largeKeys(level))));
         try (Production production = new Production(target, directory)) {
-            Cluster cluster = production.create("overload", production.spec(MEMORY.getFirst()).withOptimizingCompiler());
+            Cluster cluster = production.create(
+                    "overload", production.spec(MEMORY.getFirst()).withOptimizingCompiler());
             try (CrashWatch watch = new CrashWatch(cluster)) {
                 progress("loading the keys");
                 all.forEach(keys -> keys.writeAll(cluster));
@@ -75,7 +80,9 @@ final class OverloadE2E {
     private static void rollOut(Cluster cluster, Spec spec) {
         Collection<String> before = cluster.incarnations().values();
         cluster.apply(spec);
-        await("every pod is recreated").atMost(RECOVERY).pollInterval(Duration.ofSeconds(1))
+        await("every pod is recreated")
+                .atMost(RECOVERY)
+                .pollInterval(Duration.ofSeconds(1))
                 .until(() -> Collections.disjoint(before, cluster.incarnations().values()));
         cluster.awaitSettled(RECOVERY);
         EventLoops.assertDifferent(cluster);
@@ -89,14 +96,18 @@ final class OverloadE2E {
                 String name = memory + ", " + level.label() + ", " + protocol;
                 progress(name + ": starting while " + healing.ensureStarted() + " heals");
                 Outcomes outcomes = new Phase(level, protocol).run(cluster, stored);
-                progress(name + ": healing " + (healing.isComplete() ? "is complete" : "continues") + "\n" + outcomes.table());
+                progress(name + ": healing " + (healing.isComplete() ? "is complete" : "continues") + "\n"
+                        + outcomes.table());
                 Phase.violations(outcomes).forEach(violation -> violations.add(name + ": " + violation));
                 neverServed.removeIf(client -> outcomes.successes(client) > 0);
                 assertThat(watch.crashes()).as("crashes at %s", name).isEmpty();
             }
         }
         neverServed.forEach(client -> violations.add(memory + ": " + client + " succeeded in no phase"));
-        await("the member has healed").atMost(RECOVERY).pollInterval(Duration.ofSeconds(1)).until(healing::isComplete);
+        await("the member has healed")
+                .atMost(RECOVERY)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(healing::isComplete);
         progress("the member has healed");
         Production.awaitArchived(cluster, RECOVERY);
         progress("the archive has caught up");
@@ -104,6 +115,7 @@ final class OverloadE2E {
     }
 
     private void progress(String what) {
-        System.out.println("overload " + Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() + " s: " + what);
+        System.out.println(
+                "overload " + Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() + " s: " + what);
     }
 }

@@ -1,17 +1,17 @@
 package io.kvcluster.e2e.overload;
 
-import java.util.ArrayList;
-import io.kvcluster.e2e.cluster.Cluster;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
-import java.util.List;
-import io.kvcluster.client.RequestOptions;
-import io.kvcluster.e2e.testbed.Settings;
-import java.util.concurrent.ThreadLocalRandom;
-import io.kvcluster.client.ValuePage;
 import io.kvcluster.client.Outcome;
+import io.kvcluster.client.RequestOptions;
+import io.kvcluster.client.ValuePage;
+import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.testbed.Settings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** Large callers at one level and over one protocol, beside watches, prefix reads and a client with small values. */
 record Phase(Level level, Protocol protocol) {
@@ -52,7 +52,8 @@ record Phase(Level level, Protocol protocol) {
                 load.repeat(() -> {
                     boolean put = ThreadLocalRandom.current().nextBoolean();
                     int index = large.any();
-                    load.complete(put ? LARGE_PUTS : LARGE_GETS, caller.call(put, large.key(index), large.value(index)));
+                    load.complete(
+                            put ? LARGE_PUTS : LARGE_GETS, caller.call(put, large.key(index), large.value(index)));
                 });
             }
             load.pause(LENGTH);
@@ -78,7 +79,8 @@ record Phase(Level level, Protocol protocol) {
     }
 
     private static void startPrefixReads(KvClient client, Keys keys, Load load) {
-        load.repeat(() -> load.complete(PREFIX_READS,
+        load.repeat(() -> load.complete(
+                PREFIX_READS,
                 switch (client.values(keys.prefix(), keys.key(keys.any()), 1_000, Duration.ofSeconds(10))) {
                     case KvClient.Answer.Got<ValuePage> _ -> Outcomes.OK;
                     case KvClient.Answer.Failed<ValuePage> failed -> failed.reason();
@@ -88,7 +90,8 @@ record Phase(Level level, Protocol protocol) {
     static List<String> violations(Outcomes outcomes) {
         List<String> violations = new ArrayList<>();
         if (outcomes.successPercent(SMALL) < MIN_SMALL_PERCENT) {
-            violations.add("fewer than " + MIN_SMALL_PERCENT + "% of the small operations succeeded: " + outcomes.byOutcome(SMALL));
+            violations.add("fewer than " + MIN_SMALL_PERCENT + "% of the small operations succeeded: "
+                    + outcomes.byOutcome(SMALL));
         }
         if (outcomes.successPercent(LivenessProbes.CLIENT) < 100) {
             violations.add("a liveness probe failed: " + outcomes.byOutcome(LivenessProbes.CLIENT));

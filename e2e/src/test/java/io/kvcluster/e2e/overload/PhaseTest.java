@@ -1,11 +1,13 @@
 package io.kvcluster.e2e.overload;
 
-import org.junit.jupiter.api.BeforeEach;
-import com.google.protobuf.ByteString;
-import java.util.stream.IntStream;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 final class PhaseTest {
     private final Outcomes outcomes = new Outcomes();
 
@@ -13,7 +15,8 @@ final class PhaseTest {
     void barelyPass() {
         IntStream.range(0, 99).forEach(_ -> outcomes.add(Phase.SMALL, Outcomes.OK));
         outcomes.add(Phase.SMALL, "TIMEOUT");
-        List.of(Phase.LARGE_GETS, Phase.LARGE_PUTS, LivenessProbes.CLIENT).forEach(client -> outcomes.add(client, Outcomes.OK));
+        List.of(Phase.LARGE_GETS, Phase.LARGE_PUTS, LivenessProbes.CLIENT)
+                .forEach(client -> outcomes.add(client, Outcomes.OK));
         outcomes.add(Phase.LARGE_PUTS, "OVERLOADED");
         assertThat(Phase.violations(outcomes)).isEmpty();
     }

@@ -1,24 +1,24 @@
 package io.kvcluster.e2e.overload;
 
 import com.google.protobuf.ByteString;
-import io.kvcluster.e2e.cluster.Cluster;
-import io.kvcluster.proto.kv.Consistency;
-import java.time.Duration;
-import io.kvcluster.proto.kv.GetRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.kvcluster.client.KvClient;
-import io.kvcluster.proto.kv.KvServiceGrpc;
-import io.kvcluster.client.Level;
-import java.util.List;
-import io.grpc.ManagedChannel;
-import io.kvcluster.e2e.cluster.NodeClient;
-import io.kvcluster.proto.kv.PutRequest;
-import io.kvcluster.client.RequestOptions;
-import io.grpc.StatusRuntimeException;
-import java.io.UncheckedIOException;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.rpc.ErrorInfo;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.kvcluster.client.KvClient;
+import io.kvcluster.client.Level;
+import io.kvcluster.client.RequestOptions;
+import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.NodeClient;
+import io.kvcluster.proto.kv.Consistency;
+import io.kvcluster.proto.kv.GetRequest;
+import io.kvcluster.proto.kv.KvServiceGrpc;
+import io.kvcluster.proto.kv.PutRequest;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
 
 /** The ways in which callers reach a cluster. Only the Java client retries. */
 enum Protocol {
@@ -47,7 +47,8 @@ enum Protocol {
 
     private static Caller javaClient(KvClient client, Level level) {
         RequestOptions options = RequestOptions.DEFAULT.at(level).within(TIMEOUT);
-        return (put, key, value) -> Outcomes.of(put ? client.put(key, value, options) : client.get(key, options), value);
+        return (put, key, value) ->
+                Outcomes.of(put ? client.put(key, value, options) : client.get(key, options), value);
     }
 
     private static Caller stub(ManagedChannel channel, Consistency level) {
@@ -55,10 +56,20 @@ enum Protocol {
             var stub = KvServiceGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT);
             try {
                 if (put) {
-                    var _ = stub.put(PutRequest.newBuilder().setKey(key).setValue(value).setConsistency(level).build());
+                    var _ = stub.put(PutRequest.newBuilder()
+                            .setKey(key)
+                            .setValue(value)
+                            .setConsistency(level)
+                            .build());
                     return Outcomes.OK;
                 }
-                return Outcomes.ofValue(stub.get(GetRequest.newBuilder().setKey(key).setConsistency(level).build()).getValue(), value);
+                return Outcomes.ofValue(
+                        stub.get(GetRequest.newBuilder()
+                                        .setKey(key)
+                                        .setConsistency(level)
+                                        .build())
+                                .getValue(),
+                        value);
             } catch (StatusRuntimeException e) {
                 return reason(e);
             }
@@ -66,9 +77,12 @@ enum Protocol {
     }
 
     private static String reason(StatusRuntimeException error) {
-        var details = StatusProto.fromStatusAndTrailers(error.getStatus(), error.getTrailers()).getDetailsList();
+        var details = StatusProto.fromStatusAndTrailers(error.getStatus(), error.getTrailers())
+                .getDetailsList();
         try {
-            return details.isEmpty() ? error.getStatus().getCode().name() : details.getFirst().unpack(ErrorInfo.class).getReason();
+            return details.isEmpty()
+                    ? error.getStatus().getCode().name()
+                    : details.getFirst().unpack(ErrorInfo.class).getReason();
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError("the first detail of " + error + " is not an ErrorInfo", e);
         }

@@ -1,26 +1,27 @@
 package io.kvcluster.e2e.overload;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
+import io.kvcluster.client.RequestOptions;
+import io.kvcluster.client.bench.Pace;
 import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.proto.kv.Consistency;
-import java.time.Duration;
 import io.kvcluster.proto.kv.GetRequest;
 import io.kvcluster.proto.kv.KvServiceGrpc;
-import java.util.List;
-import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.proto.kv.PutRequest;
-import io.kvcluster.client.RequestOptions;
-import java.util.concurrent.Semaphore;
 import io.kvcluster.proto.kv.SessionAnswer;
 import io.kvcluster.proto.kv.SessionAnswers;
 import io.kvcluster.proto.kv.SessionRequest;
 import io.kvcluster.proto.kv.SessionRequests;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.grpc.StatusException;
-import io.grpc.stub.BlockingClientCall;
-import io.kvcluster.client.bench.Pace;
 
 /**
  * Quorum gets and puts on one plain gRPC session per node. Unlike {@code kv bench}, its open loop has no limit on operations in flight and
@@ -32,6 +33,7 @@ final class SessionLoad {
     private static final long TIMEOUT_NANOS = RequestOptions.DEFAULT.timeout().toNanos();
     /** A request that flow control has delayed for this long fails as NOT_SENT. */
     private static final long MAX_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final int MESSAGE_BYTES = 64 << 10;
 
     private final BlockingClientCall<SessionRequests, SessionAnswers> session;
@@ -40,6 +42,7 @@ final class SessionLoad {
     private final Semaphore permits;
     /** Zero in a closed loop. */
     private final long intervalNanos;
+
     private long dueNanos = System.nanoTime();
 
     private SessionLoad(NodeClient node, int nodes, Keys keys, Pace pace, Load load) {
@@ -70,7 +73,8 @@ final class SessionLoad {
         for (; intervalNanos > 0 && now - dueNanos > MAX_DELAY_NANOS; dueNanos += intervalNanos) {
             load.count(CLIENT, "NOT_SENT");
         }
-        for (int bytes = 0; bytes < MESSAGE_BYTES && (intervalNanos == 0 || dueNanos <= now) && permits.tryAcquire(); ) {
+        for (int bytes = 0;
+                bytes < MESSAGE_BYTES && (intervalNanos == 0 || dueNanos <= now) && permits.tryAcquire(); ) {
             dueNanos = intervalNanos == 0 ? Math.max(now, dueNanos + 1) : dueNanos + intervalNanos;
             SessionRequest request = request(dueNanos);
             message.addRequests(request);
@@ -81,7 +85,9 @@ final class SessionLoad {
             return;
         }
         try {
-            assertThat(session.write(message.build(), MAX_DELAY_NANOS, TimeUnit.NANOSECONDS)).as("the session is open").isTrue();
+            assertThat(session.write(message.build(), MAX_DELAY_NANOS, TimeUnit.NANOSECONDS))
+                    .as("the session is open")
+                    .isTrue();
         } catch (TimeoutException _) {
             permits.release(message.getRequestsCount());
             message.getRequestsList().forEach(_ -> load.count(CLIENT, "NOT_SENT"));
@@ -92,8 +98,13 @@ final class SessionLoad {
         int index = keys.any();
         SessionRequest.Builder request = SessionRequest.newBuilder().setId(id);
         return ThreadLocalRandom.current().nextBoolean()
-                ? request.setGet(GetRequest.newBuilder().setKey(keys.key(index)).setConsistency(Consistency.QUORUM)).build()
-                : request.setPut(PutRequest.newBuilder().setKey(keys.key(index)).setValue(keys.value(index)).setConsistency(Consistency.QUORUM)).build();
+                ? request.setGet(GetRequest.newBuilder().setKey(keys.key(index)).setConsistency(Consistency.QUORUM))
+                        .build()
+                : request.setPut(PutRequest.newBuilder()
+                                .setKey(keys.key(index))
+                                .setValue(keys.value(index))
+                                .setConsistency(Consistency.QUORUM))
+                        .build();
     }
 
     private void receive() throws InterruptedException, StatusException {
@@ -101,7 +112,9 @@ final class SessionLoad {
             for (SessionAnswer answer : session.read(100, TimeUnit.MILLISECONDS).getAnswersList()) {
                 permits.release();
                 String success = System.nanoTime() - answer.getId() > TIMEOUT_NANOS ? "LATE" : Outcomes.OK;
-                load.count(CLIENT, answer.hasFailure() ? answer.getFailure().getReason().name() : success);
+                load.count(
+                        CLIENT,
+                        answer.hasFailure() ? answer.getFailure().getReason().name() : success);
             }
         } catch (TimeoutException _) {
             // Lets the thread notice the end of the load.

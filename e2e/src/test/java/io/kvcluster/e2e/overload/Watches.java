@@ -1,19 +1,20 @@
 package io.kvcluster.e2e.overload;
 
-import io.kvcluster.e2e.cluster.Cluster;
-import java.time.Duration;
-import java.net.http.HttpResponse;
-import java.io.InputStream;
-import io.kvcluster.client.KvClient;
-import java.util.List;
-import io.kvcluster.e2e.cluster.NodeClient;
-import java.io.UncheckedIOException;
-import io.kvcluster.client.WatchException;
-import io.kvcluster.client.WatchOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Watch;
 import io.kvcluster.client.WatchEvent;
+import io.kvcluster.client.WatchException;
+import io.kvcluster.client.WatchOptions;
+import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.NodeClient;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
 
 /** Opens watches with values. Of every ten, two never read their prefix (one of them over HTTP), one reads it, and seven read one key. */
 final class Watches {
@@ -32,26 +33,33 @@ final class Watches {
                 case 0 -> stall(nodes.get(i % nodes.size()), keys, patience, load);
                 case 1 -> load.own(client.watch(prefix));
                 case 2 -> read(client.watch(prefix), load);
-                default -> read(client.watch(WatchOptions.key(keys.key(keys.any())).within(patience)), load);
+                default ->
+                    read(client.watch(WatchOptions.key(keys.key(keys.any())).within(patience)), load);
             }
         }
     }
 
     private static void stall(NodeClient node, Keys keys, Duration patience, Load load) {
-        await(node.name() + " accepts a watch").atMost(patience).pollInSameThread().pollDelay(Duration.ZERO)
+        await(node.name() + " accepts a watch")
+                .atMost(patience)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
                 .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                 .untilAsserted(() -> {
-            HttpResponse<InputStream> response = node.stream("/watch?prefix=" + keys.prefix().toStringUtf8());
-            load.own(response.body());
-            assertThat(response.statusCode()).isEqualTo(200);
-        });
+                    HttpResponse<InputStream> response =
+                            node.stream("/watch?prefix=" + keys.prefix().toStringUtf8());
+                    load.own(response.body());
+                    assertThat(response.statusCode()).isEqualTo(200);
+                });
     }
 
     private static void read(Watch watch, Load load) {
         watch.onReconnect(error -> load.count(CLIENT, error.reason()));
         load.repeat(() -> {
             try {
-                watch.next(Duration.ofMillis(500)).filter(WatchEvent.Put.class::isInstance).ifPresent(_ -> load.count(CLIENT, Outcomes.OK));
+                watch.next(Duration.ofMillis(500))
+                        .filter(WatchEvent.Put.class::isInstance)
+                        .ifPresent(_ -> load.count(CLIENT, Outcomes.OK));
             } catch (WatchException.HistoryGone e) {
                 // A watch without a list ends when it falls too far behind.
                 load.count(CLIENT, e.reason());

@@ -1,24 +1,26 @@
 package io.kvcluster.e2e.production;
 
-import java.util.function.BooleanSupplier;
+import static org.awaitility.Awaitility.await;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvcluster.e2e.cluster.Cluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.time.Duration;
 import java.util.concurrent.Executors;
-import java.nio.file.Files;
 import java.util.concurrent.Future;
-import java.io.IOException;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.util.List;
-import java.nio.file.Path;
-import io.fabric8.kubernetes.api.model.Pod;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.io.UncheckedIOException;
-import static org.awaitility.Awaitility.await;
-import java.net.HttpURLConnection;
+import java.util.function.BooleanSupplier;
+
 /**
  * Passes the pods of some clusters to {@link Crashes} every second, because a deleted pod takes its restart count and its logs with it. The
  * logs are kept in {@code target/pod-logs}.
@@ -78,7 +80,8 @@ public final class CrashWatch implements AutoCloseable {
     }
 
     private static boolean isRunning(Pod pod) {
-        return pod.getStatus().getContainerStatuses().stream().anyMatch(container -> container.getState().getRunning() != null);
+        return pod.getStatus().getContainerStatuses().stream()
+                .anyMatch(container -> container.getState().getRunning() != null);
     }
 
     private void readLogs(Cluster cluster, Pod pod, boolean all) {
@@ -103,12 +106,16 @@ public final class CrashWatch implements AutoCloseable {
     private void readLog(Cluster cluster, Pod pod, boolean previous) {
         String name = pod.getMetadata().getName();
         // The client's getLog would first wait for the pod to become ready.
-        String log = cluster.target().client().raw("/api/v1/namespaces/%s/pods/%s/log?previous=%b".formatted(cluster.target().namespace(), name, previous));
+        String log = cluster.target()
+                .client()
+                .raw("/api/v1/namespaces/%s/pods/%s/log?previous=%b"
+                        .formatted(cluster.target().namespace(), name, previous));
         if (log == null) {
             return; // The pod is gone.
         }
         crashes.observeLog(name, log);
-        String file = "%s-%s-%d.log".formatted(name, pod.getMetadata().getUid(), Crashes.restarts(pod) - (previous ? 1 : 0));
+        String file =
+                "%s-%s-%d.log".formatted(name, pod.getMetadata().getUid(), Crashes.restarts(pod) - (previous ? 1 : 0));
         try {
             Files.writeString(Files.createDirectories(FOLDER).resolve(file), log);
         } catch (IOException e) {

@@ -1,17 +1,17 @@
 package io.kvcluster.e2e.production;
 
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.TreeSet;
-import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
-import io.fabric8.kubernetes.api.model.ContainerState;
-import io.fabric8.kubernetes.api.model.ContainerStatus;
+import java.util.stream.Stream;
 
 /** Finds OOM kills, OutOfMemoryErrors and restarts that the test did not cause, in the pods and logs that it is given. Thread-safe. */
 final class Crashes {
@@ -44,15 +44,24 @@ final class Crashes {
         podsByUid.forEach((uid, pod) -> {
             int kills = killsByUid.getOrDefault(uid, 0);
             if (restarts(pod) > kills) {
-                found.add("%s has %d restarts after %d kills; last exit: %s".formatted(pod.getMetadata().getName(), restarts(pod), kills,
-                        terminations(pod).map(end -> "code " + end.getExitCode() + " at " + end.getFinishedAt()).findFirst().orElse("unknown")));
+                found.add("%s has %d restarts after %d kills; last exit: %s"
+                        .formatted(
+                                pod.getMetadata().getName(),
+                                restarts(pod),
+                                kills,
+                                terminations(pod)
+                                        .map(end -> "code " + end.getExitCode() + " at " + end.getFinishedAt())
+                                        .findFirst()
+                                        .orElse("unknown")));
             }
         });
         return found;
     }
 
     static int restarts(Pod pod) {
-        return pod.getStatus().getContainerStatuses().stream().mapToInt(ContainerStatus::getRestartCount).sum();
+        return pod.getStatus().getContainerStatuses().stream()
+                .mapToInt(ContainerStatus::getRestartCount)
+                .sum();
     }
 
     private static Stream<ContainerStateTerminated> terminations(Pod pod) {

@@ -1,9 +1,11 @@
 package io.kvcluster.e2e.production;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 final class CrashesTest {
     private final Crashes crashes = new Crashes();
 

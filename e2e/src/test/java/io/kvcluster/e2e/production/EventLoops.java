@@ -1,17 +1,19 @@
 package io.kvcluster.e2e.production;
 
-import io.kvcluster.e2e.cluster.Cluster;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.kvcluster.e2e.cluster.Spec;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.kvcluster.e2e.testbed.Target;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.Spec;
+import io.kvcluster.e2e.testbed.Target;
+import java.util.List;
+
 /**
  * Gives the members of each zone their own number of event loops. All pods share one template, so {@code KV_LOOPS} refers to an annotation
  * that is set on each zone's StatefulSet. The operator preserves annotations that it does not manage.
@@ -25,7 +27,9 @@ public final class EventLoops {
 
     static Spec configurable(Spec spec) {
         JsonNode template = new ObjectMapper().valueToTree(spec.fields().get("podTemplate"));
-        template.withObject("/spec/containers/0").withArrayProperty("env").addObject()
+        template.withObject("/spec/containers/0")
+                .withArrayProperty("env")
+                .addObject()
                 .put("name", "KV_LOOPS")
                 .withObject("/valueFrom/fieldRef")
                 .put("apiVersion", "v1")
@@ -36,21 +40,29 @@ public final class EventLoops {
     /** Annotates the StatefulSets of a new cluster, and deletes the pods that were created before that. */
     static void assign(Cluster cluster) {
         Target target = cluster.target();
-        assertThat(target.zones()).as("the zones of the production configuration").hasSameSizeAs(BY_ZONE);
+        assertThat(target.zones())
+                .as("the zones of the production configuration")
+                .hasSameSizeAs(BY_ZONE);
         List<StatefulSet> sets = await("the StatefulSets of " + cluster.name())
                 .atMost(target.patience())
                 .until(cluster::statefulSets, found -> found.size() == BY_ZONE.size());
         for (int i = 0; i < sets.size(); i++) {
             target.client().resource(sets.get(i)).patch(PatchContext.of(PatchType.JSON_MERGE), """
-                    {"spec": {"template": {"metadata": {"annotations": {"%s": "%d"}}}}}""".formatted(ANNOTATION, BY_ZONE.get(i)));
+                    {"spec": {"template": {"metadata": {"annotations": {"%s": "%d"}}}}}""".formatted(
+                            ANNOTATION, BY_ZONE.get(i)));
         }
-        await("every pod has the annotation " + ANNOTATION).atMost(target.patience()).until(() -> {
-            List<Pod> pods = cluster.pods();
-            pods.stream()
-                    .filter(pod -> !isAssigned(pod) && pod.getMetadata().getDeletionTimestamp() == null)
-                    .forEach(pod -> target.client().resource(pod).withGracePeriod(1).delete());
-            return pods.stream().filter(EventLoops::isAssigned).count() == BY_ZONE.size();
-        });
+        await("every pod has the annotation " + ANNOTATION)
+                .atMost(target.patience())
+                .until(() -> {
+                    List<Pod> pods = cluster.pods();
+                    pods.stream()
+                            .filter(pod -> !isAssigned(pod) && pod.getMetadata().getDeletionTimestamp() == null)
+                            .forEach(pod -> target.client()
+                                    .resource(pod)
+                                    .withGracePeriod(1)
+                                    .delete());
+                    return pods.stream().filter(EventLoops::isAssigned).count() == BY_ZONE.size();
+                });
     }
 
     private static boolean isAssigned(Pod pod) {
@@ -59,7 +71,8 @@ public final class EventLoops {
 
     public static void assertDifferent(Cluster cluster) {
         assertThat(cluster.nodes())
-                .map(node -> node.metric("kvstore_loop_queue_depth{loop=\"core-").size())
+                .map(node ->
+                        node.metric("kvstore_loop_queue_depth{loop=\"core-").size())
                 .as("the event loops of %s", cluster.podNames())
                 .hasSameElementsAs(BY_ZONE);
     }

@@ -1,29 +1,35 @@
 package io.kvcluster.e2e.production;
 
-import io.kvcluster.e2e.backup.Backups;
-import io.kvcluster.e2e.backup.Bucket;
-import io.kvcluster.e2e.cluster.Cluster;
-import java.time.Duration;
-import java.util.HashMap;
-import java.io.IOException;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Map;
-import io.kvcluster.e2e.cluster.NodeClient;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.nio.file.Path;
-import io.kvcluster.e2e.testbed.Settings;
-import io.kvcluster.e2e.cluster.Spec;
-import io.kvcluster.e2e.testbed.Target;
-import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kvcluster.e2e.backup.Backups;
+import io.kvcluster.e2e.backup.Bucket;
+import io.kvcluster.e2e.backup.Restore;
+import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.NodeClient;
+import io.kvcluster.e2e.cluster.Spec;
+import io.kvcluster.e2e.testbed.Settings;
+import io.kvcluster.e2e.testbed.Target;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
 /**
  * The production configuration: 512Mi pods, TLS and tokens, backups to S3, and members with different numbers of event loops. Closing it
  * deletes its clusters and stops the S3 server.
  */
 public final class Production implements AutoCloseable {
     public static final String MEMORY = "512Mi";
+
+    private static final Duration RESTORE = Duration.ofMinutes(10 * Settings.slowness());
 
     private final Target target;
     private final Bucket bucket;
@@ -45,10 +51,16 @@ public final class Production implements AutoCloseable {
         return EventLoops.configurable(configure(Spec.of(target), memory)).with("backup", bucket.location());
     }
 
+    /** Returns the spec of one member without backups, for a restored or linked cluster. */
+    public Spec oneMember() {
+        return configure(Spec.single(target), MEMORY);
+    }
+
     private Spec configure(Spec base, String memory) {
         JsonNode template = new ObjectMapper().valueToTree(target.podTemplate());
         template.withObject("/spec/containers/0").remove("resources");
-        Map<String, String> storage = new HashMap<>(Map.of("size", Settings.text("storage.size").orElse("10Gi"), "reclaim", "Delete"));
+        Map<String, String> storage =
+                new HashMap<>(Map.of("size", Settings.text("storage.size").orElse("10Gi"), "reclaim", "Delete"));
         Settings.text("storage.class").ifPresent(name -> storage.put("storageClassName", name));
         Spec spec = base.with("podTemplate", template).with("storage", storage).requiringAuthentication(List.of());
         return memory.equals("default")
@@ -81,13 +93,27 @@ public final class Production implements AutoCloseable {
                 .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                 .untilAsserted(() -> {
                     double seconds = (System.nanoTime() - start) / 1e9;
-                    assertThat(cluster.has("Recoverable", "True")).as("%s", cluster.condition("Recoverable")).isTrue();
+                    assertThat(cluster.has("Recoverable", "True"))
+                            .as("%s", cluster.condition("Recoverable"))
+                            .isTrue();
                     for (NodeClient node : cluster.nodes()) {
                         assertThat(node.metric("kvstore_archive_lag_seconds").getFirst())
                                 .as("archive lag of %s in seconds", node.name())
                                 .isLessThan(seconds);
                     }
                 });
+    }
+
+    /** Restores everything that the source has acknowledged so far into an {@link #absent} cluster, and returns that cluster. */
+    public Cluster restore(Cluster source, Cluster restored, Spec spec) {
+        awaitArchived(source, target.patience());
+        restored.apply(backups.restoring(spec, source, Map.of()));
+        await("the restore of " + restored.name() + " ends")
+                .atMost(RESTORE)
+                .pollInterval(Duration.ofMillis(500))
+                .until(() -> Restore.phase(restored), Set.of("Completed", "Failed", "Skipped")::contains);
+        Restore.awaitCompleted(restored);
+        return restored;
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.util.Optional;
  * An acknowledged write.
  *
  * @param version the version, which orders the writes of a key
- * @param value empty for a delete; no client puts an empty value
+ * @param value the {@link SizedValues label} of the value; empty for a delete
  */
 public record Acknowledged(long version, String value) {
     public static Optional<Acknowledged> of(WriteOutcome outcome, String value) {

@@ -45,6 +45,7 @@ public final class Traffic implements AutoCloseable {
     private final Path file;
     private final HistoryFile disk;
     private final HistoryRecorder recorder;
+    private final SizedValues sizes = new SizedValues();
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final Map<String, Acknowledged> newest = new ConcurrentHashMap<>();
@@ -200,9 +201,9 @@ public final class Traffic implements AutoCloseable {
             } else if (die < plan.writePercent() && random.nextInt(100) < plan.replacePercent()) {
                 replace(key, options);
             } else if (die < plan.writePercent()) {
-                String value = name + "-" + written++;
+                String value = nextLabel(key);
                 var operation = recorder.invoke(name, key, Action.put(value));
-                WriteOutcome outcome = client.put(bytes, ByteString.copyFromUtf8(value), options.lasting(plan.ttl()));
+                WriteOutcome outcome = client.put(bytes, SizedValues.value(value), options.lasting(plan.ttl()));
                 complete(operation, write(outcome));
                 Acknowledged.of(outcome, value).ifPresent(write -> newest.merge(key, write, Acknowledged::newer));
             } else {
@@ -223,14 +224,13 @@ public final class Traffic implements AutoCloseable {
             if (!(before instanceof GetOutcome.Found found)) {
                 return;
             }
-            String value = name + "-" + written++;
-            var operation = recorder.invoke(
-                    name, key, Action.compareAndSet(found.value().toStringUtf8(), value));
+            String value = nextLabel(key);
+            var operation = recorder.invoke(name, key, Action.compareAndSet(SizedValues.label(found.value()), value));
             var seen = recorder.invoke(name + CONDITION_READER, key, Action.get());
             switch (client.putIf(
                     new Condition.Version(found.version()),
                     bytes,
-                    ByteString.copyFromUtf8(value),
+                    SizedValues.value(value),
                     options.lasting(plan.ttl()))) {
                 case ConditionalOutcome.Ended(WriteOutcome outcome) -> {
                     complete(operation, write(outcome));
@@ -243,6 +243,10 @@ public final class Traffic implements AutoCloseable {
                     seen.complete(Outcome.notApplied(TrafficReport.CONDITION_FAILED));
                 }
             }
+        }
+
+        private String nextLabel(String key) {
+            return plan.allSizes() ? sizes.next(key, name, written++, random) : name + "-" + written++;
         }
 
         private void complete(HistoryRecorder.Invocation operation, Outcome outcome) {
@@ -265,7 +269,7 @@ public final class Traffic implements AutoCloseable {
 
         private static Outcome read(GetOutcome outcome) {
             return switch (outcome) {
-                case GetOutcome.Found found -> Outcome.found(found.value().toStringUtf8());
+                case GetOutcome.Found found -> Outcome.found(SizedValues.label(found.value()));
                 case GetOutcome.NotFound _ -> Outcome.absent();
                 case GetOutcome.Failed(String reason, String message, boolean _) ->
                     Outcome.notApplied(reason + ": " + message);

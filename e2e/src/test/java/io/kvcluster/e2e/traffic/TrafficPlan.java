@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
  * @param replacePercent the percentage of puts that read the key and, if it exists, replace it by compare-and-set
  * @param otherLevels further levels, each used as often as {@code level}
  * @param ttl the TTL of every put, or zero for none; the history checkers do not model expiry
+ * @param allSizes whether values range from 0 bytes to 1 MiB, instead of a few bytes
  */
 public record TrafficPlan(
         String prefix,
@@ -30,7 +31,8 @@ public record TrafficPlan(
         int deletePercent,
         int replacePercent,
         List<Level> otherLevels,
-        Duration ttl) {
+        Duration ttl,
+        boolean allSizes) {
     public TrafficPlan {
         otherLevels = List.copyOf(otherLevels);
     }
@@ -44,7 +46,19 @@ public record TrafficPlan(
             Duration timeout,
             int writePercent,
             int deletePercent) {
-        this(prefix, clients, keys, pace, level, timeout, writePercent, deletePercent, 0, List.of(), Duration.ZERO);
+        this(
+                prefix,
+                clients,
+                keys,
+                pace,
+                level,
+                timeout,
+                writePercent,
+                deletePercent,
+                0,
+                List.of(),
+                Duration.ZERO,
+                false);
     }
 
     /** Twelve clients on 64 keys at quorum, with 800 operations per second in total. */
@@ -60,7 +74,18 @@ public record TrafficPlan(
     /** Returns a plan in which this percentage of puts use compare-and-set. */
     public TrafficPlan withCompareAndSet(int percent) {
         return new TrafficPlan(
-                prefix, clients, keys, pace, level, timeout, writePercent, deletePercent, percent, otherLevels, ttl);
+                prefix,
+                clients,
+                keys,
+                pace,
+                level,
+                timeout,
+                writePercent,
+                deletePercent,
+                percent,
+                otherLevels,
+                ttl,
+                allSizes);
     }
 
     /** Returns a plan that also uses these levels on the same keys. */
@@ -76,7 +101,8 @@ public record TrafficPlan(
                 deletePercent,
                 replacePercent,
                 List.of(levels),
-                ttl);
+                ttl,
+                allSizes);
     }
 
     /** Returns a plan whose values expire. */
@@ -92,7 +118,24 @@ public record TrafficPlan(
                 deletePercent,
                 replacePercent,
                 otherLevels,
-                newTtl);
+                newTtl,
+                allSizes);
+    }
+
+    public TrafficPlan withAllSizes() {
+        return new TrafficPlan(
+                prefix,
+                clients,
+                keys,
+                pace,
+                level,
+                timeout,
+                writePercent,
+                deletePercent,
+                replacePercent,
+                otherLevels,
+                ttl,
+                true);
     }
 
     public List<String> allKeys() {

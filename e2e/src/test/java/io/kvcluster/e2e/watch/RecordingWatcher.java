@@ -6,6 +6,7 @@ import io.kvcluster.client.Watch;
 import io.kvcluster.client.WatchEvent;
 import io.kvcluster.client.WatchException;
 import io.kvcluster.client.WatchOptions;
+import io.kvcluster.e2e.traffic.SizedValues;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -91,7 +92,7 @@ public final class RecordingWatcher implements AutoCloseable {
             case WatchEvent.Put put ->
                 events.add(new Received.Put(
                         put.key().toStringUtf8().intern(),
-                        put.value().toStringUtf8().intern(),
+                        SizedValues.label(put.value()).intern(),
                         put.version()));
             case WatchEvent.Delete(ByteString key, long version) ->
                 events.add(new Received.Delete(key.toStringUtf8().intern(), version));

@@ -6,6 +6,7 @@ import io.kvcluster.client.KeyPage;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
+import io.kvcluster.e2e.traffic.SizedValues;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,7 +35,7 @@ final class StoreContents {
             reads.forEach((key, read) -> {
                 switch (read.join()) {
                     case GetOutcome.Found found ->
-                        contents.put(key, new Versioned(found.value().toStringUtf8(), found.version()));
+                        contents.put(key, new Versioned(SizedValues.label(found.value()), found.version()));
                     case GetOutcome.NotFound _ -> {} // It expired after it was listed.
                     case GetOutcome.Failed failed -> throw new AssertionError("failed to read " + key + ": " + failed);
                 }
