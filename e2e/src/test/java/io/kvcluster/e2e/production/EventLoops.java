@@ -15,11 +15,14 @@ import io.kvcluster.e2e.testbed.Target;
 import java.util.List;
 
 /**
- * Gives the members of each zone their own number of event loops. All pods share one template, so {@code KV_LOOPS} refers to an annotation
- * that is set on each zone's StatefulSet. The operator preserves annotations that it does not manage.
+ * Gives the members of each zone their own number of event loops. A pod template may not set {@code KV_LOOPS}, so each JVM is told the CPU
+ * count from which a node derives that number. All pods share one template, which reads the JVM options from an annotation on each zone's
+ * StatefulSet. The operator preserves annotations that it does not manage.
  */
 public final class EventLoops {
-    private static final String ANNOTATION = "example.com/loops";
+    private static final String ANNOTATION = "example.com/jvm-options";
+    /** More compiler threads would only compete for the CPUs that the machine really has. */
+    private static final String OPTIONS = "-XX:CICompilerCount=2 -XX:ActiveProcessorCount=";
     /** The smallest and the largest default, and a number that divides no partition count. */
     private static final List<Integer> BY_ZONE = List.of(1, 3, 8);
 
@@ -30,7 +33,7 @@ public final class EventLoops {
         template.withObject("/spec/containers/0")
                 .withArrayProperty("env")
                 .addObject()
-                .put("name", "KV_LOOPS")
+                .put("name", "JAVA_TOOL_OPTIONS")
                 .withObject("/valueFrom/fieldRef")
                 .put("apiVersion", "v1")
                 .put("fieldPath", "metadata.annotations['" + ANNOTATION + "']");
@@ -48,8 +51,8 @@ public final class EventLoops {
                 .until(cluster::statefulSets, found -> found.size() == BY_ZONE.size());
         for (int i = 0; i < sets.size(); i++) {
             target.client().resource(sets.get(i)).patch(PatchContext.of(PatchType.JSON_MERGE), """
-                    {"spec": {"template": {"metadata": {"annotations": {"%s": "%d"}}}}}""".formatted(
-                            ANNOTATION, BY_ZONE.get(i)));
+                    {"spec": {"template": {"metadata": {"annotations": {"%s": "%s%d"}}}}}""".formatted(
+                            ANNOTATION, OPTIONS, 2 * BY_ZONE.get(i)));
         }
         await("every pod has the annotation " + ANNOTATION)
                 .atMost(target.patience())
