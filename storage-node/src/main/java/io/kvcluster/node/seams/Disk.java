@@ -55,9 +55,22 @@ public interface Disk {
 
     long totalBytes() throws IOException;
 
-    /** The content of a memory-mapped file. Thread-safe. An I/O error during an access throws {@link InternalError}. */
+    /**
+     * The content of a memory-mapped file. Thread-safe. An I/O error during an access throws {@link InternalError}.
+     *
+     * <p><b>Must</b>: read a slice only with its {@code get} methods. In other intrinsics, such as checksums and
+     * {@code mismatch}, an I/O error crashes the JVM.
+     */
     interface Mapping extends AutoCloseable {
         ByteBuffer slice(long position, int length);
+
+        /**
+         * Call before using data from a slice. After an I/O error, compiled code continues with arbitrary data, and the
+         * JVM throws only at a later point, such as the return from a native method.
+         */
+        static void throwPendingError() {
+            boolean _ = Thread.holdsLock(Mapping.class); // a cheap native method
+        }
 
         /** Unmaps the file. Its slices must not be used any more. */
         @Override

@@ -131,7 +131,7 @@ final class PartitionRuns implements EntryVisitor {
             chunks.add(SortedRun.sort(run.buffer));
         }
         if (run == null || run.file == null) {
-            return new SortedRun(chunks, dropped, () -> {});
+            return new SortedRun(name(partition), chunks, dropped, () -> {});
         }
         try (DiskFile file = run.file) {
             if (file.length() < run.fileBytes) {
@@ -144,7 +144,7 @@ final class PartitionRuns implements EntryVisitor {
                 chunks.add(mapping.slice(at, bytes));
                 at += bytes;
             }
-            return new SortedRun(chunks, dropped, mapping::close);
+            return new SortedRun(name(partition), chunks, dropped, mapping::close);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.storage.index.IndexEntry;
 import io.kvcluster.node.storage.log.IndexedEntry;
 import io.kvcluster.node.storage.log.Location;
@@ -75,15 +76,18 @@ final class SortedRun {
     /** The chunks that {@link #feed} has not read yet. Only that method handles I/O errors in mapped memory. */
     private final Queue<ByteBuffer> unopened;
 
+    private final String file;
     private final long droppedBefore;
     private final Runnable release;
     private byte @Nullable [] previousKey;
 
     /**
+     * @param file the file of the mapped chunks, for error messages
      * @param chunks results of {@link #sort}
      * @param release frees the memory of the chunks
      */
-    SortedRun(List<ByteBuffer> chunks, long droppedBefore, Runnable release) {
+    SortedRun(String file, List<ByteBuffer> chunks, long droppedBefore, Runnable release) {
+        this.file = file;
         this.droppedBefore = droppedBefore;
         this.release = release;
         this.unopened = new ArrayDeque<>(chunks);
@@ -126,8 +130,9 @@ final class SortedRun {
                 previousKey = item.key;
                 advance(item.chunk, item.at + item.bytes());
             }
+            Disk.Mapping.throwPendingError();
         } catch (InternalError fault) {
-            throw new IllegalStateException("failed to read a temporary sort file", fault);
+            throw new IllegalStateException("failed to read the temporary sort file " + file, fault);
         }
         return !heads.isEmpty();
     }

@@ -17,10 +17,10 @@ class SortedRunTest {
         try (Disk.DiskFile file = new FileDisk(directory).create("chunk", 4_096);
                 Disk.Mapping mapping = file.map()) {
             file.truncate(0); // Accessing the mapping now faults, as after an I/O error.
-            SortedRun run = new SortedRun(List.of(mapping.slice(0, 4_096)), 0, () -> {});
+            SortedRun run = new SortedRun("chunk", List.of(mapping.slice(0, 4_096)), 0, () -> {});
             assertThatIllegalStateException()
                     .isThrownBy(() -> run.feed(1, (_, _) -> {}))
-                    .withMessage("failed to read a temporary sort file");
+                    .withMessage("failed to read the temporary sort file chunk");
         }
     }
 }

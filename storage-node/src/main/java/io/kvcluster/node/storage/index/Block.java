@@ -23,6 +23,7 @@ final class Block {
     private static final int REMOVALS_AT = 12;
     private static final int LARGE_VALUES_AT = 16;
     private static final int TABLE_AT = 20;
+    private static final int CRC_CHUNK_BYTES = 8 << 10;
 
     private final ByteBuffer bytes;
     private final BloomFilter filter;
@@ -42,9 +43,15 @@ final class Block {
                 NodeSerializer.INSTANCE);
     }
 
+    /** <b>Must</b>: works on a heap copy. An I/O error in mapped memory inside the CRC32C intrinsic crashes the JVM. */
     static int computeCrc(ByteBuffer block) {
         CRC32C crc = new CRC32C();
-        crc.update(block.slice(LENGTH_AT, block.limit() - LENGTH_AT));
+        byte[] copy = new byte[Math.min(CRC_CHUNK_BYTES, block.limit())];
+        for (int at = LENGTH_AT; at < block.limit(); at += copy.length) {
+            int length = Math.min(copy.length, block.limit() - at);
+            block.get(at, copy, 0, length);
+            crc.update(copy, 0, length);
+        }
         return (int) crc.getValue();
     }
 

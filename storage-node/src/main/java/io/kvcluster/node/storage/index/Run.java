@@ -1,13 +1,15 @@
 package io.kvcluster.node.storage.index;
 
-import com.google.common.collect.Iterators;
+import com.google.common.collect.AbstractIterator;
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.storage.log.Invariant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,7 @@ final class Run {
         this.file = new RunFile(name, length, checksum);
         this.rows = blocks.stream().mapToLong(Block::rows).sum();
         this.removals = blocks.stream().mapToLong(Block::removals).sum();
+        Disk.Mapping.throwPendingError();
     }
 
     RunFile file() {
@@ -52,21 +55,55 @@ final class Run {
 
     byte @Nullable [] get(byte[] key, long hash) {
         int block = blockOf(key);
-        return block < 0 ? null : blocks.get(block).get(key, hash);
+        try {
+            byte[] value = block < 0 ? null : blocks.get(block).get(key, hash);
+            Disk.Mapping.throwPendingError();
+            return value;
+        } catch (RuntimeException | AssertionError | InternalError fault) {
+            throw damaged(fault);
+        }
     }
 
     Iterator<Row> after(byte[] key) {
-        int block = blockOf(key);
-        Iterator<Row> later = Iterators.concat(Iterators.transform(blocks.listIterator(block + 1), Block::all));
-        return block < 0 ? later : Iterators.concat(blocks.get(block).after(key), later);
+        int first = blockOf(key);
+        return rowsFrom(
+                Math.max(0, first),
+                block -> block == first
+                        ? blocks.get(block).after(key)
+                        : blocks.get(block).all());
     }
 
     /** <b>Must</b>: a merge verifies its inputs, because the checksums of its output would hide corruption. */
     Iterator<Row> verifiedRows() {
-        return Iterators.concat(Iterators.transform(blocks.iterator(), block -> {
-            block.verify();
-            return block.all();
-        }));
+        return rowsFrom(0, block -> {
+            blocks.get(block).verify();
+            return blocks.get(block).all();
+        });
+    }
+
+    private Iterator<Row> rowsFrom(int firstBlock, IntFunction<Iterator<Row>> open) {
+        return new AbstractIterator<>() {
+            private int nextBlock = firstBlock;
+            private Iterator<Row> rest = Collections.emptyIterator();
+
+            @Override
+            protected @Nullable Row computeNext() {
+                try {
+                    while (!rest.hasNext() && nextBlock < blocks.size()) {
+                        rest = open.apply(nextBlock++);
+                    }
+                    Row row = rest.hasNext() ? rest.next() : endOfData();
+                    Disk.Mapping.throwPendingError();
+                    return row;
+                } catch (RuntimeException | AssertionError | InternalError fault) {
+                    throw damaged(fault);
+                }
+            }
+        };
+    }
+
+    private IllegalStateException damaged(Throwable fault) {
+        return new IllegalStateException(file.name() + " is damaged or unreadable", fault);
     }
 
     /** Returns the last block that does not start after the key, or -1. */

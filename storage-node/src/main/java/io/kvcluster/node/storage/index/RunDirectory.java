@@ -59,13 +59,17 @@ public final class RunDirectory {
 
     Run open(String name) throws IOException {
         try (DiskFile file = disk.open(name)) {
-            Disk.Mapping mapping = file.map();
-            try {
-                return new Run(this, name, file.length(), mapping);
-            } catch (RuntimeException | InternalError damaged) {
-                mapping.close();
-                throw new IOException(name + " is damaged: " + damaged.getMessage(), damaged);
-            }
+            return verify(name, file.length(), file.map());
+        }
+    }
+
+    /** Takes ownership of the mapping. */
+    Run verify(String name, long length, Disk.Mapping mapping) throws IOException {
+        try {
+            return new Run(this, name, length, mapping);
+        } catch (RuntimeException | InternalError damaged) {
+            mapping.close();
+            throw new IOException(name + " is damaged or unreadable: " + damaged.getMessage(), damaged);
         }
     }
 
