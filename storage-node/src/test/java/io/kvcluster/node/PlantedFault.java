@@ -271,6 +271,13 @@ public enum PlantedFault {
             "replica.RepairWrites",
             "meta.digest() != digest)",
             "meta.digest() != digest || !OwnershipRules.isLeaderless(meta))")),
+    ACKNOWLEDGE_COVERED_WRITE(
+            patch("coordinator.QuorumWrite", "known.highestOf(dot.actor()) == dot.hlc()", "known.covers(dot)")),
+    RETRY_WRITE_THAT_HAS_SPREAD(patch("coordinator.QuorumWrite", "(mayHaveSpread() &&", "(resent &&")),
+    SALVAGE_TRUSTS_MISSED_WRITE(patch("replica.Salvage", "meta.ownership() != KeyOwnership.OWNED", "true")),
+    KEEP_RESURRECTED_RAFT_RECORD(patch("replica.LateWrites", "!mayBeResurrected", "true")),
+    REFUSE_WRITE_THAT_A_REPLICA_HOLDS(
+            patch("coordinator.QuorumWrite", "execution.replaceRefusalWith(unknownAfterPromotion());", "")),
     END_PAUSED_LINK_FEED(patch("feed.LoopFeeds", "&& !feed.isLinkFeed()", "")),
     LEAVE_DORMANT_REPLICAS_ASLEEP(patch("consensus.RaftReplica", "wakeDormantReplicas();", ""));
 

@@ -27,6 +27,8 @@ final class Execution implements Runnable {
     /** The key is known to be fenced or Raft-owned. */
     private boolean owned;
 
+    private @Nullable Outcome insteadOfRefusal;
+
     /** A lookup on behalf of another execution, which is not an operation of a client. */
     private boolean internal;
 
@@ -180,6 +182,11 @@ final class Execution implements Runnable {
         serve(ring);
     }
 
+    /** A replica holds the record of an earlier attempt, so the write must not be reported as not applied. */
+    void replaceRefusalWith(Outcome unknown) {
+        insteadOfRefusal = unknown;
+    }
+
     /** Reads the key from the Raft leader without completing this command. */
     void readFromLeader(Consumer<Outcome> then) {
         Command.Get get = new Command.Get(command.key(), command.request());
@@ -215,7 +222,7 @@ final class Execution implements Runnable {
                     deadlineNanos(),
                     failure -> respond(failure == null ? outcome : failure));
         } else {
-            respond(outcome);
+            respond(insteadOfRefusal != null && outcome instanceof Outcome.NotApplied ? insteadOfRefusal : outcome);
         }
     }
 

@@ -176,10 +176,13 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
     }
 
     /**
-     * Determines the outcome from the promoted record, which includes every quorum write that takes effect. If
-     * its context covers this write, the write was applied. Otherwise the write never takes effect and is retried
-     * through Raft, unless another client had time to read and replace it. A replacement has a later timestamp, so
-     * there was none if the whole context is older.
+     * Determines the outcome from the context of the Raft-owned record (ADR 27).
+     *
+     * <p><b>Must</b>: only the write's exact dot proves that the promotion included it. This store covers the dot with
+     * any later write, also with one that it makes as the leader after a promotion that missed this write.
+     *
+     * <p><b>Must</b>: a write is retried through Raft only if no client can have read it. A missing dot does not prove
+     * that, because a concurrent write with a later timestamp replaces the context too.
      */
     private void resolveAfterPromotion(Outcome outcome) {
         KeyRecord record = versioned;
@@ -191,13 +194,20 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
                 || !(replicaSet.node().contexts().parse(key, read.contextToken())
                         instanceof Contexts.Parsed.Valid(Context known, Context _))) {
             finish(unknownAfterPromotion());
-        } else if (known.covers(dot) || isHeldByMajority()) {
+        } else if (known.highestOf(dot.actor()) == dot.hlc() || isHeldByMajority()) {
             finish(applied(record));
-        } else if (resent && known.greatestHlc() >= dot.hlc()) {
+        } else if (known.covers(dot) || (mayHaveSpread() && known.greatestHlc() >= dot.hlc())) {
             finish(unknownAfterPromotion());
         } else {
+            execution.replaceRefusalWith(unknownAfterPromotion());
             redirectToLeader();
         }
+    }
+
+    /** False if every other replica refused the first attempt, so that none can have accepted a write-back. */
+    private boolean mayHaveSpread() {
+        return resent
+                || Integer.bitCount(fencedReplicas) < replicaSet.replicas().size() - 1;
     }
 
     /** A promotion fences a majority, so it has seen any write that a majority holds. */

@@ -3,7 +3,9 @@ package io.kvcluster.node.replica;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.Change.Decision;
 import io.kvcluster.node.storage.RecordStore;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.Sibling;
 import io.kvcluster.node.version.SiblingMeta;
@@ -74,6 +76,31 @@ final class LateWrites {
             return collected || OwnershipRules.predatesRelease(incoming, meta)
                     ? Decision.Covered.COVERED
                     : merge.decide(meta, full);
+        };
+    }
+
+    /**
+     * A record from repair. Log damage can bring back a Raft record of a key that was since released, collected and
+     * rewritten. A suspect replica replaces such a record with the later write, behind a fence in case the group still
+     * owns the key.
+     *
+     * <p><b>Must</b>: the record never reaches {@link #ofGroup} on another replica. If one store wrote both, the later
+     * write's context covers it, so it would pass for a promotion and replace that write.
+     */
+    Change fenceIfResurrected(KeyRecord incoming, Change merge) {
+        return (meta, full) -> {
+            boolean mayBeResurrected = meta != null
+                    && meta.ownership() == KeyOwnership.OWNED
+                    && store.isSuspect(partition)
+                    && meta.greatestHlc() <= store.repairedUpTo(partition)
+                    && incoming.ownership() == KeyOwnership.LEADERLESS
+                    && !incoming.siblings().isEmpty()
+                    && incoming.greatestHlc() > meta.greatestHlc();
+            if (!mayBeResurrected) {
+                return merge.decide(meta, full);
+            }
+            KeyRecord fenced = OwnershipRules.fenced(incoming);
+            return new Decision.Append(fenced, RecordCodec.encode(fenced));
         };
     }
 

@@ -46,6 +46,9 @@ final class RepairWrites {
         KeyRecord incoming = OwnershipRules.withoutFence(record);
         byte[] encoded = incoming.equals(record) ? bytes : RecordCodec.encode(incoming);
         Change change = OwnershipRules.guardRepair(incoming, ofOthers(incoming, encoded));
+        if (!gate.copies()) {
+            change = lateWrites.fenceIfResurrected(incoming, change);
+        }
         changes.checkEpochAndChange(
                 key, OwnershipRules.releaseIfFencedSince(record, change), new EpochCheckedWrite(gate, epoch, listener));
     }

@@ -2,6 +2,7 @@ package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.version.Dot;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
@@ -54,7 +55,7 @@ final class Salvage implements Change {
             Sibling copy = copyOf(damaged);
             if (copy != null) {
                 whole.add(copy);
-            } else if (!found.context().covers(damaged.dot())) {
+            } else if (!isSuperseded(meta, damaged)) {
                 missing.add(damaged.dot());
             }
         }
@@ -70,6 +71,12 @@ final class Salvage implements Change {
         lost = true;
         losing.accept(missing);
         return new Decision.Append(found, encoded);
+    }
+
+    /** A leaderless write that a promotion missed covers the promoted version, but does not replace it. */
+    private boolean isSuperseded(RecordMeta meta, SiblingMeta damaged) {
+        return found.context().covers(damaged.dot())
+                && (meta.ownership() != KeyOwnership.OWNED || found.ownership() != KeyOwnership.LEADERLESS);
     }
 
     /** Whether the appended record discards a version. */

@@ -10,6 +10,7 @@ import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.ReadListener;
 import io.kvcluster.node.replica.RecordView;
+import io.kvcluster.node.replica.RestoreListener;
 import io.kvcluster.node.replica.WriteListener;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
@@ -68,6 +69,28 @@ record ReplicaProbe(MoveScript script, SimMachine machine, int partition) {
                     }
                 }));
         assertThat(merged).as("%s accepts the record", machine.name).isTrue();
+    }
+
+    /** Offers another replica's record in place of a corrupt one. Returns whether the replica rewrote its record. */
+    boolean tryRestore(Key key, KeyRecord found) {
+        return call(done -> replica()
+                .repair()
+                .restore(key, found, 0, script.ring().epoch(), new RestoreListener() {
+                    @Override
+                    public void restored() {
+                        done.accept(true);
+                    }
+
+                    @Override
+                    public void lost() {
+                        done.accept(true);
+                    }
+
+                    @Override
+                    public void refused(Refusal why) {
+                        done.accept(false);
+                    }
+                }));
     }
 
     /** Fences a key, like a Raft leader that crashes before it proposes the key promotion. */

@@ -39,6 +39,42 @@ class RevertedFixesTest {
                 () -> new IncompleteReplicaWakesGroupTest().theReplicaBecomesCompleteWithoutAnyClientRequest());
     }
 
+    @Test
+    void aCoveredWriteThatIsAcknowledged() {
+        assertFails(
+                PlantedFault.ACKNOWLEDGE_COVERED_WRITE,
+                () -> new WriteDuringPromotionTest()
+                        .aMissedWriteIsNotAcknowledgedAfterItsCoordinatorHasWrittenAsLeader());
+    }
+
+    @Test
+    void aWriteThatIsAppliedTwice() {
+        assertFails(
+                PlantedFault.RETRY_WRITE_THAT_HAS_SPREAD,
+                () -> new WriteDuringPromotionTest().aDelayedWriteThatWasReadAndReplacedDoesNotComeBack());
+    }
+
+    @Test
+    void aDamagedValueThatAMissedWriteCovers() {
+        assertFails(
+                PlantedFault.SALVAGE_TRUSTS_MISSED_WRITE,
+                () -> new WriteDuringPromotionTest().aMissedWriteDoesNotCountAsTheReplacementOfADamagedValue());
+    }
+
+    @Test
+    void aResurrectedRaftRecord() {
+        assertFails(
+                PlantedFault.KEEP_RESURRECTED_RAFT_RECORD,
+                () -> new StalePromotionRecordTest().aResurrectedRaftRecordDoesNotReplaceALaterWrite());
+    }
+
+    @Test
+    void aStoredWriteThatIsReportedAsNotApplied() {
+        assertFails(
+                PlantedFault.REFUSE_WRITE_THAT_A_REPLICA_HOLDS,
+                () -> new WriteDuringPromotionTest().aMissedWriteIsUnknownIfTheLeaderRefusesItsRetry());
+    }
+
     private static void assertFails(PlantedFault fault, ThrowingCallable test) {
         Throwable failure = fault.apply(() -> catchThrowable(test));
         assertThat(failure).isInstanceOf(AssertionError.class);

@@ -42,6 +42,35 @@ class StalePromotionRecordTest {
         assertLaterWriteSurvives(machine, KeyRecord.EMPTY.withOwnership(KeyOwnership.OWNED));
     }
 
+    /** The leader also coordinates the later write, whose context therefore covers the Raft record. */
+    @Test
+    void aResurrectedRaftRecordDoesNotReplaceALaterWrite() {
+        script.electLeaders();
+        SimMachine leader = script.leader(PARTITION);
+        SimMachine follower = script.othersThan(leader).getFirst();
+        ReplicaProbe damaged = new ReplicaProbe(script, follower, PARTITION);
+        script.put(leader, key, "deleted", ConsistencyLevel.STRONG);
+        script.await("the write is stored", () -> damaged.record(key).ownership() == KeyOwnership.OWNED);
+        KeyRecord resurrected = damaged.record(key);
+        script.delete(leader, key, ConsistencyLevel.STRONG);
+        script.cluster.machines.forEach(each -> script.awaitStored(each, key, false));
+        assertThat(script.put(leader, key, "later", ConsistencyLevel.ALL)).isInstanceOf(Outcome.Applied.class);
+
+        // The state after the loss of the log segment with the delete and the later write.
+        script.cut(follower, script.othersThan(follower));
+        script.markSuspect(follower, PARTITION);
+        damaged.merge(key, resurrected);
+        assertThat(damaged.record(key)).isEqualTo(resurrected);
+        script.heal();
+        script.await("the replica is repaired", () -> !damaged.core().store().isSuspect(PARTITION));
+
+        for (SimMachine each : script.cluster.machines) {
+            assertThat(script.get(each, key, ConsistencyLevel.QUORUM)).containsExactly("later");
+            assertThat(script.get(each, key, ConsistencyLevel.LOCAL)).containsExactly("later");
+        }
+        assertThat(script.put(follower, key, "last", ConsistencyLevel.ALL)).isInstanceOf(Outcome.Applied.class);
+    }
+
     private void assertLaterWriteSurvives(SimMachine coordinator, KeyRecord takeover) {
         assertThat(script.put(coordinator, key, "later", ConsistencyLevel.ALL)).isInstanceOf(Outcome.Applied.class);
 

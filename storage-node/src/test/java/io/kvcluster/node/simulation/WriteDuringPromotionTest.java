@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.version.Actor;
+import io.kvcluster.node.version.Context;
+import io.kvcluster.node.version.Dot;
+import io.kvcluster.node.version.KeyOwnership;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.Sibling;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -56,17 +62,9 @@ class WriteDuringPromotionTest {
         Key key = script.keyOf(0);
         SimMachine leader = script.leader(0);
         SimMachine coordinator = script.othersThan(leader).getFirst();
-        List<SimMachine> others = script.othersThan(coordinator);
         assertThat(script.put(coordinator, key, "old", ConsistencyLevel.ALL)).isInstanceOf(Outcome.Applied.class);
 
-        // The version query completes after 50 ms. The write is lost in flight, and is sent again after the key
-        // promotion.
-        others.forEach(other -> script.cluster.network.slow(coordinator.name, other.name, 50 * MILLIS));
-        AtomicReference<Outcome> outcome = script.putAsync(coordinator, key, "new", ConsistencyLevel.QUORUM);
-        script.cluster.world.runForMillis(75);
-        script.cut(coordinator, others);
-        others.forEach(other -> script.cluster.network.breakLinks(coordinator.name, other.name));
-        assertThat(script.get(coordinator, key, ConsistencyLevel.LOCAL)).containsExactly("new");
+        AtomicReference<Outcome> outcome = putAndIsolate(script, coordinator, key);
         assertThat(script.putIfVersion(leader, key, "refused", 1)).isInstanceOf(Outcome.NotApplied.class);
         assertThat(script.get(leader, key, ConsistencyLevel.STRONG)).containsExactly("old");
         script.heal();
@@ -76,7 +74,123 @@ class WriteDuringPromotionTest {
         assertThat(script.get(leader, key, ConsistencyLevel.STRONG)).containsExactly("new");
     }
 
-    private static void applied(Outcome outcome) {
+    /** The first attempt's record can still take effect if other replicas lose the promotion. */
+    @Test
+    void aMissedWriteIsUnknownIfTheLeaderRefusesItsRetry() {
+        MoveScript script = new MoveScript(3, 3, 2, 2, MoveFault.NONE);
+        script.electLeaders();
+        Key key = script.keyOf(0);
+        SimMachine leader = script.leader(0);
+        SimMachine coordinator = script.othersThan(leader).getFirst();
+        applied(script.put(coordinator, key, "old", ConsistencyLevel.ALL));
+        AtomicReference<Outcome> outcome = putAndIsolate(script, coordinator, key);
+        assertThat(script.putIfVersion(leader, key, "refused", 1)).isInstanceOf(Outcome.NotApplied.class);
+        script.cluster.machines.forEach(each -> each.limitFreeSpace(SimCluster.RESERVE_BYTES / 2));
+        script.cluster.world.runForMillis(3_000);
+        script.heal();
+
+        script.await("the write ends", () -> outcome.get() != null);
+        assertThat(outcome.get()).isInstanceOf(Outcome.Unknown.class);
+    }
+
+    /** The two conditional writes leave no point at which the put could have taken effect. */
+    @Test
+    void aMissedWriteIsNotAcknowledgedAfterItsCoordinatorHasWrittenAsLeader() {
+        MoveScript script = new MoveScript(3, 3, 2, 2, MoveFault.NONE);
+        script.electLeaders();
+        Key key = script.keyOf(0);
+        SimMachine leader = script.leader(0);
+        SimMachine coordinator = script.othersThan(leader).getFirst();
+        long old = applied(script.put(coordinator, key, "old", ConsistencyLevel.ALL));
+
+        AtomicReference<Outcome> outcome = putAndIsolate(script, coordinator, key);
+        long first = applied(script.putIfVersion(leader, key, "first", old));
+        script.cluster.network.heal(coordinator.name, leader.name);
+        script.await(
+                "the coordinator has caught up",
+                () -> script.get(coordinator, key, ConsistencyLevel.LOCAL).equals(List.of("first")));
+        script.await("the coordinator leads", () -> {
+            StrongScript.core(script.leader(0)).groups().transferLeadership(() -> {});
+            script.cluster.world.runForMillis(200);
+            return coordinator.leads(0);
+        });
+        applied(script.putIfVersion(coordinator, key, "second", first));
+        assertThat(outcome.get()).isNull();
+        script.heal();
+
+        script.await("the write ends", () -> outcome.get() != null);
+        assertThat(outcome.get()).isInstanceOf(Outcome.Unknown.class);
+        assertThat(script.get(coordinator, key, ConsistencyLevel.STRONG)).containsExactly("second");
+    }
+
+    /** The write is never resent. A read returns it before its coordinator has received any response. */
+    @Test
+    void aDelayedWriteThatWasReadAndReplacedDoesNotComeBack() {
+        MoveScript script = new MoveScript(3, 3, 2, 2, MoveFault.NONE);
+        script.electLeaders();
+        Key key = script.keyOf(0);
+        SimMachine leader = script.leader(0);
+        SimMachine coordinator = script.othersThan(leader).getFirst();
+        SimMachine third = script.othersThan(leader).getLast();
+        var network = script.cluster.network;
+
+        network.partitionOneWay(coordinator.name, leader.name);
+        network.roundTrip(coordinator.name, third.name, 20 * MILLIS);
+        AtomicReference<Outcome> outcome = script.putAsync(coordinator, key, "first", ConsistencyLevel.ALL);
+        script.awaitStored(third, key, true);
+        network.partitionOneWay(third.name, coordinator.name);
+        assertThat(script.get(third, key, ConsistencyLevel.QUORUM)).containsExactly("first");
+        new ReplicaProbe(script, leader, 0).merge(key, concurrentWrite(script, third, key));
+        applied(script.put(leader, key, "last", ConsistencyLevel.STRONG));
+        network.heal(coordinator.name, leader.name);
+
+        script.await("the write ends", () -> outcome.get() != null);
+        assertThat(script.get(leader, key, ConsistencyLevel.STRONG)).containsExactly("last");
+    }
+
+    /** A write with a later timestamp than the machine's record, by a coordinator that had not seen that record. */
+    private static KeyRecord concurrentWrite(MoveScript script, SimMachine machine, Key key) {
+        Dot dot = new Dot(new ReplicaProbe(script, machine, 0).record(key).greatestHlc() + 1, new Actor(1, 1));
+        return new KeyRecord(KeyOwnership.LEADERLESS, List.of(Sibling.value(dot, new byte[1])), Context.of(dot));
+    }
+
+    @Test
+    void aMissedWriteDoesNotCountAsTheReplacementOfADamagedValue() {
+        MoveScript script = new MoveScript(3, 3, 2, 2, MoveFault.NONE);
+        script.electLeaders();
+        Key key = script.keyOf(0);
+        SimMachine leader = script.leader(0);
+        SimMachine coordinator = script.othersThan(leader).getFirst();
+        ReplicaProbe replica = new ReplicaProbe(script, leader, 0);
+        applied(script.put(coordinator, key, "old", ConsistencyLevel.ALL));
+        putAndIsolate(script, coordinator, key);
+        assertThat(script.putIfVersion(leader, key, "refused", 1)).isInstanceOf(Outcome.NotApplied.class);
+        script.await("the promotion is stored", () -> replica.record(key).ownership() == KeyOwnership.OWNED);
+
+        boolean restored = replica.tryRestore(key, new ReplicaProbe(script, coordinator, 0).record(key));
+
+        assertThat(script.get(leader, key, ConsistencyLevel.STRONG)).containsExactly("old");
+        assertThat(restored).isFalse();
+    }
+
+    /** The version query completes after 50 ms. The write is lost in flight, and is resent when the network heals. */
+    private static AtomicReference<Outcome> putAndIsolate(MoveScript script, SimMachine coordinator, Key key) {
+        List<SimMachine> others = script.othersThan(coordinator);
+        others.forEach(other -> script.cluster.network.slow(coordinator.name, other.name, 50 * MILLIS));
+        AtomicReference<Outcome> outcome = script.putAsync(coordinator, key, "new", ConsistencyLevel.QUORUM);
+        script.cluster.world.runForMillis(75);
+        script.cut(coordinator, others);
+        for (SimMachine other : others) {
+            script.cluster.network.breakLinks(coordinator.name, other.name);
+            script.cluster.network.slow(coordinator.name, other.name, 0);
+        }
+        assertThat(script.get(coordinator, key, ConsistencyLevel.LOCAL)).containsExactly("new");
+        return outcome;
+    }
+
+    /** Returns the version. */
+    private static long applied(Outcome outcome) {
         assertThat(outcome).isInstanceOf(Outcome.Applied.class);
+        return ((Outcome.Applied) outcome).version();
     }
 }
