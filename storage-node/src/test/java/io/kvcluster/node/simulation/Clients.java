@@ -204,6 +204,19 @@ final class Clients {
         submit(operation, cluster.anyMachine(), 500, () -> then.accept(operation));
     }
 
+    /** Sends one put to the machine, without a retry. */
+    void put(
+            SimMachine machine,
+            String key,
+            ConsistencyLevel level,
+            @Nullable Long ifVersion,
+            Consumer<SimOperation> then) {
+        SimOperation.Request request =
+                new SimOperation.Request(key, Action.put("v" + values++), level, NO_CONTEXT, 0, ifVersion);
+        SimOperation operation = new SimOperation(++ids, "once-" + ids, request, cluster.world.nanos());
+        submit(operation, machine, 650, () -> then.accept(operation));
+    }
+
     /**
      * Records and sends the operation. Runs {@code then} on the response, or at the latest shortly after the deadline.
      */

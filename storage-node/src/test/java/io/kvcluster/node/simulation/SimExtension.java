@@ -12,7 +12,7 @@ interface SimExtension {
         return NodeSetup.DEFAULT;
     }
 
-    /** Called before the clients start. */
+    /** Called before the clients start. The faults continue until it has returned and the clients have finished. */
     default void start(SimCluster cluster, Clients clients) {}
 
     /**

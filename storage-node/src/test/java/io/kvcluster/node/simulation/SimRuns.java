@@ -57,6 +57,13 @@ final class SimRuns {
                         traced);
             }
         },
+        /** Fresh keys are promoted while leaders change. */
+        PROMOTION(EnumSet.of(Mark.KEY_TAKEN_OVER, Mark.LEADER_CHANGED, Mark.WEAKER_LEVEL_SERVED_BY_LEADER)) {
+            @Override
+            Simulation.Result run(long seed, boolean traced) {
+                return PromotionSimulation.run(seed, traced);
+            }
+        },
         /** Members join, leave and are replaced. */
         MOVING(Mark.moves()) {
             @Override
@@ -272,6 +279,10 @@ final class SimRuns {
                 MoveFault.ofModes()
                         .forEach(fault -> faults.put(
                                 fault.name(), new Faulty(fault.planted, seed -> fault.runUnder(Policy.MODES, seed))));
+            case PROMOTION -> {
+                PlantedFault fault = PlantedFault.ACKNOWLEDGE_COVERED_WRITE;
+                faults.put(fault.name(), new Faulty(fault, seed -> kind.run(seed, false)));
+            }
             case RECOVERY, FEED, BACKUP, LINK ->
                 throw new IllegalArgumentException(kind + " has no planted faults; use SEEDS or SEED");
             case MOVING ->
