@@ -277,7 +277,8 @@ public final class NodeCore {
                 policies,
                 replicas,
                 new RaftGroups.Storage(store.raftLog(), store::space, store::headroomBytes),
-                new RaftGroups.Callbacks(this::startStateTransfer, this::resolveFence, this::requireRaftSupport),
+                new RaftGroups.Callbacks(
+                        this::startStateTransfer, this::resolveFence, this::requireRaftSupport, addresses::protocol),
                 () -> environment.newRandom("groups"),
                 settings.groups());
         return new RaftGroups(setup, listeners.groups());

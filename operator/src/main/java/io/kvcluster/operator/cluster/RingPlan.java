@@ -246,7 +246,9 @@ final class RingPlan {
      */
     private boolean push(Ring ring) {
         Map<String, String> hints = new HashMap<>();
+        Map<String, Integer> protocols = new HashMap<>();
         for (Member member : ring.members()) {
+            observation.report(member).ifPresent(report -> protocols.put(report.storeId(), report.protocolMax()));
             if (!observation.hasLostStore(member)) {
                 observation
                         .pod(member.getName())
@@ -255,7 +257,7 @@ final class RingPlan {
                         .ifPresent(address -> hints.put(member.getStoreId(), address));
             }
         }
-        Publication publication = new Publication(ring, hints);
+        Publication publication = new Publication(ring, hints, protocols);
         List<NodeTarget> first = new ArrayList<>();
         List<NodeTarget> then = new ArrayList<>();
         for (Member member : ring.members()) {

@@ -53,6 +53,7 @@ final class AdminMessages {
                 status.getPeersList().stream()
                         .collect(Collectors.toMap(PeerView::getStoreId, PeerView::getUp, (_, last) -> last)),
                 status.getVersion(),
+                status.getProtocolMax(),
                 new Load(
                         status.getKeys(),
                         status.getDiskFreeBytes(),
@@ -137,6 +138,7 @@ final class AdminMessages {
                 .forEach((storeId, address) -> request.addHints(AddressHint.newBuilder()
                         .setStoreId(storeId)
                         .setAddress(address)
+                        .setProtocolMax(publication.protocols().getOrDefault(storeId, 0))
                         .build()));
         return request.build();
     }

@@ -24,6 +24,7 @@ import java.util.Set;
  * @param leader whether the node leads most of its partitions
  * @param peers whether the node can reach each peer, by store ID
  * @param version the node's software version
+ * @param protocolMax the newest peer protocol version that the node supports
  * @param load frequently changing values, which do not trigger a reconciliation
  * @param moves the node's progress in partition moves
  * @param health the partitions that cannot serve; empty before the first ring and for releases that do not report it
@@ -46,6 +47,7 @@ public record NodeReport(
         boolean leader,
         Map<String, Boolean> peers,
         String version,
+        int protocolMax,
         Load load,
         Moves moves,
         Optional<PartitionHealth> health,
@@ -235,6 +237,7 @@ public record NodeReport(
                 leader,
                 peers,
                 version,
+                protocolMax,
                 Load.NONE,
                 moves.withoutLoad(),
                 health,

@@ -21,8 +21,10 @@ import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.PodSettings;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.RingLink;
 import io.kvcluster.ring.change.RingChange.NewMember;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -474,6 +476,21 @@ class PlannerTest {
         assertThat(first.replicationFactor()).isEqualTo(3);
         assertThat(first.partitions()).isEqualTo(64);
         assertThat(first.defaults().getConsistency()).isEqualTo("eventual");
+    }
+
+    @Test
+    void aPushedRingCarriesTheProtocolOfEachMemberThatReports() {
+        Plan plan = new Planner(PodSettings.of(IMAGE))
+                .plan(FakeKubernetes.settled(SPEC)
+                        .forgetAcknowledgement("demo-0")
+                        .podGone("demo-2")
+                        .observe());
+        assertThat(((Step.PushRing) plan.steps().getFirst()).publication().protocols())
+                .isEqualTo(Map.of(
+                        FakeKubernetes.storeId("demo-0"),
+                        RingLink.PROTOCOL,
+                        FakeKubernetes.storeId("demo-1"),
+                        RingLink.PROTOCOL));
     }
 
     @Test

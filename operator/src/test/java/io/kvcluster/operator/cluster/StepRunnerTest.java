@@ -166,7 +166,7 @@ class StepRunnerTest {
         DecisionRecorder decisions =
                 new DecisionRecorder(client, () -> FakeKubernetes.NOW, new OperatorMetrics(new PrometheusRegistry()));
         List<Step> routine = List.of(
-                new Step.PushRing(new Publication(ring, Map.of()), List.of()),
+                new Step.PushRing(new Publication(ring, Map.of(), Map.of()), List.of()),
                 new Step.AdvanceRing(ring, "partition 1 starts moving", true),
                 new Step.RecordSpec("{}"),
                 new Step.CreateRingMap(RingConfigMap.skeleton(cluster)),

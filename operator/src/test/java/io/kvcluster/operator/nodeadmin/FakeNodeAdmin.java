@@ -90,7 +90,7 @@ public final class FakeNodeAdmin implements NodeAdmin {
                     .flatMap(PodView::address)
                     .ifPresent(address -> hints.put(member.getStoreId(), address));
         }
-        Publication publication = new Publication(world.ring().orElseThrow(), hints);
+        Publication publication = new Publication(world.ring().orElseThrow(), hints, Map.of());
         world.pods().values().forEach(pod -> acknowledged.put(pod.uid(), publication));
     }
 

@@ -327,7 +327,7 @@ class GrpcNodeAdminTest {
     @Test
     void aRingIsAcknowledgedWithItsAddresses() {
         Ring ring = FakeKubernetes.settled("{replicas: 3}").ring();
-        Publication publication = new Publication(ring, Map.of("aa", "10.0.0.1"));
+        Publication publication = new Publication(ring, Map.of("aa", "10.0.0.1"), Map.of("aa", 7));
         node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
         node.pushResponse.set(PushRingResponse.newBuilder()
@@ -337,6 +337,7 @@ class GrpcNodeAdminTest {
         assertThat(admin.push(CLUSTER, TARGET, publication)).isEqualTo(new PushOutcome.Acknowledged(1));
         assertThat(node.pushed.get().getRing()).isEqualTo(ring.table());
         assertThat(node.pushed.get().getHints(0).getAddress()).isEqualTo("10.0.0.1");
+        assertThat(node.pushed.get().getHints(0).getProtocolMax()).isEqualTo(7);
         await().until(() -> state().acknowledged().filter(publication::equals).isPresent());
         await().untilAsserted(() -> assertThat(changes)
                 .as("the next ring need not wait for a report")
@@ -355,7 +356,7 @@ class GrpcNodeAdminTest {
         node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
         Publication publication =
-                new Publication(FakeKubernetes.settled("{replicas: 3}").ring(), Map.of());
+                new Publication(FakeKubernetes.settled("{replicas: 3}").ring(), Map.of(), Map.of());
         assertThat(admin.push(CLUSTER, TARGET, publication)).isEqualTo(new PushOutcome.Refused(verdict.name(), "why"));
         assertThat(state().acknowledged()).isEmpty();
     }
@@ -363,7 +364,7 @@ class GrpcNodeAdminTest {
     @Test
     void pushFailsIfNodeIsNotReadyOrUnreachable() {
         Publication publication =
-                new Publication(FakeKubernetes.settled("{replicas: 3}").ring(), Map.of());
+                new Publication(FakeKubernetes.settled("{replicas: 3}").ring(), Map.of(), Map.of());
         node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
         node.pushResponse.set(

@@ -119,7 +119,7 @@ class NodeTlsTest {
                 CLUSTER,
                 TARGET,
                 new Publication(
-                        FakeKubernetes.settled("{replicas: 3, partitions: 8}").ring(), Map.of()));
+                        FakeKubernetes.settled("{replicas: 3, partitions: 8}").ring(), Map.of(), Map.of()));
         admin.backupService(TARGET).renewSnapshots(RenewSnapshotsRequest.getDefaultInstance());
     }
 

@@ -10,6 +10,7 @@ import io.kvcluster.operator.nodeadmin.SecurityReport;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.RestoreStatus;
 import io.kvcluster.proto.link.LinkStatus;
+import io.kvcluster.ring.RingLink;
 import io.kvcluster.ring.change.CopyProof;
 import io.kvcluster.ring.change.DrainProof;
 import io.kvcluster.ring.change.GroupReport;
@@ -78,6 +79,7 @@ public final class ReportBuilder {
                 leader,
                 peers,
                 "1.0",
+                RingLink.PROTOCOL,
                 load,
                 new Moves(supportsMoves, copies, drain, groups),
                 health,

@@ -89,6 +89,7 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
             return;
         }
         addresses.updateHints(hints);
+        request.getHintsList().forEach(hint -> addresses.updateProtocol(hint.getStoreId(), hint.getProtocolMax()));
         keeper.offer(request.getRing(), "the operator", decision -> respond(caller, response(decision)));
     }
 

@@ -1,6 +1,7 @@
 package io.kvcluster.node.consensus;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.coordinator.GroupLeaders;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.RequestTable;
@@ -17,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +51,13 @@ public final class RaftGroups implements GroupLeaders {
      *
      * @param firstGroup runs, on any thread, when this store joins its first group; peers without Raft support are
      *     refused from then on
+     * @param reportedProtocol a store's newest protocol version according to the operator; 0 if unknown
      */
-    public record Callbacks(StateTransfers stateTransfers, FencedKeys fenced, Runnable firstGroup) {}
+    public record Callbacks(
+            StateTransfers stateTransfers,
+            FencedKeys fenced,
+            Runnable firstGroup,
+            ToIntFunction<String> reportedProtocol) {}
 
     /** Starts state transfers. Called on the partition's loop. */
     public interface StateTransfers {
@@ -106,6 +113,7 @@ public final class RaftGroups implements GroupLeaders {
                 setup.node().storeId(),
                 setup.node().rings(),
                 setup.node().peers(),
+                setup.callbacks().reportedProtocol(),
                 setup.callbacks().firstGroup());
         this.stats = new GroupStats(setup.node().storeId(), setup.replicas().size(), events);
         this.followed = new FollowedLeaders(setup.replicas().size());
@@ -212,7 +220,7 @@ public final class RaftGroups implements GroupLeaders {
     }
 
     @Override
-    public @Nullable String obstacle() {
+    public Outcome.@Nullable NotApplied obstacle() {
         return raftSupport.obstacle();
     }
 

@@ -1,10 +1,13 @@
 package io.kvcluster.node.consensus;
 
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.peer.Peers;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,13 +25,20 @@ final class RaftSupport {
     private final String storeId;
     private final Supplier<@Nullable Ring> rings;
     private final Peers peers;
+    private final ToIntFunction<String> reportedProtocol;
     private final Runnable firstGroup;
     private final AtomicBoolean started = new AtomicBoolean();
 
-    RaftSupport(String storeId, Supplier<@Nullable Ring> rings, Peers peers, Runnable firstGroup) {
+    RaftSupport(
+            String storeId,
+            Supplier<@Nullable Ring> rings,
+            Peers peers,
+            ToIntFunction<String> reportedProtocol,
+            Runnable firstGroup) {
         this.storeId = storeId;
         this.rings = rings;
         this.peers = peers;
+        this.reportedProtocol = reportedProtocol;
         this.firstGroup = firstGroup;
     }
 
@@ -53,7 +63,7 @@ final class RaftSupport {
     }
 
     /** Returns the reason why groups cannot start, or null if they can. */
-    @Nullable String obstacle() {
+    Outcome.@Nullable NotApplied obstacle() {
         if (started.get()) {
             return null;
         }
@@ -64,16 +74,28 @@ final class RaftSupport {
         if (ring.members().stream().anyMatch(member -> peers.requiresProtocol(PROTOCOL, member.getStoreId()))) {
             return null; // another node has started a group, so it has verified all members
         }
+        Outcome.NotApplied unreached = null;
         for (Member member : ring.members()) {
             String other = member.getStoreId();
             int protocol = peers.protocol(other);
-            if (!other.equals(storeId) && !member.getDiskGone() && protocol < PROTOCOL) {
-                return member.getName()
-                        + (protocol == 0
-                                ? " has not been reachable since this node started"
-                                : " runs an older release");
+            if (other.equals(storeId) || member.getDiskGone() || protocol >= PROTOCOL) {
+                continue;
+            }
+            if (protocol != 0) {
+                return new Outcome.NotApplied(
+                        Reason.NOT_BUILT,
+                        true,
+                        "level strong is unavailable until every member supports Raft: " + member.getName()
+                                + " runs an older release; use level quorum until then");
+            }
+            if (reportedProtocol.applyAsInt(other) < PROTOCOL) {
+                unreached = new Outcome.NotApplied(
+                        Reason.NOT_ENOUGH_REPLICAS,
+                        true,
+                        "level strong is unavailable until every member is known to support Raft: " + member.getName()
+                                + " has not been reachable since this node started; retry, or restore that member");
             }
         }
-        return null;
+        return unreached;
     }
 }

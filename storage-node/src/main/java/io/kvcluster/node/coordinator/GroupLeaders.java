@@ -2,6 +2,8 @@ package io.kvcluster.node.coordinator;
 
 import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext.Condition;
 import io.kvcluster.node.version.KeyRecord;
 import java.util.function.Consumer;
@@ -10,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The Raft groups as coordinators use them. Calls and callbacks run on the partition's loop. */
 public interface GroupLeaders {
     /** Returns the reason why groups cannot start, such as an older or unreachable member, or null if they can. */
-    @Nullable String obstacle();
+    Outcome.@Nullable NotApplied obstacle();
 
     /** The store ID of the partition's leader; null if it is unknown. */
     @Nullable String leader(int partition);
@@ -96,8 +98,8 @@ public interface GroupLeaders {
     /** For a node without Raft groups. */
     GroupLeaders NONE = new GroupLeaders() {
         @Override
-        public String obstacle() {
-            return "this node has no Raft groups";
+        public Outcome.NotApplied obstacle() {
+            return new Outcome.NotApplied(Reason.NOT_BUILT, true, "this node has no Raft groups");
         }
 
         @Override

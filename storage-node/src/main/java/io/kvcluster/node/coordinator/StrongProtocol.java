@@ -2,7 +2,6 @@ package io.kvcluster.node.coordinator;
 
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.node.version.RecordMeta;
@@ -31,23 +30,19 @@ final class StrongProtocol implements Protocol {
     @Override
     public void serve(Execution execution, Ring ring) {
         boolean read = execution.command() instanceof Command.Get;
-        String raftUnavailableReason = groups.obstacle();
+        Outcome.NotApplied raftUnavailableReason = groups.obstacle();
         boolean leaderless = (read || raftUnavailableReason != null)
                 && !execution.isForLeader()
                 && !execution.isOwned()
                 && isLeaderless(execution);
-        String blockingReason = leaderless ? raftUnavailableReason : null;
+        Outcome.NotApplied blockingReason = leaderless ? raftUnavailableReason : null;
         boolean explicitlyStrong = execution.command().request().level() != null
                 || execution.command().request().condition() != null;
         if (blockingReason != null && !explicitlyStrong) {
             // strong is only the default here, and quorum is linearizable while no group has started
             quorums.serve(execution, ring);
         } else if (blockingReason != null) {
-            execution.complete(new Outcome.NotApplied(
-                    Reason.NOT_BUILT,
-                    true,
-                    "level strong is unavailable until every member supports Raft: " + blockingReason
-                            + "; use level quorum until then"));
+            execution.complete(blockingReason);
         } else if (leaderless && read) {
             quorums.serve(execution, ring);
         } else {

@@ -37,6 +37,8 @@ public final class AddressBook {
     private final DurableFile file;
     private final Consumer<List<PeerTarget>> targets;
     private final Map<String, String> hints = new TreeMap<>();
+    private final Map<String, Integer> protocols = new TreeMap<>();
+    private volatile Map<String, Integer> publishedProtocols = Map.of();
     private @Nullable Ring ring;
     private volatile String ownAddress = "";
 
@@ -68,6 +70,8 @@ public final class AddressBook {
     /** Applies a newly adopted ring. Call on the loop. */
     public void onRingAdopted(Ring now) {
         ring = now;
+        protocols.keySet().removeIf(storeId -> now.member(storeId).isEmpty());
+        publishedProtocols = Map.copyOf(protocols);
         // Remove the hints of departed stores only here, because hints arrive before the ring that adds their stores.
         if (hints.keySet().removeIf(storeId -> now.member(storeId).isEmpty())) {
             persist();
@@ -90,6 +94,23 @@ public final class AddressBook {
                 publishTargets();
             }
         });
+    }
+
+    /** Records the newest protocol version that a store has reported to the operator. Ignores 0. Thread-safe. */
+    public void updateProtocol(String storeId, int protocol) {
+        loop.post(() -> {
+            if (protocol > 0
+                    && protocol != protocol(storeId)
+                    && (protocols.size() < MAX_HINTS || protocols.containsKey(storeId))) {
+                protocols.put(storeId, protocol);
+                publishedProtocols = Map.copyOf(protocols);
+            }
+        });
+    }
+
+    /** Returns the version from {@link #updateProtocol}, or 0 if there is none. Thread-safe. */
+    public int protocol(String storeId) {
+        return publishedProtocols.getOrDefault(storeId, 0);
     }
 
     /** Returns the operator's latest address hint for this store, or an empty string if there is none. Thread-safe. */

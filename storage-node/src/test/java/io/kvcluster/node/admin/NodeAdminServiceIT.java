@@ -56,6 +56,7 @@ class NodeAdminServiceIT {
 
     private SystemEnvironment environment;
     private RingKeeper keeper;
+    private AddressBook book;
     private GrpcTransport transport;
     private ManagedChannel channel;
     private final AtomicInteger reports = new AtomicInteger();
@@ -68,7 +69,7 @@ class NodeAdminServiceIT {
         environment = new SystemEnvironment(disk);
         Loop loop = environment.newLoop("keeper", 1_000);
         keeper = new RingKeeper(new TestIdentity(storeId("a")), disk, loop);
-        AddressBook book = new AddressBook(storeId("a"), disk, loop, told -> targets = told);
+        book = new AddressBook(storeId("a"), disk, loop, told -> targets = told);
         keeper.listen(loop, book::onRingAdopted);
         NodeAdminService service = new NodeAdminService(
                 keeper,
@@ -152,6 +153,17 @@ class NodeAdminServiceIT {
         assertThat(invalid.getMessage()).contains("hash");
         assertThat(invalid.getEpoch()).isEqualTo(2);
         assertThat(invalid.getHash()).isEqualTo(two.getHash());
+    }
+
+    @Test
+    void aMembersProtocolIsKeptWhenALaterPushOmitsIt() throws IOException {
+        keeper.open();
+        RingTable ring = first("a", "b", "c");
+        AddressHint hint = hint(storeId("b"), "127.0.0.2");
+        push(ring, hint.toBuilder().setProtocolMax(7).build());
+        push(ring, hint);
+        assertThat(book.protocol(storeId("b"))).isEqualTo(7);
+        assertThat(book.protocol(storeId("c"))).isZero();
     }
 
     @Test

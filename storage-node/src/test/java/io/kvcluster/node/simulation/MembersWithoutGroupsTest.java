@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.peer.PeerNetwork;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +42,35 @@ class MembersWithoutGroupsTest {
                 .isInstanceOf(Outcome.Applied.class);
         assertThat(script.get(replicas.getLast(), script.keyOf(0), ConsistencyLevel.STRONG))
                 .containsExactly("ada");
+    }
+
+    @Test
+    void aMajorityStartsAGroupOnceTheOperatorReportsThatAnUnreachedMemberSupportsRaft() {
+        MoveScript script = new MoveScript(3, 3, 2, 2, MoveFault.NONE);
+        SimMachine coordinator = script.cluster.machines.getFirst();
+        SimMachine unreached = script.cluster.machines.getLast();
+        String storeId = StrongScript.core(unreached).store().identity().storeIdText();
+        Key key = script.keyOf(0);
+        unreached.takeOffline();
+        script.othersThan(unreached).forEach(each -> new ReplicaProbe(script, each, 0).restart());
+        assertThat(script.get(coordinator, key, ConsistencyLevel.QUORUM)).isEmpty();
+
+        for (int protocol : List.of(0, PeerNetwork.PROTOCOL_RAFT - 1)) {
+            StrongScript.core(coordinator).addresses().updateProtocol(storeId, protocol);
+            script.cluster.world.runForMillis(1_000);
+            assertThat(script.put(coordinator, key, "ada", ConsistencyLevel.STRONG))
+                    .isInstanceOfSatisfying(Outcome.NotApplied.class, refused -> {
+                        assertThat(refused.reason()).isEqualTo(Reason.NOT_ENOUGH_REPLICAS);
+                        assertThat(refused.retryable()).isTrue();
+                        assertThat(refused.message()).contains(unreached.name);
+                    });
+        }
+
+        StrongScript.core(coordinator).addresses().updateProtocol(storeId, PeerNetwork.PROTOCOL_RAFT);
+        script.await(
+                "the report has arrived",
+                () -> StrongScript.core(coordinator).groups().obstacle() == null);
+        assertThat(script.put(coordinator, key, "ada", ConsistencyLevel.STRONG)).isInstanceOf(Outcome.Applied.class);
     }
 
     /** Whether the machine requires the Raft protocol version from all of its peers. */

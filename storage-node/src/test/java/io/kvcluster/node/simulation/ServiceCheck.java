@@ -98,7 +98,8 @@ final class ServiceCheck {
     private boolean waitsForMissingMember(Outcome outcome) {
         return serving.size() < ring.members().size()
                 && outcome instanceof Outcome.NotApplied refused
-                && refused.reason() == Reason.NOT_BUILT;
+                && refused.reason() == Reason.NOT_ENOUGH_REPLICAS
+                && refused.message().contains("known to support Raft");
     }
 
     private void run(String what, Runnable start) {
