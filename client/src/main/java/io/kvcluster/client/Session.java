@@ -30,9 +30,10 @@ import java.util.function.LongSupplier;
  * is known not to be applied, and nothing is sent before the server has accepted the stream.
  */
 final class Session extends ClientCall.Listener<SessionAnswers> {
-    private static final int MESSAGE_BYTES = 256 << 10;
-    /** Larger requests use a unary call, so that an oversized request cannot terminate the session. */
-    private static final int MAX_REQUEST_BYTES = 1 << 20;
+    /** With one further request, a message stays below the 64 KiB that a node receives without waiting for memory. */
+    private static final int MESSAGE_BYTES = 24 << 10;
+    /** Larger requests use a unary call, so that they wait for the node's memory without delaying the session. */
+    private static final int MAX_REQUEST_BYTES = 33 << 10;
 
     private static final long EXPIRE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 

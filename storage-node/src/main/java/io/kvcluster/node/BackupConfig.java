@@ -16,7 +16,7 @@ record BackupConfig(ArchiveLocation location, String namespace, Duration rpo, lo
     private static final Duration ROUND_INTERVAL = Duration.ofSeconds(1);
     private static final Duration SNAPSHOT_INTERVAL = Duration.ofHours(24);
     private static final long MAX_BUFFER_BYTES = 32L << 20;
-    private static final int BUFFER_SHARE_OF_HEAP = 8;
+    private static final int BUFFER_SHARE_OF_HEAP = 16;
     private static final long MIN_LOG_BYTES = 16L << 20;
 
     static Optional<BackupConfig> read(Variables read) {

@@ -6,10 +6,12 @@ import io.kvcluster.node.consensus.RaftGroups;
 import io.kvcluster.node.feed.FeedReport;
 import io.kvcluster.node.peer.PeerReport;
 import io.kvcluster.node.peer.clock.ClockReport;
+import io.kvcluster.node.rpc.ClientConnections;
 import io.kvcluster.node.rpc.grpc.GrpcApiServer;
 import io.kvcluster.node.rpc.http.HttpServer;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.storage.StorageReport;
 import io.kvcluster.node.storage.hints.HintLog;
 import io.kvcluster.node.storage.log.CompactionReport;
@@ -36,6 +38,7 @@ record ComponentGauges(
         OperationTelemetry operations,
         GrpcApiServer clients,
         HttpServer http,
+        ClientConnections clientConnections,
         Clock wallClock,
         Duration rpo)
         implements NodeGauges {
@@ -250,5 +253,15 @@ record ComponentGauges(
             }
         }
         return seconds;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return core.memory();
+    }
+
+    @Override
+    public ConnectionState connections() {
+        return new ConnectionState(clientConnections.count(), clientConnections.evictions());
     }
 }

@@ -27,6 +27,8 @@ import io.kvcluster.node.rpc.http.HttpOrigins;
 import io.kvcluster.node.rpc.http.HttpServer;
 import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.SystemEnvironment;
+import io.kvcluster.node.seams.memory.MemoryBudget;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.storage.ClientAuthMarker;
 import io.kvcluster.node.storage.RecoveryProgress;
 import io.kvcluster.node.storage.StoreConfig;
@@ -62,7 +64,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-    private static final int RAFT_SHARE_OF_HEAP = 6;
+
     private static final Duration MOUNTED_RING_POLL = Duration.ofSeconds(5);
     private static final Duration CLOCK_POLL = Duration.ofMillis(50);
     private static final int ARCHIVE_FLUSH_SECONDS = 1;
@@ -88,9 +90,12 @@ final class Node {
 
     private Node(NodeConfig config) throws StoreException, IOException {
         this.config = config;
-        long heap = Runtime.getRuntime().maxMemory();
-        long cacheBytes = heap / 4;
-        long indexBytes = heap / 5;
+        NodeSeams seams = NodeSeams.of(config);
+        environment = seams.environment();
+        MemoryBudget memory = environment.memory();
+        long heap = memory.heapBytes();
+        long cacheBytes = memory.account(MemoryUse.RECORD_CACHE).max();
+        long indexBytes = memory.account(MemoryUse.INDEX).max();
         LOG.info(
                 "event=starting config={} heapMiB={} cacheMiB={} indexMiB={}",
                 config,
@@ -99,8 +104,7 @@ final class Node {
                 indexBytes >> 20);
 
         // 1. probes and metrics
-        NodeSeams seams = NodeSeams.of(config);
-        environment = seams.environment();
+
         if (config.securityDir() == null && ClientAuthMarker.isSet(environment.disk())) {
             throw new IOException(
                     "the store in " + config.dataDir()
@@ -119,7 +123,7 @@ final class Node {
         NodeMetrics metrics = new NodeMetrics(info.cluster(), info.name(), info.version());
         MetricsView page = accept -> page(metrics.render(accept));
         ClientAccess access = new ClientAccess();
-        RpcLimits rpcLimits = RpcLimits.of(heap, EventLoops.directMemoryBytes());
+        RpcLimits rpcLimits = RpcLimits.of(memory, environment.clock());
         Tracing tracing = new Tracing(GlobalOpenTelemetry.get(), info.name());
         RpcBackend httpBackend = new RpcBackend(
                 info, access, access, access, access, access, health::forClients, page, tracing.requests());
@@ -173,7 +177,7 @@ final class Node {
                         OperationSettings.DEFAULT,
                         RepairConfig.defaults(),
                         GroupSettings.DEFAULT
-                                .withMemory(heap / RAFT_SHARE_OF_HEAP)
+                                .withMemory(memory.account(MemoryUse.RAFT).max())
                                 .withElectionTimeout(config.electionTimeoutMillis()),
                         FeedSettings.forHeap(heap),
                         link),
@@ -220,6 +224,7 @@ final class Node {
                 operations,
                 clients,
                 http,
+                rpcLimits.connections(),
                 environment.clock(),
                 config.backup().map(BackupConfig::rpo).orElse(Duration.ZERO)));
         health.enter(Phase.WAITING_FOR_RING, "no ring yet");

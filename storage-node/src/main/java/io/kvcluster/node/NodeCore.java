@@ -58,6 +58,7 @@ import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.Transport;
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.Store;
 import io.kvcluster.node.storage.StoreConfig;
@@ -206,7 +207,8 @@ public final class NodeCore {
         peers = newPeers(world.peers(), time);
         addresses = new AddressBook(self.storeId(), environment.disk(), ringLoop, peers::setTargets);
         members = new Members(self, keeper, peers::reports, addresses::ownAddress, environment.clock());
-        NodeContext node = new NodeContext(self.storeId(), environment.clock(), keeper::current, loops, peers);
+        NodeContext node = new NodeContext(
+                self.storeId(), environment.clock(), keeper::current, loops, peers, environment.memory());
 
         // 3. The data plane. Raft and repair stop if a forced recovery excludes this store.
         policies = new RingPolicies(keeper::current);
@@ -252,7 +254,8 @@ public final class NodeCore {
                         time,
                         environment.newRandom("peers"),
                         peerLoop,
-                        loops));
+                        loops,
+                        environment.memory()));
     }
 
     private List<PartitionReplica> newReplicas(RecordStore records, StoreEventRouter findings) {
@@ -548,6 +551,10 @@ public final class NodeCore {
 
     public Store store() {
         return store;
+    }
+
+    public MemoryBudget memory() {
+        return environment.memory();
     }
 
     /** Partition p belongs to loop p mod size. */

@@ -21,6 +21,7 @@ import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.rpc.grpc.GrpcApiServer;
 import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.SystemClock;
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.kv.GetMappingResponse;
 import io.kvcluster.proto.kv.NodeView;
@@ -85,7 +86,7 @@ final class StoppingNode implements AutoCloseable {
                 new NoRepair(),
                 Optional.empty(),
                 new SystemClock(),
-                RpcLimits.forHeap(256L << 20),
+                RpcLimits.of(new MemoryBudget(256L << 20, 256L << 20, new SystemClock()), new SystemClock()),
                 ClientSecurity.none());
     }
 

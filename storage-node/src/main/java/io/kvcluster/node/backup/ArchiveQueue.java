@@ -4,6 +4,8 @@ import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -32,6 +34,7 @@ final class ArchiveQueue {
     private final Loop loop;
     private final Environment.Worker worker;
     private final Clock clock;
+    private final MemoryAccount memory;
     private final ArrayDeque<Queued> requests = new ArrayDeque<>();
     private long bufferedBytes;
     private @Nullable IOException failure;
@@ -41,7 +44,8 @@ final class ArchiveQueue {
 
     private boolean stopped;
 
-    ArchiveQueue(Archiver.Target target, Loop loop, Clock clock, Environment.Worker worker) {
+    ArchiveQueue(Archiver.Target target, Loop loop, Clock clock, Environment.Worker worker, MemoryAccount memory) {
+        this.memory = memory;
         this.clock = clock;
         this.target = target;
         this.loop = loop;
@@ -50,15 +54,19 @@ final class ArchiveQueue {
 
     /** <b>Must</b>: without room, only the feeds pause. An unavailable archive never delays a client. */
     boolean hasRoom() {
-        return bufferedBytes < target.settings().bufferBytes();
+        // An unsealed snapshot part and an unsealed log object must always be able to fill up.
+        return bufferedBytes < 2 * target.settings().objectBytes()
+                || (bufferedBytes < target.settings().bufferBytes() && memory.hasRoom());
     }
 
     void reserve(long bytes) {
         bufferedBytes += bytes;
+        memory.charge(bytes);
     }
 
     void release(long bytes) {
         bufferedBytes -= bytes;
+        memory.release(bytes);
     }
 
     void add(Request request) {
@@ -86,7 +94,7 @@ final class ArchiveQueue {
     /** Discards all requests and reservations. The caller must first end all chains. */
     void clear() {
         requests.clear();
-        bufferedBytes = 0;
+        release(bufferedBytes);
     }
 
     void stop() {
@@ -96,13 +104,16 @@ final class ArchiveQueue {
     private void runFirst() {
         Queued first = requests.peekFirst();
         busy = first != null;
-        if (first != null && !stopped && !worker.offer(() -> run(first))) {
+        // An object is compressed in pieces, which are then joined.
+        long copies = 2 * Math.min(bufferedBytes, target.settings().objectBytes());
+        if (first != null && !stopped && !worker.offer(() -> run(first, copies))) {
             retryLater();
         }
     }
 
-    private void run(Queued queued) {
-        try {
+    private void run(Queued queued, long copyBytes) {
+        try (MemoryLease copies = memory.newLease()) {
+            copies.charge(copyBytes);
             Runnable then = queued.request().run(target.archive());
             loop.post(() -> onSuccess(queued, then));
         } catch (IOException failed) {

@@ -4,6 +4,7 @@ import io.kvcluster.node.feed.RecordFeed;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
@@ -60,7 +61,11 @@ public final class Archiver {
         this.loop = services.loop();
         NodeContext node = services.node();
         ArchiveQueue queue = new ArchiveQueue(
-                target, loop, node.clock(), services.environment().newWorker("archive", 1, 1));
+                target,
+                loop,
+                node.clock(),
+                services.environment().newWorker("archive", 1, 1),
+                node.memory().account(MemoryUse.ARCHIVE));
         this.context = new ArchiverContext(
                 target,
                 node,

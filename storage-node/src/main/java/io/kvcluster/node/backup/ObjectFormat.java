@@ -3,7 +3,10 @@ package io.kvcluster.node.backup;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.seams.Archive;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -38,12 +41,12 @@ final class ObjectFormat {
 
     /** Builds one object. */
     static final class Writer {
-        private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+        private ByteString body = ByteString.EMPTY;
 
         Section add(RecordBuffer records) throws IOException {
-            byte[] deflated = records.deflate();
-            Section section = new Section(body.size(), deflated.length, sha256(deflated));
-            body.writeBytes(deflated);
+            ByteString deflated = records.deflate();
+            Section section = new Section(body.size(), deflated.size(), sha256(deflated));
+            body = body.concat(deflated);
             return section;
         }
 
@@ -55,9 +58,8 @@ final class ObjectFormat {
             byte[] json = deflated.toByteArray();
             ByteBuffer object = ByteBuffer.allocate(PREFIX_BYTES + json.length + CHECKSUM_BYTES + body.size());
             object.putInt(MAGIC).putInt(FORMAT).putInt(json.length).put(json);
-            return object.put(checksum(object.array(), object.position()))
-                    .put(body.toByteArray())
-                    .array();
+            body.copyTo(object.put(checksum(object.array(), object.position())));
+            return object.array();
         }
     }
 
@@ -75,7 +77,7 @@ final class ObjectFormat {
                     : from + section.length() <= start.limit()
                             ? Arrays.copyOfRange(start.array(), (int) from, (int) from + section.length())
                             : get(archive, name, from, section.length());
-            if (!sha256(deflated).equals(section.sha256())) {
+            if (!sha256(UnsafeByteOperations.unsafeWrap(deflated)).equals(section.sha256())) {
                 throw new DamagedArchiveException(name, "has records with a wrong checksum");
             }
             return new SectionReader(name, deflated, limit);
@@ -125,8 +127,10 @@ final class ObjectFormat {
     }
 
     /** Empty for an empty section, which keeps the headers of an idle cluster small. */
-    private static String sha256(byte[] section) {
-        return section.length == 0 ? "" : Hashing.sha256().hashBytes(section).toString();
+    private static String sha256(ByteString section) {
+        Hasher hasher = Hashing.sha256().newHasher();
+        section.asReadOnlyByteBufferList().forEach(hasher::putBytes);
+        return section.isEmpty() ? "" : hasher.hash().toString();
     }
 
     private static byte[] checksum(byte[] bytes, int length) {

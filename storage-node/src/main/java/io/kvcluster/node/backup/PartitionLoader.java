@@ -2,6 +2,8 @@ package io.kvcluster.node.backup;
 
 import io.kvcluster.node.coordinator.RecordImporter;
 import io.kvcluster.node.seams.Environment;
+import io.kvcluster.node.seams.memory.MemoryLease;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.proto.backup.ArchiveProblem;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
@@ -67,6 +69,7 @@ final class PartitionLoader {
     private final Environment.Worker worker;
     private final Ring ring;
     private final PlanWalk walk;
+    private final MemoryLease memory;
     private final Consumer<Batch> onImported;
 
     /** Read, and waiting for its import. */
@@ -84,15 +87,17 @@ final class PartitionLoader {
         this.worker = worker;
         this.ring = ring;
         this.walk = walk;
+        this.memory = services.node().memory().account(MemoryUse.RESTORE).newLease();
         this.onImported = onImported;
     }
 
     void start() {
-        read(new Batch());
+        readNext();
     }
 
     void cancel() {
         cancelled = true;
+        memory.close();
     }
 
     /** Returns the reason why there is no progress. */
@@ -105,6 +110,11 @@ final class PartitionLoader {
             return Optional.of(ArchiveProblems.of(ArchiveProblem.Kind.NOT_READY, delay));
         }
         return Optional.ofNullable(readProblem);
+    }
+
+    private void readNext() {
+        memory.charge(BATCH_BYTES);
+        read(new Batch());
     }
 
     private void read(Batch batch) {
@@ -124,6 +134,7 @@ final class PartitionLoader {
             batch.last = walk.isFinished();
             services.loop().post(() -> {
                 readProblem = null;
+                memory.charge(batch.memory - BATCH_BYTES);
                 next = batch;
                 importNext();
             });
@@ -161,12 +172,13 @@ final class PartitionLoader {
             }
         });
         if (!batch.last) {
-            read(new Batch());
+            readNext();
         }
     }
 
     private void onBatchImported(Batch batch) {
         importing = false;
+        memory.charge(-batch.memory);
         if (!cancelled) {
             onImported.accept(batch);
             importNext();

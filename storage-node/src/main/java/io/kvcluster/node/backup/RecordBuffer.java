@@ -1,10 +1,10 @@
 package io.kvcluster.node.backup;
 
+import com.google.protobuf.ByteString;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,6 +16,8 @@ import java.util.zip.DeflaterOutputStream;
 final class RecordBuffer {
     /** The heap that an entry takes besides its bytes. */
     private static final int ENTRY_OVERHEAD_BYTES = 64;
+
+    private static final int OUTPUT_BUFFER_BYTES = 16 << 10;
 
     private final List<byte[]> fields = new ArrayList<>();
     private long bytes;
@@ -39,18 +41,18 @@ final class RecordBuffer {
     }
 
     /** Empty if there are no records. */
-    byte[] deflate() throws IOException {
-        ByteArrayOutputStream deflated = new ByteArrayOutputStream();
+    ByteString deflate() throws IOException {
+        ByteString.Output deflated = ByteString.newOutput();
         if (!fields.isEmpty()) {
             try (Deflater deflater = new Deflater(Deflater.BEST_SPEED);
-                    DataOutputStream out = new DataOutputStream(
-                            new BufferedOutputStream(new DeflaterOutputStream(deflated, deflater)))) {
+                    DataOutputStream out = new DataOutputStream(new BufferedOutputStream(
+                            new DeflaterOutputStream(deflated, deflater, OUTPUT_BUFFER_BYTES)))) {
                 for (byte[] field : fields) {
                     out.writeInt(field.length);
                     out.write(field);
                 }
             }
         }
-        return deflated.toByteArray();
+        return deflated.toByteString();
     }
 }

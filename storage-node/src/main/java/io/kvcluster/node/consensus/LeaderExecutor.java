@@ -69,7 +69,7 @@ final class LeaderExecutor {
     }
 
     private void tryWrite(Write write, Callback callback) {
-        if (!mayServe(callback) || isRefused(callback, replica.writeObstacle(write.value() != null))) {
+        if (!mayServe(callback) || isRefused(callback, replica.writeObstacle(write.value()))) {
             return;
         }
         RecordMeta current = ownedMetaOrPromote(write.key(), callback, () -> tryWrite(write, callback));
@@ -307,7 +307,7 @@ final class LeaderExecutor {
             return;
         }
         if (current.equals(expired)) {
-            if (isRefused(callback, replica.writeObstacle(false))) {
+            if (isRefused(callback, replica.writeObstacle(null))) {
                 return;
             }
             Optional<KeyRecord> deleted = replica.stateMachine().buildRecord(current, null, Expiry.NEVER);
@@ -406,7 +406,7 @@ final class LeaderExecutor {
         replica.run(() -> {
             RecordView held = replica.stateMachine().lookup(key);
             boolean may = replica.isLeader()
-                    && replica.writeObstacle(false) == null
+                    && replica.writeObstacle(null) == null
                     && replica.newest(key) == null
                     && !promotions.containsKey(key)
                     && policies.get().equals(ConflictPolicy.LAST_WRITER_WINS);
@@ -433,10 +433,10 @@ final class LeaderExecutor {
         KeyPromotion promotion =
                 new KeyPromotion(context, replica, ring, partition, isOnlyWriter(), key, new PromotionListener(key));
         long bytes = valueBytes * ring.holders(partition).size();
-        if (isRefused(waiter.callback(), replica.writeObstacle(false))
+        if (isRefused(waiter.callback(), replica.writeObstacle(null))
                 || isRefused(
                         waiter.callback(),
-                        bytes > 0 && !context.memory().admitsValues() ? LeaderRefusal.OVERLOADED : null)
+                        bytes > 0 && !context.memory().admitsValue(bytes) ? LeaderRefusal.OVERLOADED : null)
                 || isRefused(
                         waiter.callback(),
                         promotion.canFinishWith(context.peers()::isUp) ? null : LeaderRefusal.TOO_FEW_REPLICAS)) {

@@ -6,6 +6,7 @@ import io.kvcluster.node.coordinator.GroupLeaders;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.replica.PartitionReplica;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.node.version.ConflictPolicy;
@@ -122,7 +123,8 @@ public final class RaftGroups implements GroupLeaders {
             RaftMemory memory = new RaftMemory(
                     setup.settings().memoryBytes() / setup.node().loops().size(),
                     () -> setup.storage().headroom().getAsLong()
-                            / setup.node().loops().size());
+                            / setup.node().loops().size(),
+                    setup.node().memory().account(MemoryUse.RAFT));
             RaftContext context = new RaftContext(
                     setup.node().storeId(),
                     setup.node().loops().get(i),

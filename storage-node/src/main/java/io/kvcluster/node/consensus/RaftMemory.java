@@ -1,5 +1,7 @@
 package io.kvcluster.node.consensus;
 
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.Priority;
 import java.util.function.LongSupplier;
 
 /**
@@ -7,18 +9,21 @@ import java.util.function.LongSupplier;
  * payload can be evicted and read back; only entries that are being written, or whose client is waiting, must stay in
  * memory. Confined to its loop.
  *
- * <p>Proposals stop at two thirds of the budget. The rest is for entries from other leaders and for applying committed
+ * <p>Large proposals stop at two thirds of the budget, small ones at five sixths.
+ * The rest is for entries from other leaders and for applying committed
  * entries, so that two leaders never wait for each other's memory.
  */
 final class RaftMemory {
     private final long limit;
+    private final MemoryAccount account;
     private final LongSupplier headroom;
     private long used;
     private long unstored;
     private long metadata;
 
     /** @param headroom the bytes of records for which the disk is guaranteed to have space */
-    RaftMemory(long limit, LongSupplier headroom) {
+    RaftMemory(long limit, LongSupplier headroom, MemoryAccount account) {
+        this.account = account;
         this.headroom = headroom;
         this.limit = limit;
     }
@@ -31,6 +36,7 @@ final class RaftMemory {
     void charge(long payloadBytes, long metadataBytes) {
         used += payloadBytes + metadataBytes;
         metadata += metadataBytes;
+        account.charge(payloadBytes + metadataBytes);
     }
 
     /** Counts entries with values whose records are not written yet, evicted or not. */
@@ -38,8 +44,12 @@ final class RaftMemory {
         unstored += bytes;
     }
 
-    boolean admitsValues() {
-        return used < limit / 3 * 2 && !lacksHeadroom();
+    /** Large values stop earlier, so that they cannot starve small ones. */
+    boolean admitsValue(long bytes) {
+        boolean fits = bytes <= Priority.SMALL_BYTES
+                ? used < limit / 6 * 5
+                : used < limit / 3 * 2 && (used <= limit / 8 || account.hasRoom());
+        return fits && !lacksHeadroom();
     }
 
     /** The records of the pending entries should be written now: more of them might not fit on a disk that is nearly full. */
@@ -61,7 +71,7 @@ final class RaftMemory {
 
     /** Groups should release the entries that they do not need in memory. */
     boolean isUnderPressure() {
-        return used > limit / 3;
+        return used > limit / 3 || !account.hasRoom();
     }
 
     /** Evicting payloads is not enough: entries that are retained for slow followers have to go too. */

@@ -471,19 +471,19 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         }
     }
 
-    /** Why this leader cannot commit a write now; null if it can. */
-    @Nullable LeaderRefusal writeObstacle(boolean hasValue) {
+    /** Why this leader cannot commit the value, or a delete, now; null if it can. */
+    @Nullable LeaderRefusal writeObstacle(byte @Nullable [] value) {
         acceptsValues = acceptsValues || members.canCommit(this::hasSpace);
         if (!acceptsValues && !canCommit()) {
             return commitRefusal();
         }
-        if (!hasValue) {
+        if (value == null) {
             return context.memory().isExhausted() ? LeaderRefusal.OVERLOADED : null;
         }
         if (!acceptsValues || context.space().get() != LogSpace.AVAILABLE) {
             return LeaderRefusal.DISK_FULL;
         }
-        return context.memory().admitsValues() ? null : LeaderRefusal.OVERLOADED;
+        return context.memory().admitsValue(value.length) ? null : LeaderRefusal.OVERLOADED;
     }
 
     /** Why this leader cannot serve a read now; null if it can. Reads need one committed entry of its term. */

@@ -7,6 +7,7 @@ import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.resolver.Resolvers;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.version.ConflictPolicy;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -65,7 +66,8 @@ public final class Coordination {
                 events,
                 setup.settings(),
                 setup.missed(),
-                new CurrentRing(setup.node().rings()));
+                new CurrentRing(setup.node().rings()),
+                setup.node().memory());
         ListingBarrier barrier = new ListingBarrier(setup);
         PartitionListing listing = new PartitionListing(node, setup, barrier);
         this.coordinator = new Coordinator(
@@ -84,7 +86,11 @@ public final class Coordination {
                 setup.node().clock(),
                 events);
         this.localKeys = new LocalKeys(
-                setup.replicas(), setup.node().loops(), setup.node().rings(), barrier);
+                setup.replicas(),
+                setup.node().loops(),
+                setup.node().rings(),
+                barrier,
+                setup.node().memory().account(MemoryUse.LISTINGS));
         this.finder = new KeySearch(setup, localKeys);
         this.records = new RecordReader(coordinator, setup);
         this.importer = new RecordImporter(setup);

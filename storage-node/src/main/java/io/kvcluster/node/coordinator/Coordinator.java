@@ -52,6 +52,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
 
     final ReplicaSet.NodeServices node;
     final SynchronousLink link;
+    final ReadMemory readMemory;
     private final Supplier<@Nullable Ring> rings;
     private final Protocol quorums;
     private final Protocol strong;
@@ -80,6 +81,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
         this.rings = rings;
         this.listing = listing;
         this.replicas = List.copyOf(replicas);
+        this.readMemory = new ReadMemory(node, this.replicas);
         this.lanes = loops.stream().map(Lane::new).toList();
         this.quorums = new QuorumProtocol(node, policies, this.replicas);
         this.strong = new StrongProtocol(node, groups, this.replicas, quorums);

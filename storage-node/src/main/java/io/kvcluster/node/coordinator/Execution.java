@@ -6,6 +6,8 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.ReplicationMode;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryLease;
+import io.kvcluster.node.seams.memory.Priority;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.ring.Ring;
 import java.util.function.Consumer;
@@ -24,6 +26,9 @@ final class Execution implements Runnable {
     private final OperationTrace trace;
     private final Consumer<Outcome> done;
     private long startedNanos;
+
+    /** Covers the values of a read; null for a write, and for a read whose caller holds the memory. */
+    private @Nullable MemoryLease memory;
     /** The key is known to be fenced or Raft-owned. */
     private boolean owned;
 
@@ -152,11 +157,34 @@ final class Execution implements Runnable {
         startedNanos = coordinator.node.clock().nanos();
         Ring ring = coordinator.node.rings().current();
         Outcome.NotApplied refusal = refusal(ring);
-        if (refusal == null) {
+        if (refusal != null) {
+            complete(refusal);
+        } else if (isWrite() || (internal && !isForLeader())) {
             serve(ring);
         } else {
-            complete(refusal);
+            coordinator.readMemory.acquire(readStage(), partition, command.key(), 1, deadlineNanos(), this::onMemory);
         }
+    }
+
+    private ReadMemory.Stage readStage() {
+        if (isForLeader()) {
+            return ReadMemory.Stage.ON_LEADER;
+        }
+        return command.request().forwarded() ? ReadMemory.Stage.ON_REPLICA : ReadMemory.Stage.FROM_CLIENT;
+    }
+
+    private void onMemory(@Nullable MemoryLease lease) {
+        memory = lease;
+        if (lease == null) {
+            complete(coordinator.node.outOfMemory());
+        } else {
+            serve(coordinator.node.rings().current());
+        }
+    }
+
+    /** Returns false if the read has no memory to hold values of this total size. */
+    boolean tryHold(long valueBytes) {
+        return memory == null || memory.tryGrowTo(ReadMemory.OVERHEAD_BYTES + valueBytes, Priority.forSize(valueBytes));
     }
 
     private Outcome.@Nullable NotApplied refusal(Ring ring) {
@@ -233,6 +261,10 @@ final class Execution implements Runnable {
             node.events().finished(level, kind(), outcome, node.clock().nanos() - startedNanos);
         }
         trace.finished(level, outcome);
-        done.accept(outcome);
+        if (memory == null) {
+            done.accept(outcome);
+        } else {
+            memory.closeFor(() -> done.accept(outcome));
+        }
     }
 }

@@ -12,6 +12,11 @@ import io.kvcluster.node.peer.PeerResponseListener;
 import io.kvcluster.node.peer.Peers;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryLease;
+import io.kvcluster.node.seams.memory.MemoryQueue;
+import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.seams.memory.Priority;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.proto.peer.Dot;
 import io.kvcluster.proto.peer.FoundKey;
@@ -48,6 +53,7 @@ final class KeySearch implements KeyFinder {
     private final Peers peers;
     private final Loop loop;
     private final Clock clock;
+    private final MemoryAccount account;
 
     KeySearch(Coordination.Setup setup, LocalKeys own) {
         this.name = setup.nodeName();
@@ -58,6 +64,7 @@ final class KeySearch implements KeyFinder {
         this.peers = setup.node().peers();
         this.loop = setup.node().loops().getFirst();
         this.clock = setup.node().clock();
+        this.account = setup.node().memory().account(MemoryUse.LISTINGS);
     }
 
     @Override
@@ -65,11 +72,26 @@ final class KeySearch implements KeyFinder {
         Ring ring = rings.get();
         if (ring == null) {
             done.accept(refused(Reason.NO_RING, "node " + name + " has no ring yet"));
-        } else if (!loop.offer(() -> new Search(request, ring, done).start())) {
-            done.accept(refused(
-                    Reason.OVERLOADED,
-                    "node " + name + " is overloaded: too many operations in flight; retry with backoff"));
+        } else if (!loop.offer(() -> startWithMemory(request, ring, done))) {
+            done.accept(overloaded());
         }
+    }
+
+    private void startWithMemory(Query request, Ring ring, Consumer<Result> done) {
+        long waitNanos = MemoryQueue.waitNanos(request.deadlineNanos() - clock.nanos());
+        account.queue().acquire(2 * LocalKeys.USUAL_PAGE_BYTES, Priority.LOW, waitNanos, loop, lease -> {
+            if (lease == null) {
+                done.accept(overloaded());
+            } else {
+                new Search(request, ring, lease, done).start();
+            }
+        });
+    }
+
+    private Result overloaded() {
+        return refused(
+                Reason.OVERLOADED,
+                "node " + name + " is overloaded: too many operations in flight; retry with backoff");
     }
 
     private static Result refused(Reason reason, String message) {
@@ -80,10 +102,13 @@ final class KeySearch implements KeyFinder {
     private final class Search {
         private final Query question;
         private final Ring ring;
+        private final MemoryLease memory;
         private final Consumer<Result> done;
         private final List<ListingQuorum> quorums = new ArrayList<>();
         private final Map<Key, FoundKey> found = new TreeMap<>();
         private final List<String> unresponsive = new ArrayList<>();
+        private long foundBytes;
+        private boolean anyOverloaded;
         private int uncovered;
         private int waiting;
         private @Nullable Key frontier;
@@ -91,8 +116,9 @@ final class KeySearch implements KeyFinder {
         /** Some node has another ring, so a retry may succeed. */
         private boolean ringsDiffer;
 
-        Search(Query question, Ring ring, Consumer<Result> done) {
+        Search(Query question, Ring ring, MemoryLease memory, Consumer<Result> done) {
             this.question = question;
+            this.memory = memory;
             this.ring = ring;
             this.done = done;
             for (int partition = 0; partition < ring.partitions(); partition++) {
@@ -115,7 +141,11 @@ final class KeySearch implements KeyFinder {
             waiting = readers.size();
             for (Member member : readers) {
                 if (member.getStoreId().equals(storeId)) {
-                    own.find(asked, ring.epoch(), answer -> loop.post(() -> answered(member, answer)));
+                    own.find(
+                            asked,
+                            ring.epoch(),
+                            answer -> loop.post(() -> answered(member, answer)),
+                            () -> loop.post(() -> failed(member, PeerFailure.OVERLOADED)));
                 } else {
                     ask(member, asked);
                 }
@@ -134,9 +164,14 @@ final class KeySearch implements KeyFinder {
 
                 @Override
                 public void onFailure(PeerFailure why) {
-                    Search.this.answered(member, KeysAnswer.getDefaultInstance());
+                    failed(member, why);
                 }
             });
+        }
+
+        private void failed(Member member, PeerFailure why) {
+            anyOverloaded |= why == PeerFailure.OVERLOADED;
+            answered(member, KeysAnswer.getDefaultInstance());
         }
 
         /** A response without partitions counts as a failure. */
@@ -150,10 +185,14 @@ final class KeySearch implements KeyFinder {
                 count(member, answer);
             }
             if (uncovered == 0) {
-                ended = true;
-                done.accept(page());
+                Result page = page();
+                end();
+                done.accept(page);
+            } else if (!memory.tryGrowTo(foundBytes, Priority.HIGH) || (waiting == 1 && anyOverloaded)) {
+                end();
+                done.accept(overloaded());
             } else if (--waiting == 0) {
-                ended = true;
+                end();
                 if (ringsDiffer && clock.nanos() + RING_POLL_NANOS < question.deadlineNanos()) {
                     loop.schedule(RING_POLL_NANOS, () -> find(question, done));
                     return;
@@ -165,6 +204,13 @@ final class KeySearch implements KeyFinder {
                                         ? ""
                                         : "; no response from " + String.join(", ", unresponsive))));
             }
+        }
+
+        /** A member that has not responded yet still refers to this search. */
+        private void end() {
+            ended = true;
+            found.clear();
+            memory.close();
         }
 
         private void count(Member member, KeysAnswer answer) {
@@ -179,6 +225,7 @@ final class KeySearch implements KeyFinder {
                 }
             }
             for (FoundKey key : answer.getKeysList()) {
+                foundBytes += LocalKeys.KEY_OVERHEAD_BYTES + 2L * key.getKey().size();
                 found.merge(Key.of(key.getKey().toByteArray()), key, this::merge);
             }
             if (!answer.getLast() && answer.getKeysCount() > 0) {

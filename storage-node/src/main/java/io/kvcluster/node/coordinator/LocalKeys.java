@@ -4,10 +4,15 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.replica.FoundKeys;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryLease;
+import io.kvcluster.node.seams.memory.MemoryQueue;
+import io.kvcluster.node.seams.memory.Priority;
 import io.kvcluster.proto.peer.Dot;
 import io.kvcluster.proto.peer.FoundKey;
 import io.kvcluster.proto.peer.KeysAnswer;
@@ -33,13 +38,25 @@ final class LocalKeys {
     /** Rows per index scan. Most partitions contribute few keys to a page. */
     private static final int ROWS = 128;
 
+    /** The heap that a found key takes besides its bytes. */
+    static final int KEY_OVERHEAD_BYTES = 160;
+
+    /** Reserved for a page in advance. Longer keys are charged when they are found. */
+    static final long USUAL_PAGE_BYTES = Limits.KEYS_PER_PAGE * (KEY_OVERHEAD_BYTES + 64L);
+
     private final List<PartitionReplica> replicas;
     private final List<Loop> loops;
     private final Supplier<@Nullable Ring> rings;
     private final ListingBarrier barrier;
+    private final MemoryAccount account;
 
     LocalKeys(
-            List<PartitionReplica> replicas, List<Loop> loops, Supplier<@Nullable Ring> rings, ListingBarrier barrier) {
+            List<PartitionReplica> replicas,
+            List<Loop> loops,
+            Supplier<@Nullable Ring> rings,
+            ListingBarrier barrier,
+            MemoryAccount account) {
+        this.account = account;
         this.barrier = barrier;
         this.replicas = replicas;
         this.loops = loops;
@@ -53,7 +70,8 @@ final class LocalKeys {
                         request.message().getKeysQuestion(),
                         request.epoch(),
                         response -> request.respond(
-                                PeerMessage.newBuilder().setEpoch(epoch()).setKeysAnswer(response))));
+                                PeerMessage.newBuilder().setEpoch(epoch()).setKeysAnswer(response)),
+                        () -> request.reject(Refusal.OVERLOADED)));
     }
 
     private long epoch() {
@@ -65,20 +83,45 @@ final class LocalKeys {
      * Thread-safe. {@code done} runs on a loop, or immediately if this node's ring is too old.
      *
      * @param epoch the requester's ring epoch; partitions that changed since are omitted
+     * @param overloaded runs instead of {@code done} if there is no memory for the keys
      */
-    void find(KeysQuestion request, long epoch, Consumer<KeysAnswer> done) {
+    void find(KeysQuestion request, long epoch, Consumer<KeysAnswer> done, Runnable overloaded) {
         if (epoch() < epoch) {
             done.accept(KeysAnswer.getDefaultInstance());
             return;
         }
+        Loop first = loops.getFirst();
+        // Above the priority of searches, which hold memory while they wait for this scan.
+        first.post(() -> account.queue()
+                .acquire(
+                        Math.min(loops.size() * USUAL_PAGE_BYTES, account.max() / 8),
+                        Priority.NORMAL,
+                        MemoryQueue.waitNanos(Long.MAX_VALUE),
+                        first,
+                        lease -> {
+                            if (lease == null) {
+                                overloaded.run();
+                            } else {
+                                scan(request, epoch, lease, done, overloaded);
+                            }
+                        }));
+    }
+
+    private void scan(
+            KeysQuestion request, long epoch, MemoryLease memory, Consumer<KeysAnswer> done, Runnable overloaded) {
         List<LoopScan> parts = new ArrayList<>();
         for (int loop = 0; loop < loops.size(); loop++) {
-            parts.add(new LoopScan(loop, request, epoch));
+            parts.add(new LoopScan(loop, request, epoch, memory));
         }
         AtomicInteger working = new AtomicInteger(parts.size());
         Runnable ended = () -> {
             if (working.decrementAndGet() == 0) {
-                done.accept(joined(parts, limit(request)));
+                memory.close();
+                if (parts.stream().anyMatch(part -> part.outOfMemory)) {
+                    overloaded.run();
+                } else {
+                    done.accept(joined(parts, limit(request)));
+                }
             }
         };
         parts.forEach(part -> part.next(ended));
@@ -130,10 +173,16 @@ final class LocalKeys {
         private final TreeMap<Key, FoundKeys.Found> found = new TreeMap<>();
         private final List<Integer> covered = new ArrayList<>();
         private final List<Integer> led = new ArrayList<>();
+        private final MemoryLease memory;
+        private long reservedBytes;
+        private long keyBytes;
+        private boolean outOfMemory;
         private boolean more;
         private int partition;
 
-        LoopScan(int loop, KeysQuestion question, long epoch) {
+        LoopScan(int loop, KeysQuestion question, long epoch, MemoryLease memory) {
+            this.memory = memory;
+            this.reservedBytes = memory.bytes() / loops.size();
             this.loop = loops.get(loop);
             this.partition = loop;
             this.prefix = question.getPrefix().toByteArray();
@@ -148,7 +197,16 @@ final class LocalKeys {
         }
 
         void next(Runnable ended) {
-            boolean taken = partition < replicas.size()
+            long missing = keyBytes + (long) KEY_OVERHEAD_BYTES * found.size() - reservedBytes;
+            if (missing > 0) {
+                outOfMemory = !memory.tryAdd(missing, Priority.HIGH);
+                reservedBytes += missing;
+            }
+            if (outOfMemory) {
+                found.clear();
+            }
+            boolean taken = !outOfMemory
+                    && partition < replicas.size()
                     && loop.offer(() -> barrier.await(partition, includes -> {
                         if (includes != ListingBarrier.Includes.UNKNOWN && scan(replicas.get(partition))) {
                             covered.add(partition);
@@ -190,14 +248,18 @@ final class LocalKeys {
             if (bytes.length < prefix.length || !Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length)) {
                 return false;
             }
-            if (found.size() == limit) {
+            // Once a key was dropped, no later one may join the page.
+            if ((more || found.size() == limit) && found.lastKey().compareTo(key.key()) < 0) {
                 more = true;
-                if (found.lastKey().compareTo(key.key()) < 0) {
-                    return false;
-                }
-                found.pollLastEntry();
+                return false;
             }
             found.put(key.key(), key);
+            keyBytes += bytes.length;
+            // One key beyond the size limit remains, so that the joined page ends before any key that was dropped.
+            while (found.size() > limit || keyBytes - found.lastKey().bytes().length > Limits.KEYS_PER_PAGE_BYTES) {
+                more = true;
+                keyBytes -= found.pollLastEntry().getKey().bytes().length;
+            }
             return true;
         }
     }

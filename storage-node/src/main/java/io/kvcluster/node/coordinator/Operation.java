@@ -1,5 +1,6 @@
 package io.kvcluster.node.coordinator;
 
+import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
@@ -24,6 +25,7 @@ abstract class Operation {
     final Key key;
     private final Loop.Timer deadline;
 
+    private final Continuations continuations = new Continuations();
     private boolean finished;
     /** Null while running, and if another operation continues the command. */
     private @Nullable Outcome outcome;
@@ -67,6 +69,12 @@ abstract class Operation {
         finished = true;
         deadline.cancel();
         stop();
+        continuations.onOperationEnded(valueBytes(), replicaSet.node().memory());
+    }
+
+    /** The size of the values that the operation refers to. */
+    long valueBytes() {
+        return execution.command() instanceof Command.Put put ? put.value().length : 0;
     }
 
     /** Stops sending requests to replicas. */
@@ -161,7 +169,7 @@ abstract class Operation {
     // --- helpers for subclasses
 
     final void after(long nanos, Runnable task) {
-        replicaSet.loop().schedule(nanos, task);
+        replicaSet.loop().schedule(nanos, continuations.track(task));
     }
 
     /** Sends a request to a remote replica. The listener is called by the deadline. */
@@ -170,6 +178,10 @@ abstract class Operation {
                 .node()
                 .peers()
                 .sendRequest(
-                        replicaSet.storeId(replica), message, replicaSet.loop(), execution.deadlineNanos(), listener);
+                        replicaSet.storeId(replica),
+                        message,
+                        replicaSet.loop(),
+                        execution.deadlineNanos(),
+                        continuations.track(listener, message.hasWriteRequest()));
     }
 }

@@ -3,11 +3,15 @@ package io.kvcluster.node.coordinator;
 import io.kvcluster.node.command.KeyLister.Query;
 import io.kvcluster.node.command.KeyLister.Result;
 import io.kvcluster.node.command.KeyLister.Source;
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.ListedKeys;
 import io.kvcluster.node.replica.PartitionReplica;
+import io.kvcluster.node.seams.memory.MemoryQueue;
+import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.seams.memory.Priority;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,10 +40,38 @@ final class PartitionListing {
         } else if (refusal != null) {
             done.accept(refused(refusal, partition));
         } else if (request.storedRecords()) {
-            Consumer<Refusal> failed = why -> done.accept(refused(why, partition));
-            new StoredRecordScan(node, setup.policies().get(), replica, request, ring, done, failed).start();
+            // A page ends after the value that fills it.
+            node.memory()
+                    .account(MemoryUse.LISTINGS)
+                    .queue()
+                    .acquire(
+                            Limits.KEYS_PER_PAGE_BYTES + Limits.VALUE_BYTES,
+                            Priority.LOW,
+                            MemoryQueue.waitNanos(Long.MAX_VALUE),
+                            replica.repair().loop(),
+                            lease -> {
+                                if (lease == null) {
+                                    done.accept(new Result.Refused(node.outOfMemory()));
+                                } else {
+                                    scanStored(
+                                            request,
+                                            ring,
+                                            replica,
+                                            result -> lease.closeFor(() -> done.accept(result)));
+                                }
+                            });
         } else {
             barrier.await(partition, includes -> done.accept(keys(request, ring, replica, includes)));
+        }
+    }
+
+    private void scanStored(Query request, Ring ring, PartitionReplica replica, Consumer<Result> done) {
+        Consumer<Refusal> failed = why -> done.accept(refused(why, request.partition()));
+        Refusal refusal = replica.repair().checkEpoch(ring.epoch());
+        if (refusal == null) {
+            new StoredRecordScan(node, setup.policies().get(), replica, request, ring, done, failed).start();
+        } else {
+            failed.accept(refusal);
         }
     }
 

@@ -59,6 +59,9 @@ final class QuorumRead extends Operation implements ReplicaRound.Request {
     /** The HLC time of the request. Every responding replica's HLC is past it. */
     private final long requestedMillis;
 
+    /** The size of the values that have arrived. */
+    private long valueBytes;
+
     /** Null until a replica responds with only a digest. */
     private @Nullable ValueFetch values;
 
@@ -191,6 +194,11 @@ final class QuorumRead extends Operation implements ReplicaRound.Request {
             redirectToLeader(); // a committed write may be only in the Raft logs, which this read does not see
             return;
         }
+        valueBytes += response.record() == null ? 0 : response.record().valueBytes();
+        if (!execution.tryHold(valueBytes)) {
+            finish(replicaSet.node().outOfMemory());
+            return;
+        }
         responses[replica] = response;
         if (values != null) {
             values.ended(replica);
@@ -318,6 +326,11 @@ final class QuorumRead extends Operation implements ReplicaRound.Request {
     /** Null if the replica has not responded. */
     @Nullable ReplicaResponse response(int replica) {
         return responses[replica];
+    }
+
+    @Override
+    long valueBytes() {
+        return valueBytes;
     }
 
     // --- 3. respond

@@ -10,11 +10,14 @@ import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.ReadListener;
 import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.ring.Ring;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +42,23 @@ public final class RecordReader {
      *
      * <p><b>Must</b>: the result includes the local record, even if the other replicas form a quorum first. The feed treats
      * everything that this replica reported as delivered.
+     *
+     * @param isValid checked after any wait for memory; the read fails if it is false
      */
-    public void read(int partition, Key key, long deadlineNanos, Consumer<@Nullable ReadRecord> done) {
+    public void read(
+            int partition, Key key, long deadlineNanos, BooleanSupplier isValid, Consumer<@Nullable ReadRecord> done) {
+        // The local record is held while the quorum is read.
+        coordinator.readMemory.acquire(ReadMemory.Stage.ON_REPLICA, partition, key, 2, deadlineNanos, lease -> {
+            if (lease == null || !isValid.getAsBoolean()) {
+                Optional.ofNullable(lease).ifPresent(MemoryLease::close);
+                done.accept(null);
+            } else {
+                readNow(partition, key, deadlineNanos, read -> lease.closeFor(() -> done.accept(read)));
+            }
+        });
+    }
+
+    private void readNow(int partition, Key key, long deadlineNanos, Consumer<@Nullable ReadRecord> done) {
         Ring ring = node.rings().current();
         PartitionReplica replica = replicas.get(partition);
         Command.Get get =

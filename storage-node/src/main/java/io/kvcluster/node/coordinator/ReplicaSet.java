@@ -12,6 +12,7 @@ import io.kvcluster.node.peer.Peers;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MovePhase;
@@ -48,7 +49,15 @@ record ReplicaSet(
             OperationSettings settings,
 
             MissedWrites missed,
-            CurrentRing rings) {}
+            CurrentRing rings,
+            MemoryBudget memory) {
+        Outcome.NotApplied outOfMemory() {
+            return new Outcome.NotApplied(
+                    Reason.OVERLOADED,
+                    true,
+                    "node " + name + " is overloaded: it has no memory for more reads; retry with backoff");
+        }
+    }
 
     static ReplicaSet of(
             NodeServices node, Ring ring, int partition, PartitionReplica local, Loop loop, OperationTrace trace) {

@@ -1,6 +1,7 @@
 package io.kvcluster.node.feed;
 
-import io.kvcluster.node.feed.journal.ByteBudget;
+import io.kvcluster.node.seams.memory.ByteBudget;
+import io.kvcluster.node.seams.memory.MemoryAccount;
 
 /**
  * The shares of {@link FeedSettings#memoryBytes}. Each use has its own limit, so that none can starve another.
@@ -19,13 +20,13 @@ record FeedMemory(
         ByteBudget fingerprints,
         long parkingBytes,
         long readBytes) {
-    static FeedMemory of(long bytes) {
+    static FeedMemory of(MemoryAccount account, long bytes) {
         long share = bytes / 32;
         return new FeedMemory(
-                new ByteBudget(16 * share),
-                new ByteBudget(3 * share),
-                new ByteBudget(3 * share),
-                new ByteBudget(2 * share),
+                new ByteBudget(account, 16 * share),
+                new ByteBudget(account, 3 * share),
+                new ByteBudget(account, 3 * share),
+                new ByteBudget(account, 2 * share),
                 6 * share,
                 2 * share);
     }

@@ -3,10 +3,13 @@ package io.kvcluster.node.feed;
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.coordinator.ReadRecord;
-import io.kvcluster.node.feed.journal.ByteBudget;
 import io.kvcluster.node.feed.journal.FeedMessages;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerValueDecoder;
+import io.kvcluster.node.seams.memory.ByteBudget;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.seams.memory.Priority;
 import io.kvcluster.node.version.Hash64;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.proto.feed.ChangedKey;
@@ -18,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyReads {
     private static final int MAX_READS = 256;
     private static final long MAX_BYTES = 1 << 20;
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** The heap that a read takes besides its values. */
     private static final int READ_OVERHEAD_BYTES = 2 << 10;
@@ -79,6 +84,7 @@ final class KeyReads {
     private final Feed feed;
     private final LoopFeeds host;
     private final ByteBudget memory;
+    private final MemoryAccount values;
     private final Map<Key, PendingKey> pending = new HashMap<>();
     private final ArrayDeque<PendingKey> queue = new ArrayDeque<>();
 
@@ -90,11 +96,14 @@ final class KeyReads {
     private long reservedBytes;
     private boolean paused;
     private boolean starting;
+    private boolean retryScheduled;
     private int rotation;
 
     KeyReads(Feed feed) {
         this.feed = feed;
         this.host = feed.host();
+        this.values =
+                host.services().node().memory().account(feed.isRecordFeed() ? MemoryUse.FEEDS : MemoryUse.WATCH_EVENTS);
         this.memory = host.services().memory().reports();
         this.recent = new RecentFingerprints(host.services().memory().fingerprints());
     }
@@ -217,9 +226,10 @@ final class KeyReads {
         }
         long bytes = READ_OVERHEAD_BYTES
                 + Integer.toUnsignedLong(state.waiting.getLast().valueBytes());
-        if (!host.permits().tryAcquire(bytes, this)) {
+        if (mustAwaitDelivery(bytes) || !host.permits().tryAcquire(bytes, this)) {
             return false;
         }
+        values.charge(bytes);
         queue.removeFirst();
         reads++;
         readBytes += bytes;
@@ -250,6 +260,22 @@ final class KeyReads {
         List<Report> direct = List.copyOf(state.served);
         state.served.addAll(take(state, report -> isIncluded(report, direct)));
         host.client().read(storeId, partition, request.build(), read -> onRead(state, reporter, bytes, read));
+        return true;
+    }
+
+    /** A watch reads a large value only while the undelivered events of all watches leave room for it. */
+    private boolean mustAwaitDelivery(long bytes) {
+        if (feed.isRecordFeed() || bytes <= Priority.SMALL_BYTES || values.hasRoom(Priority.LOW)) {
+            return false;
+        }
+        feed.rounds().excuseDelay();
+        if (!retryScheduled) {
+            retryScheduled = true;
+            host.loop().schedule(RETRY_NANOS, () -> {
+                retryScheduled = false;
+                startReads();
+            });
+        }
         return true;
     }
 
@@ -307,6 +333,7 @@ final class KeyReads {
 
     private void onRead(
             PendingKey state, ReportBatch.@Nullable Reporter coordinator, long bytes, @Nullable ReadRecord read) {
+        values.release(bytes); // The consumer charges what it keeps.
         if (read == null || !feed.acceptsResultOf(read.recoveryEpoch())) {
             onReadFailed(state, coordinator);
             release(bytes);

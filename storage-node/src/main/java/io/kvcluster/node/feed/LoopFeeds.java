@@ -1,7 +1,7 @@
 package io.kvcluster.node.feed;
 
-import io.kvcluster.node.feed.journal.ByteBudget;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.ByteBudget;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.kvcluster.node.feed;
 
-import io.kvcluster.node.feed.journal.ByteBudget;
+import io.kvcluster.node.seams.memory.ByteBudget;
 import java.util.Arrays;
 
 /**

@@ -7,6 +7,7 @@ import io.kvcluster.node.coordinator.RecordReader;
 import io.kvcluster.node.feed.journal.JournalService;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.util.HashMap;
@@ -47,7 +48,7 @@ public final class Watches implements KeyWatcher {
             FeedSettings settings,
             RandomGenerator random,
             LongSupplier hlcMillis) {
-        FeedMemory memory = FeedMemory.of(settings.memoryBytes());
+        FeedMemory memory = FeedMemory.of(setup.node().memory().account(MemoryUse.FEEDS), settings.memoryBytes());
         JournalService journals = new JournalService(setup, random, settings.journalBytes(), memory.parkingBytes());
         this.nodeName = nodeName;
         this.reader = setup.reader();

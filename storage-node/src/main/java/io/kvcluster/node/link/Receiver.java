@@ -3,7 +3,6 @@ package io.kvcluster.node.link;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.feed.journal.ByteBudget;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerFailure;
 import io.kvcluster.node.peer.PeerMessageBuilders;
@@ -11,6 +10,8 @@ import io.kvcluster.node.peer.PeerRequest;
 import io.kvcluster.node.peer.PeerResponseListener;
 import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.peer.RequestTable;
+import io.kvcluster.node.seams.memory.ByteBudget;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
@@ -40,7 +41,9 @@ final class Receiver {
     Receiver(LinkServices services, CheckpointGossip gossip) {
         this.services = services;
         this.gossip = gossip;
-        this.running = new ByteBudget(services.settings().memoryBytes());
+        this.running = new ByteBudget(
+                services.node().memory().account(MemoryUse.LINK),
+                services.settings().memoryBytes());
     }
 
     long receivedBytes() {

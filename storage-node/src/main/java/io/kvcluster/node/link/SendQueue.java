@@ -1,6 +1,8 @@
 package io.kvcluster.node.link;
 
 import io.kvcluster.node.peer.ByteRateLimiter;
+import io.kvcluster.node.seams.memory.ByteBudget;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.proto.link.ImportedRecord;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
@@ -33,13 +35,14 @@ final class SendQueue {
     private final LinkCalls calls;
     private final String linkId;
     private final Runnable onRoom;
+    private final ByteBudget memory;
     /** The batches with unacknowledged records, oldest first. Only the last can be open. */
     private final List<Batch> batches = new ArrayList<>();
 
     private ByteRateLimiter limiter;
     private long bytesPerSecond = 1;
     private int openBytes;
-    private long memoryBytes;
+
     private int running;
     private boolean waitsForLimiter;
     private boolean closed;
@@ -51,16 +54,19 @@ final class SendQueue {
         this.calls = calls;
         this.linkId = linkId;
         this.onRoom = onRoom;
+        this.memory = new ByteBudget(
+                services.node().memory().account(MemoryUse.LINK),
+                services.settings().memoryBytes());
         this.limiter = new ByteRateLimiter(bytesPerSecond, services.nanos());
     }
 
     /** Records that were already being read may be added after this has become false. */
     boolean hasRoom() {
-        return memoryBytes < services.settings().memoryBytes();
+        return memory.hasRoom();
     }
 
     long memoryBytes() {
-        return memoryBytes;
+        return memory.used();
     }
 
     /** Why records are being sent again; empty if none is. */
@@ -77,7 +83,7 @@ final class SendQueue {
         }
         batches.getLast().records.add(record);
         openBytes += record.getSerializedSize();
-        memoryBytes += LinkSettings.bytesOf(record);
+        memory.forceReserve(LinkSettings.bytesOf(record));
         if (batches.getLast().records.size() == BATCH_RECORDS || !hasRoom()) {
             flush();
         }
@@ -113,6 +119,7 @@ final class SendQueue {
     void close() {
         closed = true;
         batches.clear();
+        memory.release(memory.used());
     }
 
     private void send() {
@@ -168,7 +175,7 @@ final class SendQueue {
             return;
         }
         running--;
-        memoryBytes -= bytesOf(batch.records) - bytesOf(result.failed());
+        memory.release(bytesOf(batch.records) - bytesOf(result.failed()));
         batch.records = result.failed();
         batch.inFlight = false;
         batch.failed = !result.failed().isEmpty();

@@ -4,8 +4,9 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.coordinator.SynchronousLink;
-import io.kvcluster.node.feed.journal.ByteBudget;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.ByteBudget;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.proto.link.ImportedRecord;
 import io.kvcluster.ring.Ring;
@@ -27,7 +28,9 @@ final class SynchronousWrites implements SynchronousLink {
         this.services = services;
         this.connection = connection;
         this.calls = calls;
-        this.waiting = new ByteBudget(services.settings().memoryBytes());
+        this.waiting = new ByteBudget(
+                services.node().memory().account(MemoryUse.LINK),
+                services.settings().memoryBytes());
     }
 
     long memoryBytes() {

@@ -3,6 +3,8 @@ package io.kvcluster.node.peer;
 import io.kvcluster.node.peer.clock.HlcObserver;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.proto.peer.Hello;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerMessage;
@@ -24,6 +26,7 @@ final class FrameDispatcher {
     private final PendingRequests[] pendingByLoop;
     private final PeerCounters counters;
     private final PeerLinks links;
+    private final MemoryAccount memory;
     private volatile @Nullable PeerRequestHandler handler;
 
     FrameDispatcher(PeerContext wiring, PendingRequests[] pendingByLoop, PeerCounters counters, PeerLinks links) {
@@ -33,6 +36,7 @@ final class FrameDispatcher {
         this.pendingByLoop = pendingByLoop;
         this.counters = counters;
         this.links = links;
+        this.memory = wiring.memory().account(MemoryUse.PEER_INPUT);
     }
 
     void setHandler(PeerRequestHandler requests) {
@@ -115,13 +119,33 @@ final class FrameDispatcher {
             if (batch != null) {
                 PendingRequests table = pendingByLoop[i];
                 Loop loop = table.loop();
-                loop.post(() -> table.onResponses(batch));
+                long bytes = reserve(batch);
+                loop.post(() -> {
+                    table.onResponses(batch);
+                    memory.release(bytes);
+                });
             }
         }
         PeerRequestHandler handle = handler;
         if (!requests.isEmpty() && handle != null) {
             handle.handle(from.storeId, requests, session);
         }
+    }
+
+    /** Charges the values that wait for their loop, and replaces those that do not fit. Their size was unknown when they were requested. */
+    private long reserve(List<PeerMessage> responses) {
+        long bytes = 0;
+        for (int i = 0; i < responses.size(); i++) {
+            PeerMessage response = responses.get(i);
+            if (PeerRejections.isReadResult(response)) {
+                if (memory.tryReserve(response.getSerializedSize())) {
+                    bytes += response.getSerializedSize();
+                } else {
+                    responses.set(i, PeerRejections.overloaded(response));
+                }
+            }
+        }
+        return bytes;
     }
 
     private static boolean isGossip(PeerMessage message) {

@@ -37,6 +37,7 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
     private final PeerLinks links;
     private final FrameDispatcher dispatcher;
     private final Outbox outbox;
+    private final LinkMemory memory;
 
     private volatile @Nullable Lane lane;
 
@@ -61,6 +62,7 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
             PeerLinks links,
             FrameDispatcher dispatcher,
             Outbox outbox,
+            LinkMemory memory,
             @Nullable Lane lane,
             String expectedStoreId,
             @Nullable Renewal renews,
@@ -68,6 +70,7 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
         this.links = links;
         this.dispatcher = dispatcher;
         this.outbox = outbox;
+        this.memory = memory;
         this.lane = lane;
         this.dialled = lane != null;
         this.expectedStoreId = expectedStoreId;
@@ -105,8 +108,26 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
         }
     }
 
+    /** After true, the caller must follow with {@link #onRequestEnded}. */
     boolean offerRequest(OutgoingMessage request) {
-        return !closed && outbox.offerRequest(request) && wake();
+        if (closed || !memory.tryAddRequest(request.memoryBytes())) {
+            return false;
+        }
+        if (outbox.offerRequest(request)) {
+            return wake();
+        }
+        onRequestEnded(request);
+        return false;
+    }
+
+    void onRequestEnded(OutgoingMessage request) {
+        memory.requests.charge(-request.memoryBytes());
+    }
+
+    boolean offerOneWay(PeerMessage message) {
+        OutgoingMessage outgoing = new OutgoingMessage(message);
+        outgoing.whileQueued = memory.requests;
+        return offerRequest(outgoing);
     }
 
     void offerSystem(PeerMessage message) {
@@ -119,12 +140,20 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
         if (closed) {
             return;
         }
-        OutgoingMessage message = new OutgoingMessage(response.build());
+        PeerMessage built = response.build();
+        OutgoingMessage message = new OutgoingMessage(built);
         Peer requester = peer;
         if (requester != null && message.bytes > requester.maxMessageBytes()) {
             // Otherwise the peer would close the link and fail all its pending requests.
-            message = new OutgoingMessage(PeerRejections.tooLarge(message.message));
+            message = new OutgoingMessage(PeerRejections.tooLarge(built));
         }
+        if (!PeerRejections.isReadResult(built)) {
+            memory.responses.charge(message.memoryBytes());
+        } else if (!memory.tryAddResponse(message.memoryBytes())) {
+            message = new OutgoingMessage(PeerRejections.overloaded(built));
+            memory.responses.charge(message.memoryBytes());
+        }
+        message.whileQueued = memory.responses;
         if (outbox.offerResponse(message)) {
             wake();
         } else {
@@ -275,6 +304,7 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
     @Override
     public void closed(String reason) {
         closed = true;
+        memory.close();
         links.sessionClosed(this, reason);
     }
 

@@ -2,6 +2,7 @@ package io.kvcluster.node.peer;
 
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.function.Supplier;
@@ -13,12 +14,18 @@ import org.jspecify.annotations.Nullable;
  * @param rings supplies the current ring, or null if there is none; called on any thread
  * @param loops the core loops; partition p belongs to loop p mod size
  */
-public record NodeContext(String storeId, Clock clock, Supplier<@Nullable Ring> rings, List<Loop> loops, Peers peers) {
+public record NodeContext(
+        String storeId,
+        Clock clock,
+        Supplier<@Nullable Ring> rings,
+        List<Loop> loops,
+        Peers peers,
+        MemoryBudget memory) {
     public NodeContext {
         loops = List.copyOf(loops);
     }
 
     public NodeContext withRings(Supplier<@Nullable Ring> other) {
-        return new NodeContext(storeId, clock, other, loops, peers);
+        return new NodeContext(storeId, clock, other, loops, peers, memory);
     }
 }

@@ -1,6 +1,7 @@
 package io.kvcluster.node.peer;
 
 import io.kvcluster.proto.peer.PeerFrame;
+import io.kvcluster.proto.peer.PeerMessage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -83,10 +84,14 @@ final class Outbox {
             }
             messages.decrementAndGet();
             bytes.addAndGet(-next.bytes);
-            if (!next.expired) {
+            if (next.whileQueued != null) {
+                next.whileQueued.charge(-next.memoryBytes());
+            }
+            PeerMessage message = next.message;
+            if (message != null) {
                 next.sent = true;
                 size += next.bytes;
-                frame.addMessages(next.message);
+                frame.addMessages(message);
             }
         }
         return size > 0;

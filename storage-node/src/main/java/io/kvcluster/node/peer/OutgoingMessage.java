@@ -1,10 +1,16 @@
 package io.kvcluster.node.peer;
 
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.proto.peer.PeerMessage;
+import org.jspecify.annotations.Nullable;
 
 /** A message in a link's send queue. */
 final class OutgoingMessage {
-    final PeerMessage message;
+    /** Null once the deadline has passed, so that the message is skipped and takes no memory. */
+    volatile @Nullable PeerMessage message;
+
+    /** Covers the message until it leaves the queue; null if its sender accounts for it. */
+    @Nullable MemoryLease whileQueued;
     /** Size in a frame, including tag and length. */
     final int bytes;
 
@@ -13,13 +19,16 @@ final class OutgoingMessage {
      */
     boolean sent;
 
-    /** The deadline has passed, so the message can be skipped. */
-    volatile boolean expired;
-
     OutgoingMessage(PeerMessage message) {
         this.message = message;
         this.bytes = message.getSerializedSize() + FRAME_OVERHEAD_BYTES;
     }
 
+    /** The heap of the message, with its objects and those that wait for its response. */
+    long memoryBytes() {
+        return HEAP_OVERHEAD_BYTES + bytes;
+    }
+
     static final int FRAME_OVERHEAD_BYTES = 5;
+    private static final long HEAP_OVERHEAD_BYTES = 512;
 }

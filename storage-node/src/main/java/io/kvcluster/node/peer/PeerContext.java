@@ -5,6 +5,7 @@ import io.kvcluster.node.peer.clock.HlcObserver;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.Transport;
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.proto.peer.PeerFrame;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -26,7 +27,8 @@ public record PeerContext(
         CorrectedClock correctedClock,
         RandomGenerator random,
         Loop loop,
-        List<Loop> requestLoops) {
+        List<Loop> requestLoops,
+        MemoryBudget memory) {
     static final int MAX_REQUEST_LOOPS = 127;
 
     public PeerContext {

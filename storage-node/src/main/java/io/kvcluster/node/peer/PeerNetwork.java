@@ -139,7 +139,7 @@ public final class PeerNetwork implements Peers {
         return peer != null
                 && session != null
                 && built.getSerializedSize() <= peer.maxMessageBytes()
-                && session.offerRequest(new OutgoingMessage(built));
+                && session.offerOneWay(built);
     }
 
     @Override

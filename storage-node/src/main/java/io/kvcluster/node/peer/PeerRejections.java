@@ -39,6 +39,13 @@ final class PeerRejections {
             .setRetryable(true)
             .build();
 
+    private static final Failure FORWARD_OVERLOADED = Failure.newBuilder()
+            .setReason(Reason.OVERLOADED)
+            .setMessage("the node to which the request was forwarded has no memory for it; retry with backoff")
+            .setNotApplied(true)
+            .setRetryable(true)
+            .build();
+
     private PeerRejections() {}
 
     /** Rejects a request to or from a store that a forced recovery excluded. */
@@ -55,8 +62,8 @@ final class PeerRejections {
      */
     static PeerMessage.Builder of(PeerMessage request, PeerStatus reason, @Nullable RingTable newer) {
         if (request.getBodyCase() == BodyCase.FORWARD_REQUEST) {
-            // Only clock skew gets here. Any other failure of a forwarded operation is returned as its outcome.
-            return forward(request, FORWARD_SKEWED);
+            // Only these two get here. Any other failure of a forwarded operation is returned as its outcome.
+            return forward(request, reason == PeerStatus.PEER_OVERLOADED ? FORWARD_OVERLOADED : FORWARD_SKEWED);
         }
         if (request.getDeadlineMillis() == 0) {
             return LegacyMessageFormat.refusal(request, reason, newer);
@@ -78,6 +85,31 @@ final class PeerRejections {
                         .setId(response.getId())
                         .setReadAnswer(ReadAnswer.newBuilder().setStatus(PeerStatus.PEER_FAILED));
         return small.build();
+    }
+
+    /** Whether the response carries data that the requester can read again, so that a rejection may replace it. */
+    static boolean isReadResult(PeerMessage response) {
+        return switch (response.getBodyCase()) {
+            case READ_ANSWER -> !response.getReadAnswer().getRecord().isEmpty();
+            case FORWARD_ANSWER ->
+                response.getForwardAnswer().hasGot()
+                        || response.getForwardAnswer().hasRecord();
+            case FEED_READ_RESPONSE, KEYS_ANSWER, SCAN_RESPONSE -> true;
+            default -> false;
+        };
+    }
+
+    /** Builds the rejection that replaces such a response if there is no memory for it. */
+    static PeerMessage overloaded(PeerMessage response) {
+        PeerMessage.Builder rejection = PeerMessage.newBuilder().setId(response.getId());
+        return switch (response.getBodyCase()) {
+            case FORWARD_ANSWER -> forward(response, FORWARD_OVERLOADED).build();
+            case READ_ANSWER ->
+                rejection
+                        .setReadAnswer(ReadAnswer.newBuilder().setStatus(PeerStatus.PEER_OVERLOADED))
+                        .build();
+            default -> rejection.setRefusal(PeerStatus.PEER_OVERLOADED).build();
+        };
     }
 
     private static PeerMessage.Builder forward(PeerMessage message, Failure reason) {

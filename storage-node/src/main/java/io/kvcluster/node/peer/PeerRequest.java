@@ -1,6 +1,7 @@
 package io.kvcluster.node.peer;
 
 import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerStatus;
 import io.kvcluster.ring.Ring;
@@ -13,6 +14,7 @@ public final class PeerRequest {
     private final PeerMessage message;
     private final PeerRequestHandler.Responder responder;
     private final Supplier<@Nullable Ring> rings;
+    private @Nullable MemoryLease memory;
 
     PeerRequest(
             String storeId,
@@ -23,6 +25,17 @@ public final class PeerRequest {
         this.message = message;
         this.responder = responder;
         this.rings = rings;
+    }
+
+    /** Keeps the memory until the request has its response or rejection. */
+    void hold(MemoryLease lease) {
+        memory = lease;
+    }
+
+    void releaseMemory() {
+        if (memory != null) {
+            memory.close();
+        }
     }
 
     /** Returns the sender's store ID. */
@@ -52,6 +65,7 @@ public final class PeerRequest {
 
     /** Sends the response. The caller sets only its body. */
     public void respond(PeerMessage.Builder response) {
+        releaseMemory();
         if (message.getId() == 0) {
             return; // One-way message.
         }
@@ -60,6 +74,7 @@ public final class PeerRequest {
 
     /** Rejects the request. A {@code PEER_WRONG_EPOCH} rejection includes the current ring. */
     public void reject(PeerStatus reason) {
+        releaseMemory();
         if (message.getId() == 0) {
             return;
         }
@@ -89,6 +104,7 @@ public final class PeerRequest {
                 message,
                 response -> {
                     task.run();
+                    releaseMemory();
                     responder.respond(response);
                 },
                 rings);

@@ -89,6 +89,7 @@ final class PendingLinks {
                 links,
                 links.dispatcher(),
                 outbox,
+                new LinkMemory(wiring.memory()),
                 lane,
                 expectedStoreId,
                 renews,

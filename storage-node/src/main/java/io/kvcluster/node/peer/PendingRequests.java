@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,7 +108,8 @@ final class PendingRequests {
     }
 
     private void complete(PendingRequest pending, PeerMessage response) {
-        int requestType = pending.message.message.getBodyCase().getNumber();
+        int requestType =
+                Objects.requireNonNull(pending.message.message).getBodyCase().getNumber();
         if (response.getRefusalValue() == 0 && response.getBodyCase().getNumber() != requestType + 1) {
             counters.messagesUnknown.increment();
             pending.listener.onFailure(PeerFailure.CANNOT_SAY);
@@ -164,7 +166,7 @@ final class PendingRequests {
 
     private void timedOut(PendingRequest pending) {
         if (remove(pending.id) != null) {
-            pending.message.expired = true;
+            pending.message.message = null;
             counters.requestsTimedOut.increment();
             pending.listener.onFailure(PeerFailure.TIMEOUT);
         }
@@ -179,6 +181,7 @@ final class PendingRequests {
         slots[slot] = null;
         releaseSlot(slot);
         wheel.remove(pending);
+        pending.session.onRequestEnded(pending.message);
         return pending;
     }
 

@@ -1,6 +1,10 @@
 package io.kvcluster.node.peer;
 
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryLease;
+import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.seams.memory.Priority;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
 import io.kvcluster.proto.peer.PeerStatus;
@@ -21,6 +25,9 @@ public final class RequestTable implements PeerRequestHandler {
     /** Polling interval while a request waits for a newer ring. */
     private static final long RING_POLL_NANOS = 20_000_000;
 
+    /** The heap that a request takes while it is served, besides its values. */
+    private static final long REQUEST_BYTES = 768;
+
     /** Handles one request type. Must not block. */
     public interface Service {
         /** @throws MalformedMessageException if the request is malformed; the table then rejects it */
@@ -36,11 +43,13 @@ public final class RequestTable implements PeerRequestHandler {
     public record Setup(NodeContext node, int partitions, Runnable overloaded) {}
 
     private final Setup setup;
+    private final MemoryAccount memory;
     private final Map<BodyCase, Service> partitionServices = new EnumMap<>(BodyCase.class);
     private final Map<BodyCase, Service> nodeServices = new EnumMap<>(BodyCase.class);
 
     public RequestTable(Setup setup) {
         this.setup = setup;
+        this.memory = setup.node().memory().account(MemoryUse.PEER_INPUT);
     }
 
     /** Registers a handler that runs on the loop of the request's partition. */
@@ -61,7 +70,10 @@ public final class RequestTable implements PeerRequestHandler {
                     fromStoreId, message, responder, setup.node().rings());
             Service nodeService = nodeServices.get(message.getBodyCase());
             int partition = request.partition();
-            if (nodeService != null) {
+            if (!reserve(request)) {
+                setup.overloaded().run();
+                request.reject(PeerStatus.PEER_OVERLOADED);
+            } else if (nodeService != null) {
                 serve(nodeService, request);
             } else if (Integer.compareUnsigned(partition, setup.partitions()) >= 0) {
                 request.reject(PeerStatus.PEER_NOT_A_REPLICA);
@@ -81,6 +93,31 @@ public final class RequestTable implements PeerRequestHandler {
                 post(setup.node().loops().get(loop), batch);
             }
         }
+    }
+
+    /** Charges a request that can carry values. A forwarded one is new work, so it leaves memory for the writes that it causes. */
+    private boolean reserve(PeerRequest request) {
+        PeerMessage message = request.message();
+        long bytes = switch (message.getBodyCase()) {
+            case WRITE_REQUEST ->
+                (long) message.getWriteRequest().getKey().size()
+                        + message.getWriteRequest().getRecord().size();
+            case GROUP_MESSAGE ->
+                message.getGroupMessage().size() > REQUEST_BYTES
+                        ? message.getGroupMessage().size()
+                        : 0;
+            case FORWARD_REQUEST, IMPORT_REQUEST -> message.getSerializedSize();
+            default -> 0;
+        };
+        if (bytes == 0) {
+            return true;
+        }
+        boolean forwarded = message.hasForwardRequest() || message.hasImportRequest();
+        MemoryLease lease = memory.newLease();
+        request.hold(lease);
+        return lease.tryAdd(
+                REQUEST_BYTES + bytes,
+                forwarded && bytes > Priority.SMALL_BYTES ? Priority.LOW : Priority.forSize(bytes));
     }
 
     private void post(Loop loop, List<PeerRequest> requests) {
@@ -114,6 +151,9 @@ public final class RequestTable implements PeerRequestHandler {
     private void serve(Service service, PeerRequest request) {
         try {
             service.serve(request);
+            if (request.message().getId() == 0) {
+                request.releaseMemory();
+            }
         } catch (MalformedMessageException bad) {
             setup.node().peers().reportMalformed(request.storeId(), bad);
             request.reject(PeerStatus.PEER_FAILED);

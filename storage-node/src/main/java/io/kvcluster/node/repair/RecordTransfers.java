@@ -210,6 +210,7 @@ final class RecordTransfers {
             Work work = waiting.remove();
             inFlightSizes.add(work.bytes());
             inFlightBytes += work.bytes();
+            client.memory().charge(work.bytes());
             start(work);
         }
         if (!finished && waiting.isEmpty() && inFlightSizes.isEmpty()) {
@@ -222,7 +223,7 @@ final class RecordTransfers {
         int count = inFlightSizes.size();
         long bytes = inFlightBytes + work.bytes();
         return count == 0
-                || (count < window && bytes <= MAX_BYTES)
+                || (count < window && bytes <= MAX_BYTES && client.memory().hasRoom())
                 || (count < window * SMALL_RECORD_WINDOWS && bytes <= SMALL_RECORD_BYTES);
     }
 
@@ -357,13 +358,19 @@ final class RecordTransfers {
         notBeforeNanos = Math.max(notBeforeNanos, client.nanos() + TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
+    private void releaseOldest() {
+        int bytes = inFlightSizes.remove();
+        inFlightBytes -= bytes;
+        client.memory().release(bytes);
+    }
+
     private void onTransferDone() {
-        inFlightBytes -= inFlightSizes.remove();
+        releaseOldest();
         startMore();
     }
 
     private void fail(String reason) {
-        inFlightBytes -= inFlightSizes.remove();
+        releaseOldest();
         if (!finished) {
             finished = true;
             waiting.clear();

@@ -5,6 +5,8 @@ import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerFailure;
 import io.kvcluster.node.peer.PeerResponseListener;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.ring.Ring;
 import java.util.function.Consumer;
@@ -105,6 +107,10 @@ final class RepairClient {
 
     @Nullable Ring ring() {
         return setup.node().rings().get();
+    }
+
+    MemoryAccount memory() {
+        return setup.node().memory().account(MemoryUse.REPAIR);
     }
 
     long nanos() {

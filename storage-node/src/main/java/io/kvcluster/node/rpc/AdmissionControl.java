@@ -1,16 +1,20 @@
 package io.kvcluster.node.rpc;
 
+import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryLease;
+import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.wire.InvalidRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Admission control: limits the number and total size of in-flight requests, and signals when they have drained.
+ * Admission control: limits the number of in-flight requests, and signals when they have drained.
  * Thread-safe.
  */
 public final class AdmissionControl {
@@ -21,16 +25,16 @@ public final class AdmissionControl {
     }
 
     private final int maxRequests;
-    private final long maxBytes;
+    private final MemoryAccount memory;
     private final AtomicInteger inFlightRequests = new AtomicInteger();
-    private final AtomicLong bytes = new AtomicLong();
+
     private final LongAdder rejections = new LongAdder();
     private final CompletableFuture<Void> idle = new CompletableFuture<>();
     private volatile boolean closed;
 
     public AdmissionControl(RpcLimits limits) {
         this.maxRequests = limits.requests();
-        this.maxBytes = limits.requestBytes();
+        this.memory = limits.memory().account(MemoryUse.REQUESTS);
     }
 
     /** Tries to admit a request. The caller must call {@link #release} if and only if the result is ADMITTED. */
@@ -38,30 +42,34 @@ public final class AdmissionControl {
         // Increment before reading `closed`, so that either close() sees this request or this request sees `closed`.
         int inFlight = inFlightRequests.incrementAndGet();
         if (closed) {
-            release(0);
+            release();
             return Decision.CLOSED;
         }
         if (inFlight > maxRequests) {
-            release(0);
+            release();
             rejections.increment();
             return Decision.OVERLOADED;
         }
         return Decision.ADMITTED;
     }
 
-    /** Reserves bytes for an admitted request. Returns false, and reserves nothing, if the limit would be exceeded. */
-    public boolean tryReserveBytes(long byteCount) {
-        if (bytes.addAndGet(byteCount) > maxBytes) {
-            bytes.addAndGet(-byteCount);
-            rejections.increment();
-            return false;
-        }
-        return true;
+    /** Returns an empty lease for the memory of one request. */
+    public MemoryLease newLease() {
+        return memory.newLease();
     }
 
-    /** @param reservedBytes total bytes that the request reserved with {@link #tryReserveBytes} */
-    public void release(long reservedBytes) {
-        bytes.addAndGet(-reservedBytes);
+    /** Counts a request that got no memory, and returns its error. */
+    public InvalidRequest outOfMemory() {
+        rejections.increment();
+        return new InvalidRequest(
+                Reason.OVERLOADED,
+                "",
+                "",
+                "",
+                "this node has too many request bytes in flight; nothing was applied, try again later");
+    }
+
+    public void release() {
         if (inFlightRequests.decrementAndGet() == 0 && closed) {
             idle.complete(null);
         }

@@ -5,6 +5,7 @@ import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,6 +28,7 @@ public final class BatchExecution {
 
     private final CommandHandler handler;
     private final List<Command> commands;
+    private final MemoryLease memory;
     private final Consumer<List<Outcome>> done;
     private final AtomicReferenceArray<Outcome> outcomes;
     private final AtomicInteger remaining;
@@ -36,20 +38,26 @@ public final class BatchExecution {
     /** Written only by the thread that runs the start loop. */
     private int nextIndex;
 
-    private BatchExecution(CommandHandler handler, List<Command> commands, Consumer<List<Outcome>> done) {
+    private BatchExecution(
+            CommandHandler handler, List<Command> commands, MemoryLease memory, Consumer<List<Outcome>> done) {
         this.handler = handler;
         this.commands = commands;
         this.done = done;
+        this.memory = memory;
         this.outcomes = new AtomicReferenceArray<>(commands.size());
         this.remaining = new AtomicInteger(commands.size());
     }
 
-    /** @param done receives the outcomes in command order; called once, on any thread, and must not block */
-    public static void start(CommandHandler handler, List<Command> commands, Consumer<List<Outcome>> done) {
+    /**
+     * @param memory is charged with each value on arrival
+     * @param done receives the outcomes in command order; called once, on any thread, and must not block
+     */
+    public static void start(
+            CommandHandler handler, List<Command> commands, MemoryLease memory, Consumer<List<Outcome>> done) {
         if (commands.isEmpty()) {
             throw new IllegalArgumentException("a batch must have at least one command");
         }
-        new BatchExecution(handler, commands, done).addPermits(RpcLimits.BATCH_WINDOW);
+        new BatchExecution(handler, commands, memory, done).addPermits(RpcLimits.BATCH_WINDOW);
     }
 
     private void addPermits(int starts) {
@@ -82,7 +90,10 @@ public final class BatchExecution {
         for (Outcome.Version sibling : read.siblings()) {
             size += sibling.length();
         }
-        return readBytes.addAndGet(size) > Limits.BATCH_BYTES ? READ_LIMIT_EXCEEDED : outcome;
+        if (readBytes.addAndGet(size) > Limits.BATCH_BYTES) {
+            return READ_LIMIT_EXCEEDED;
+        }
+        return memory.tryAdd(size) ? outcome : ResponseMemory.FULL;
     }
 
     private void onCompleted(int index, Outcome outcome) {

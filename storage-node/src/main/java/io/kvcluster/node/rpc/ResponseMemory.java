@@ -1,11 +1,14 @@
 package io.kvcluster.node.rpc;
 
+import com.google.common.collect.Sets;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.seams.Clock;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import io.kvcluster.node.seams.EventLoops;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.Priority;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -15,14 +18,11 @@ import java.util.concurrent.atomic.LongAdder;
  * are disconnected. At the limit, read responses are rejected. Thread-safe.
  */
 public final class ResponseMemory {
-    /**
-     * Responses up to this size may use the whole budget, larger ones only 75%, so that small requests keep working
-     * under pressure.
-     */
-    public static final int SMALL_BYTES = 64 * 1024;
+    /** Bytes by which responses that cannot be refused may exceed the limit before their clients are disconnected. */
+    private static final int OVERDRAFT_BYTES = 2 << 20;
 
     private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long STALL_CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long STALL_CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** The outcome of a read whose response does not fit in the budget. */
     public static final Outcome.NotApplied FULL = new Outcome.NotApplied(
@@ -30,17 +30,28 @@ public final class ResponseMemory {
             true,
             "this node's response buffers are full because clients are reading too slowly; try again later");
 
-    private final long maxBytes;
+    private final MemoryAccount account;
     private final Clock clock;
-    private final AtomicLong used = new AtomicLong();
-    private final AtomicLong nextCheck;
-    private final Queue<Client> clients = new ConcurrentLinkedQueue<>();
-    private final LongAdder rejections = new LongAdder();
 
-    public ResponseMemory(long maxBytes, Clock clock) {
-        this.maxBytes = maxBytes;
+    private final Set<Client> clients = Sets.newConcurrentHashSet();
+    private final LongAdder rejections = new LongAdder();
+    private long checkedRefusals;
+
+    ResponseMemory(MemoryAccount account, Clock clock) {
+        this.account = account;
         this.clock = clock;
-        this.nextCheck = new AtomicLong(clock.nanos());
+    }
+
+    /** Returns an instance that checks for stalled clients until the loops stop. */
+    public static ResponseMemory start(MemoryAccount account, Clock clock, EventLoops loops) {
+        ResponseMemory memory = new ResponseMemory(account, clock);
+        var _ = loops.group()
+                .scheduleWithFixedDelay(
+                        memory::disconnectStalled,
+                        STALL_CHECK_INTERVAL_NANOS,
+                        STALL_CHECK_INTERVAL_NANOS,
+                        TimeUnit.NANOSECONDS);
+        return memory;
     }
 
     /**
@@ -74,15 +85,17 @@ public final class ResponseMemory {
     }
 
     long used() {
-        return used.get();
+        return account.used();
     }
 
-    private void disconnectStalled() {
-        long now = clock.nanos();
-        long next = nextCheck.get();
-        if (now - next < 0 || !nextCheck.compareAndSet(next, now + STALL_CHECK_INTERVAL_NANOS)) {
+    void disconnectStalled() {
+        long refusals = account.refusals();
+        boolean pressure = refusals != checkedRefusals || account.queue().size() > 0 || !account.hasRoom(Priority.LOW);
+        checkedRefusals = refusals;
+        if (!pressure) {
             return;
         }
+        long now = clock.nanos();
         for (Client client : clients) {
             if (client.reservedBytes.get() > 0 && now - client.lastProgressNanos > STALL_TIMEOUT_NANOS) {
                 client.disconnect.run();
@@ -97,38 +110,57 @@ public final class ResponseMemory {
         /** Monotonic time at which the client last consumed data or had none pending. */
         private volatile long lastProgressNanos;
 
+        private volatile boolean overdrawn;
+
         private Client(Runnable disconnect) {
             this.disconnect = disconnect;
         }
 
         /** Reserves bytes. Returns false, and reserves nothing, if the budget is exhausted. */
         public boolean tryReserve(long bytes) {
-            long limit = bytes > SMALL_BYTES ? maxBytes / 4 * 3 : maxBytes;
-            if (used.get() + bytes > limit) {
-                disconnectStalled();
+            if (!account.tryReserve(bytes)) {
                 rejections.increment();
                 return false;
             }
-            forceReserve(bytes);
+            add(bytes);
             return true;
         }
 
         /** Reserves bytes even above the limit, for a response that must be sent, such as that of an applied write. */
         public void forceReserve(long bytes) {
-            if (reservedBytes.getAndAdd(bytes) == 0) {
-                lastProgressNanos = clock.nanos();
+            account.charge(bytes);
+            add(bytes);
+            if (!overdrawn
+                    && reservedBytes.get() > Priority.SMALL_BYTES
+                    && account.used() > account.max() + OVERDRAFT_BYTES) {
+                overdrawn = true;
+                disconnect.run();
             }
-            if (used.addAndGet(bytes) > maxBytes / 2) {
-                disconnectStalled();
+        }
+
+        /** Whether the client is being disconnected, so that its further requests must be dropped. */
+        public boolean isOverdrawn() {
+            return overdrawn;
+        }
+
+        private void add(long bytes) {
+            if (reservedBytes.get() == 0) {
+                onProgress();
             }
+            reservedBytes.addAndGet(bytes);
+        }
+
+        /** The client has consumed part of a response. */
+        public void onProgress() {
+            lastProgressNanos = clock.nanos();
         }
 
         /** Releases bytes that were delivered or dropped. */
         public void release(long bytes) {
             if (bytes > 0) {
-                lastProgressNanos = clock.nanos();
+                onProgress();
                 reservedBytes.addAndGet(-bytes);
-                used.addAndGet(-bytes);
+                account.release(bytes);
             }
         }
 
@@ -154,10 +186,6 @@ public final class ResponseMemory {
             this.client = client;
         }
 
-        public Client client() {
-            return client;
-        }
-
         /**
          * Reserves bytes. Returns false, and reserves nothing, if the budget is exhausted or the request has completed.
          */
@@ -179,9 +207,10 @@ public final class ResponseMemory {
             return !late;
         }
 
-        /** Releases the bytes reserved so far, so that the encoded response can be reserved in place of the values. */
-        public void release() {
-            client.release(reservedBytes.getAndUpdate(before -> before == CLOSED ? CLOSED : 0));
+        /** Grows to the size of the encoded response, which replaces the values that were reserved so far. */
+        public boolean tryGrowTo(long bytes) {
+            long missing = bytes - reservedBytes.get();
+            return missing <= 0 || tryReserve(missing);
         }
 
         /** Releases the reservation permanently, after the response was delivered or dropped. */

@@ -1,19 +1,18 @@
 package io.kvcluster.node.rpc;
 
 import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.seams.Clock;
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import java.time.Duration;
 
 /**
  * Transport limits for requests and responses. {@link Limits} has the limits for keys, values and batches.
  *
  * @param requests maximum in-flight requests, separately for gRPC and HTTP
- * @param requestBytes maximum total size of in-flight requests, separately for gRPC and HTTP
- * @param grpcResponseBytes direct memory for undelivered gRPC responses
- * @param httpResponseBytes heap for undelivered HTTP responses
- * @param bodyTimeout maximum time to receive an HTTP body
+ * @param connections shared by gRPC and HTTP
+ * @param bodyTimeout maximum time to receive an HTTP body or a gRPC message
  */
-public record RpcLimits(
-        int requests, long requestBytes, long grpcResponseBytes, long httpResponseBytes, Duration bodyTimeout) {
+public record RpcLimits(int requests, MemoryBudget memory, ClientConnections connections, Duration bodyTimeout) {
     /** Maximum JSON body. A value of {@link Limits#VALUE_BYTES} fits even if every byte is a six-character escape. */
     public static final int BODY_BYTES = 8 * 1024 * 1024;
 
@@ -21,8 +20,8 @@ public record RpcLimits(
     public static final int MESSAGE_BYTES = 8 * 1024 * 1024;
 
     /**
-     * Above this size, gRPC rejects a message with a generic error. A client's message between the two limits is read and
-     * rejected with a reason code and the limit. The largest record of a linked cluster must fit, and gRPC has no limit per method.
+     * Above this size, a message gets the generic error of gRPC. A client's message between the two limits is rejected with a
+     * reason code and the limit. The largest record of a linked cluster must fit.
      */
     public static final int TRANSPORT_MESSAGE_BYTES = Limits.PEER_MESSAGE_BYTES + 64 * 1024;
 
@@ -35,30 +34,32 @@ public record RpcLimits(
     /** Maximum size of HTTP/1.1 headers. It fits the longest context token in base64 plus the usual headers. */
     public static final int HEADER_BYTES = 32 * 1024;
 
-    public static final int HTTP_CONNECTIONS = 4_096;
+    /** A larger request waits for memory before it is received. */
+    public static final int SMALL_REQUEST_BYTES = 16 * 1024;
+
+    /** An upload that makes no progress for this long loses its memory, if other requests are waiting for it. */
+    public static final Duration UPLOAD_STALL = Duration.ofSeconds(5);
+
+    /** The heap that one operation of a batch takes besides its key and value. */
+    public static final int BATCH_OPERATION_BYTES = 512;
+
     public static final int GRPC_CALLS_PER_CONNECTION = 1_024;
     /** Maximum in-flight operations per batch. */
     public static final int BATCH_WINDOW = 64;
 
     public RpcLimits {
-        if (requests < 1 || requestBytes < BODY_BYTES || bodyTimeout.isNegative() || bodyTimeout.isZero()) {
-            throw new IllegalArgumentException(
-                    "requests must be at least 1, requestBytes at least " + BODY_BYTES + ", and bodyTimeout positive");
+        if (requests < 1 || bodyTimeout.isNegative() || bodyTimeout.isZero()) {
+            throw new IllegalArgumentException("requests must be at least 1, and bodyTimeout positive");
         }
     }
 
-    /** Derives limits from the heap size, assuming the JVM default of an equal amount of direct memory. */
-    public static RpcLimits forHeap(long heapBytes) {
-        return of(heapBytes, heapBytes);
+    /** Returns the production limits. */
+    public static RpcLimits of(MemoryBudget memory, Clock clock) {
+        return new RpcLimits(4_096, memory, new ClientConnections(memory, clock), Duration.ofSeconds(30));
     }
 
-    /** Derives limits from the sizes of heap and direct memory, leaving a share for peer traffic. */
-    public static RpcLimits of(long heapBytes, long directBytes) {
-        return new RpcLimits(
-                4_096,
-                Math.max(2L * BODY_BYTES, heapBytes / 8),
-                directBytes / 3,
-                heapBytes / 6,
-                Duration.ofSeconds(30));
+    /** Returns the heap for a request of this size: the state of its operation, its value, and the record that contains it. */
+    public static long requestMemory(long bytes) {
+        return 1_536 + 2 * bytes;
     }
 }

@@ -7,6 +7,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.RequestContext;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.wire.ResponseCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class ValuePageRead {
 
     static final int MAX_WAVE = 32;
     private static final int FIRST_WAVE = 4;
+    private static final long KEY_OVERHEAD_BYTES = 64;
 
     /** @param read has a live version */
     public record Item(Key key, Outcome.Read read) {}
@@ -44,7 +46,7 @@ public final class ValuePageRead {
 
     private final CommandHandler handler;
     private final RequestContext context;
-    private final ResponseMemory.Reservation memory;
+    private final MemoryLease memory;
     private final KeyFinder.Result.Page found;
     private final Consumer<Result> done;
     private final List<Item> items = new ArrayList<>();
@@ -54,7 +56,7 @@ public final class ValuePageRead {
     private ValuePageRead(
             CommandHandler handler,
             RequestContext context,
-            ResponseMemory.Reservation memory,
+            MemoryLease memory,
             KeyFinder.Result.Page found,
             Consumer<Result> done) {
         this.handler = handler;
@@ -73,17 +75,27 @@ public final class ValuePageRead {
             CommandHandler handler,
             KeyFinder.Query query,
             String requestId,
-            ResponseMemory.Reservation memory,
+            MemoryLease memory,
             Consumer<Result> done) {
         RequestContext context =
                 new RequestContext(ConsistencyLevel.QUORUM, query.deadlineNanos(), requestId, false, null);
         finder.find(query, result -> {
             switch (result) {
+                case KeyFinder.Result.Page page
+                when !memory.tryAdd(sizeOf(page.keys())) ->
+                    done.accept(new Result.Failed(Problem.of(ResponseMemory.FULL)));
                 case KeyFinder.Result.Page page ->
                     new ValuePageRead(handler, context, memory, page, done).readWave(FIRST_WAVE);
                 case KeyFinder.Result.Refused refused -> done.accept(new Result.Failed(Problem.of(refused.error())));
             }
         });
+    }
+
+    /** Returns the heap that a page of keys takes. */
+    public static long sizeOf(List<Key> keys) {
+        return keys.stream()
+                .mapToLong(key -> KEY_OVERHEAD_BYTES + key.bytes().length)
+                .sum();
     }
 
     private void readWave(int size) {
@@ -99,8 +111,7 @@ public final class ValuePageRead {
             int index = i;
             Key key = keys.get(i);
             handler.handle(new Command.Get(key, context), outcome -> {
-                boolean fits =
-                        !(outcome instanceof Outcome.Read read) || memory.tryReserve(ResponseMemory.size(key, read));
+                boolean fits = !(outcome instanceof Outcome.Read read) || memory.tryAdd(ResponseMemory.size(key, read));
                 outcomes[index] = fits ? outcome : ResponseMemory.FULL;
                 if (remaining.decrementAndGet() == 0) {
                     onWaveRead(outcomes);

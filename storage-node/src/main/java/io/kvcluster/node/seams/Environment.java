@@ -1,10 +1,11 @@
 package io.kvcluster.node.seams;
 
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Gives a node access to time, randomness, threads and its disk. */
+/** Gives a node access to time, randomness, threads, its memory budget and its disk. */
 public interface Environment {
     Clock clock();
 
@@ -36,6 +37,8 @@ public interface Environment {
     Worker newWorker(String name, int threads, int queue);
 
     Disk disk();
+
+    MemoryBudget memory();
 
     /** Returns the recent CPU utilization from 0 to 1, or 0 if it is unknown. Takes about a millisecond. */
     double cpuLoad();

@@ -1,6 +1,7 @@
 package io.kvcluster.node.seams;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,7 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
 
     private final Clock clock;
     private final Disk disk;
+    private final MemoryBudget memory;
     private final List<ThreadLoop> loops = new CopyOnWriteArrayList<>();
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
     private @Nullable EventLoops network;
@@ -40,6 +42,7 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
     public SystemEnvironment(Disk disk, Clock clock) {
         this.disk = disk;
         this.clock = clock;
+        this.memory = new MemoryBudget(Runtime.getRuntime().maxMemory(), EventLoops.directMemoryBytes(), clock);
     }
 
     public static Clock systemClock() {
@@ -89,6 +92,11 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
     @Override
     public Disk disk() {
         return disk;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 
     @Override

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves TLS and plaintext gRPC on one port, by inspecting the first byte of each connection. A call over TLS has the
- * attribute {@code Grpc.TRANSPORT_ATTR_SSL_SESSION}. This is the only class that uses internal gRPC API.
+ * attribute {@code Grpc.TRANSPORT_ATTR_SSL_SESSION}. It uses internal gRPC API.
  */
 public final class TlsDetection {
     /** The content type of a TLS handshake record. HTTP/2 starts with "PRI". */

@@ -5,6 +5,7 @@ import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.storage.RecoveryProgress.Phase;
 import io.kvcluster.node.storage.index.Index;
 import io.kvcluster.node.storage.index.IndexFactory;
@@ -175,7 +176,11 @@ final class IndexRecovery {
     private void collect(List<Shard> shards, Log.View view) {
         Set<Integer> wanted = new LinkedHashSet<>();
         shards.forEach(shard -> wanted.addAll(shard.partitions()));
-        PartitionRuns runs = new PartitionRuns(disk, wanted::contains, deps.config.partitions());
+        PartitionRuns runs = new PartitionRuns(
+                disk,
+                wanted::contains,
+                deps.config.partitions(),
+                deps.environment.memory().account(MemoryUse.INDEX));
         List<Damage> damages = new ArrayList<>();
         try {
             List<SealedSegment> segments = view.all();

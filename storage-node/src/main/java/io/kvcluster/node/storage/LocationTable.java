@@ -1,7 +1,6 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.storage.log.Invariant;
-import java.util.Arrays;
 
 /**
  * A hash map from log location to position in the {@link RecordCache}. It uses primitive arrays, so that the garbage
@@ -10,12 +9,13 @@ import java.util.Arrays;
  */
 final class LocationTable {
     static final long ABSENT = -1;
+    private static final int MIN_SLOTS = 64;
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
 
     /** 0 marks a free slot. It is never a valid key, because a segment starts with its header. */
-    private long[] keys = new long[64];
+    private long[] keys = new long[MIN_SLOTS];
 
-    private long[] values = new long[64];
+    private long[] values = new long[MIN_SLOTS];
     private int size;
 
     long get(long key) {
@@ -28,7 +28,7 @@ final class LocationTable {
         int at = find(key);
         if (keys[at] == 0) {
             if (2 * (size + 1) > keys.length) {
-                grow();
+                resize(2 * keys.length);
                 at = find(key);
             }
             keys[at] = key;
@@ -76,11 +76,22 @@ final class LocationTable {
         return (int) ((key * GOLDEN_GAMMA) >>> (Long.numberOfLeadingZeros(keys.length) + 1));
     }
 
-    private void grow() {
+    long allocatedBytes() {
+        return 2L * Long.BYTES * keys.length;
+    }
+
+    /** Frees half of a table that is mostly empty. */
+    void trim() {
+        if (keys.length > MIN_SLOTS && 5 * size < keys.length) {
+            resize(keys.length / 2);
+        }
+    }
+
+    private void resize(int slots) {
         long[] oldKeys = keys;
         long[] oldValues = values;
-        keys = new long[2 * oldKeys.length];
-        values = Arrays.copyOf(oldValues, keys.length);
+        keys = new long[slots];
+        values = new long[slots];
         for (int i = 0; i < oldKeys.length; i++) {
             if (oldKeys[i] != 0) {
                 int at = find(oldKeys[i]);

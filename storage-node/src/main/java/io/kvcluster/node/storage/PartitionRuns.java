@@ -2,6 +2,8 @@ package io.kvcluster.node.storage;
 
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Disk.DiskFile;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.storage.index.RunDirectory;
 import io.kvcluster.node.storage.log.EntryVisitor;
 import io.kvcluster.node.storage.log.IndexedEntry;
@@ -30,6 +32,7 @@ final class PartitionRuns implements EntryVisitor {
     private static final int FIRST_BYTES = 4 << 10;
 
     private final Disk disk;
+    private final MemoryLease memory;
     private final IntPredicate wanted;
     private final int runBudgetBytes;
     private final Map<Integer, Run> runs = new HashMap<>();
@@ -40,10 +43,11 @@ final class PartitionRuns implements EntryVisitor {
      * @param wanted selects the partitions to collect
      * @param partitions total number of partitions
      */
-    PartitionRuns(Disk disk, IntPredicate wanted, int partitions) {
+    PartitionRuns(Disk disk, IntPredicate wanted, int partitions, MemoryAccount account) {
+        this.memory = account.newLease();
         this.disk = disk;
         this.wanted = wanted;
-        this.runBudgetBytes = (int) Math.max(FIRST_BYTES, BUDGET_BYTES / partitions);
+        this.runBudgetBytes = (int) Math.max(FIRST_BYTES, Math.min(BUDGET_BYTES, account.max() / 3) / partitions);
     }
 
     private static final class Run {
@@ -79,6 +83,7 @@ final class PartitionRuns implements EntryVisitor {
             }
             int needed = Math.max(run.buffer.position() + bytes, Math.min(runBudgetBytes, run.buffer.capacity() * 2));
             if (needed > run.buffer.capacity()) {
+                memory.charge(needed - run.buffer.capacity());
                 run.buffer = ByteBuffer.allocate(needed).put(run.buffer.flip());
             }
         }
@@ -120,6 +125,7 @@ final class PartitionRuns implements EntryVisitor {
             }
         }
         runs.clear();
+        memory.close();
     }
 
     /** Removes the partition's run and returns it sorted. */
@@ -129,6 +135,7 @@ final class PartitionRuns implements EntryVisitor {
         List<ByteBuffer> chunks = new ArrayList<>();
         if (run != null) {
             chunks.add(SortedRun.sort(run.buffer));
+            memory.charge(FIRST_BYTES - run.buffer.capacity());
         }
         if (run == null || run.file == null) {
             return new SortedRun(name(partition), chunks, dropped, () -> {});

@@ -1,5 +1,6 @@
 package io.kvcluster.node.storage;
 
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.storage.log.Location;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -7,7 +8,7 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches records by log location in a fixed ring of byte slabs. Not thread-safe.
+ * Caches records by log location in a ring of byte slabs. Not thread-safe.
  *
  * <p>When a slab is reused, it keeps the records that were read since its last reuse, up to half its size, and evicts
  * the rest. This approximates LRU (CLOCK per slab; Corbató 1968).
@@ -30,6 +31,12 @@ final class RecordCache {
     private final byte[] @Nullable [] slabs;
     private final int[] ends;
     private final LocationTable positions = new LocationTable();
+    private final MemoryLease memory;
+    private long limit = Long.MAX_VALUE;
+
+    /** The ring consists of the first slabs, up to this number. */
+    private int allocated;
+
     private int current;
     private long bytes;
 
@@ -38,7 +45,8 @@ final class RecordCache {
      *
      * @param maxBytes capacity, including record headers
      */
-    RecordCache(long maxBytes) {
+    RecordCache(long maxBytes, MemoryLease memory) {
+        this.memory = memory;
         int wanted = (int) Math.min(MAX_SLAB_BYTES, maxBytes / SLABS);
         this.slabBytes = wanted > HEADER_BYTES ? wanted : 0;
         int count = slabBytes == 0 ? 0 : Math.toIntExact(maxBytes / slabBytes);
@@ -79,14 +87,34 @@ final class RecordCache {
         return bytes;
     }
 
+    /** Limits the heap of the slabs and their table, and frees the slabs beyond it. */
+    void setLimit(long heapBytes) {
+        limit = heapBytes;
+        while (allocated > 0 && allocatedBytes() > limit) {
+            recycleSlab(allocated - 1, slabBytes);
+            slabs[--allocated] = null;
+            positions.trim();
+        }
+        current = current < allocated ? current : 0;
+        memory.resize(allocatedBytes());
+    }
+
+    private long allocatedBytes() {
+        return (long) allocated * slabBytes + positions.allocatedBytes();
+    }
+
+    private boolean mayGrow() {
+        return allocated < slabs.length && allocatedBytes() + slabBytes <= limit;
+    }
+
     private void put(Location at, byte[] record, boolean used) {
         drop(at);
         int needed = HEADER_BYTES + record.length;
-        if (needed > slabBytes) {
+        if (needed > slabBytes || (allocated == 0 && !mayGrow())) {
             return;
         }
         if (ends[current] + needed > slabBytes) {
-            current = (current + 1) % slabs.length;
+            current = current + 1 < allocated || mayGrow() ? current + 1 : 0;
             recycleSlab(current, needed);
         }
         byte[] slab = slab(current);
@@ -98,6 +126,7 @@ final class RecordCache {
         ends[current] += needed;
         bytes += needed;
         positions.put(key(at), (long) current * slabBytes + start);
+        memory.resize(allocatedBytes());
     }
 
     /** Removes the record. Returns true if it was cached and its used flag was set. */
@@ -142,6 +171,7 @@ final class RecordCache {
         if (slab == null) {
             slab = new byte[slabBytes];
             slabs[number] = slab;
+            allocated++;
         }
         return slab;
     }

@@ -5,6 +5,9 @@ import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryBudget;
+import io.kvcluster.node.seams.memory.MemoryLease;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.RecordStore.ReadResult;
@@ -44,7 +47,8 @@ final class Shard {
             RecordReader reader,
             Worker readers,
             Consumer<Shard> rebuild,
-            StoreListener listener) {}
+            StoreListener listener,
+            MemoryBudget memory) {}
 
     /**
      * Statistics of one shard, at most a second old.
@@ -74,6 +78,7 @@ final class Shard {
     private final Set<Integer> partitions = new TreeSet<>();
     private final ShardIndex index;
     private final ShardReads reads;
+    private final MemoryLease indexMemory;
     private final PacedQueue compaction;
     private boolean closing;
     private boolean wakeupScheduled;
@@ -90,7 +95,8 @@ final class Shard {
             partitions.add(partition);
         }
         this.index = new ShardIndex(this, deps, partitions);
-        this.reads = new ShardReads(loop, deps, deps.config.cacheBytes() / shards);
+        this.reads = new ShardReads(loop, deps, shards);
+        this.indexMemory = deps.memory.account(MemoryUse.INDEX).newLease();
         this.compaction = new PacedQueue(loop, deps.clock);
     }
 
@@ -305,12 +311,14 @@ final class Shard {
 
     // --- lifecycle ---
 
-    /** Publishes a report and reserves disk space for the index, now and then once a second. */
+    /** Publishes a report, reserves disk space and memory for the index, and resizes the cache, now and then once a second. */
     void start() {
         long needed = index.reserveBytes();
         deps.log.adjustReserve(needed - reservedBytes);
         reservedBytes = needed;
         publishReport();
+        indexMemory.resize(report.index().heapBytes());
+        reads.resizeCache();
         if (!closing) {
             loop.schedule(TimeUnit.SECONDS.toNanos(1), this::start);
         }

@@ -2,9 +2,11 @@ package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.storage.RecordStore.ReadResult;
 import io.kvcluster.node.storage.log.Location;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,6 +22,8 @@ final class ShardReads {
     private final Loop loop;
     private final Shard.Dependencies deps;
     private final RecordCache cache;
+    private final int shards;
+    private final AtomicBoolean resizePending = new AtomicBoolean();
     /**
      * Per partition, the number of further writes to cache without a read. Usually only the first replica serves
      * values; the others would fill their caches with records that are never read.
@@ -31,12 +35,26 @@ final class ShardReads {
     private long misses;
     private long blockingReads;
 
-    ShardReads(Loop loop, Shard.Dependencies deps, long cacheBytes) {
+    ShardReads(Loop loop, Shard.Dependencies deps, int shards) {
+        this.shards = shards;
         this.loop = loop;
         this.deps = deps;
-        this.cache = new RecordCache(cacheBytes);
+        this.cache = new RecordCache(
+                deps.config().cacheBytes() / shards,
+                deps.memory().account(MemoryUse.RECORD_CACHE).newLease());
         this.cacheableWrites = new byte[deps.config().partitions()];
         Arrays.fill(cacheableWrites, WRITES_WITHOUT_READ);
+        deps.memory().registerCache(() -> {
+            if (resizePending.compareAndSet(false, true)) {
+                loop.post(this::resizeCache);
+            }
+        });
+    }
+
+    /** Gives the cache its share of the memory that no other component uses. */
+    void resizeCache() {
+        resizePending.set(false);
+        cache.setLimit(deps.memory().cacheLimit() / shards);
     }
 
     void read(int partition, Key key, Location at, Consumer<ReadResult> done) {

@@ -6,6 +6,7 @@ import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.LockedException;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.storage.StoreFiles.StoreFile;
 import io.kvcluster.node.storage.hints.HintLog;
 import io.kvcluster.node.storage.hints.LogBackedHints;
@@ -139,11 +140,12 @@ public final class Store implements RecordStore, Scrub {
                 Watermarks.COPIES, environment.disk(), config.partitions(), opened.copyEpochs(), logLoop, smallFiles);
         this.suspects =
                 new SuspectPartitions(environment.disk(), config.partitions(), opened.suspects(), logLoop, smallFiles);
-        this.hints = new LogBackedHints(config.hints(), storeLog, readers);
+        this.hints = new LogBackedHints(
+                config.hints(), storeLog, readers, environment.memory().account(MemoryUse.HINTS));
         this.raftLogs = new RaftLogs(storeLog, loops, readers);
         RecordReader reader = new RecordReader(storeLog.reader());
-        Shard.Dependencies deps =
-                new Shard.Dependencies(config, environment.clock(), storeLog, reader, readers, this::rebuild, listener);
+        Shard.Dependencies deps = new Shard.Dependencies(
+                config, environment.clock(), storeLog, reader, readers, this::rebuild, listener, environment.memory());
         this.shards = new Shard[loops.length];
         for (int i = 0; i < loops.length; i++) {
             shards[i] = new Shard(i, loops.length, loops[i], deps);

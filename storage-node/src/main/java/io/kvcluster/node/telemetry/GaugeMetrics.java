@@ -1,11 +1,17 @@
 package io.kvcluster.node.telemetry;
 
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Registers the metrics that are computed on each scrape. */
 final class GaugeMetrics {
@@ -82,6 +88,50 @@ final class GaugeMetrics {
                 "where",
                 node::overloadRejections);
         index(node, registry);
+        memory(node, registry);
+    }
+
+    private static void memory(NodeGauges node, PrometheusRegistry registry) {
+        gauge(
+                registry,
+                "kvstore_memory_budget_bytes",
+                "Memory that all components may use together",
+                () -> node.memory().limit());
+        gauges(
+                registry,
+                "kvstore_memory_used_bytes",
+                "Memory that a component has reserved",
+                "component",
+                () -> byComponent(node, MemoryAccount::used));
+        gauges(
+                registry,
+                "kvstore_memory_waiting_requests",
+                "Requests that wait for a component's memory",
+                "component",
+                () -> byComponent(node, account -> account.queue().size()));
+        counters(
+                registry,
+                "kvstore_memory_refusals_total",
+                "Reservations that did not fit in a component's memory",
+                "component",
+                () -> byComponent(node, MemoryAccount::refusals));
+        gauge(
+                registry,
+                "kvstore_client_connections",
+                "Open gRPC and HTTP connections of clients",
+                () -> node.connections().open());
+        counter(
+                registry,
+                "kvstore_client_connections_evicted_total",
+                "Client connections closed to make room for others",
+                () -> node.connections().evicted());
+    }
+
+    private static Map<String, Long> byComponent(NodeGauges node, ToLongFunction<MemoryAccount> value) {
+        return Stream.of(MemoryUse.values())
+                .collect(Collectors.toMap(
+                        use -> use.name().toLowerCase(Locale.ROOT),
+                        use -> value.applyAsLong(node.memory().account(use))));
     }
 
     private static void index(NodeGauges node, PrometheusRegistry registry) {

@@ -1,5 +1,6 @@
 package io.kvcluster.node.telemetry;
 
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,13 @@ public interface NodeGauges {
     record IndexState(long keys, long bytes, int files, boolean full, long rebuilds) {}
 
     IndexState index();
+
+    MemoryBudget memory();
+
+    /** @param evicted client connections that were closed at the limit since startup */
+    record ConnectionState(int open, long evicted) {}
+
+    ConnectionState connections();
 
     /** Counts the records read since startup, by source. */
     Map<String, Long> recordReads();

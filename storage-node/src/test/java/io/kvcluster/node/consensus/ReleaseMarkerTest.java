@@ -3,6 +3,7 @@ package io.kvcluster.node.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.raft.Term;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.Test;
 class ReleaseMarkerTest {
     private static final int RELEASES = 1_000;
 
-    private final RaftEntryCache entries = new RaftEntryCache(1, new RaftMemory(Long.MAX_VALUE, () -> Long.MAX_VALUE));
+    private final RaftEntryCache entries =
+            new RaftEntryCache(1, new RaftMemory(Long.MAX_VALUE, () -> Long.MAX_VALUE, TestMemory.account()));
     private final List<Long> written = new ArrayList<>();
     private final Queue<Runnable> syncs = new ArrayDeque<>();
     private final List<Long> marked = new ArrayList<>();

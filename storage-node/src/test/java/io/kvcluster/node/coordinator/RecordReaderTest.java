@@ -40,6 +40,7 @@ class RecordReaderTest {
                         cluster.ring.partitionOf(KEY.bytes()),
                         KEY,
                         cluster.time.now() + 2_000 * MILLIS,
+                        () -> true,
                         read -> results.add(Optional.ofNullable(read)));
         cluster.time.runUntil(() -> !results.isEmpty());
 

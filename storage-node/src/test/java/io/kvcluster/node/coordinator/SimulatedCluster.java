@@ -23,6 +23,7 @@ import io.kvcluster.node.resolver.Resolvers;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.StoreListener;
 import io.kvcluster.node.version.Actor;
@@ -229,7 +230,8 @@ final class SimulatedCluster {
                             nodeHlc,
                             new TimestampSuffix(() -> current, actor.storeIdText()),
                             new QuietReplicaEvents()));
-            NodeContext context = new NodeContext(storeId(number), clock, () -> current, List.of(loop), peers);
+            NodeContext context =
+                    new NodeContext(storeId(number), clock, () -> current, List.of(loop), peers, TestMemory.ample());
             Coordination made = new Coordination(
                     new Coordination.Setup(
                             "node-" + number,

@@ -2,7 +2,8 @@ package io.kvcluster.node.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvcluster.node.feed.journal.ByteBudget;
+import io.kvcluster.node.seams.memory.ByteBudget;
+import io.kvcluster.node.seams.memory.TestMemory;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,7 +15,7 @@ class RecentFingerprintsTest {
     @ParameterizedTest(name = "a budget of {0} bytes keeps {1}")
     @CsvSource({"0, 8", "2048, 64", "1000000, 4096"})
     void theMostRecentAreKeptWithinTheBudget(long limit, int kept) {
-        ByteBudget budget = new ByteBudget(limit);
+        ByteBudget budget = new ByteBudget(TestMemory.account(), limit);
         RecentFingerprints recent = new RecentFingerprints(budget);
 
         for (int i = 0; i < fingerprints.length; i++) {
@@ -34,7 +35,7 @@ class RecentFingerprintsTest {
 
     @Test
     void aRepeatedFingerprintEvictsNothing() {
-        RecentFingerprints recent = new RecentFingerprints(new ByteBudget(0));
+        RecentFingerprints recent = new RecentFingerprints(new ByteBudget(TestMemory.account(), 0));
         recent.add(fingerprints[0]);
 
         for (int i = 0; i < 100; i++) {
@@ -46,7 +47,7 @@ class RecentFingerprintsTest {
 
     @Test
     void zeroIsNotMistakenForAFreeSlot() {
-        RecentFingerprints recent = new RecentFingerprints(new ByteBudget(0));
+        RecentFingerprints recent = new RecentFingerprints(new ByteBudget(TestMemory.account(), 0));
 
         assertThat(recent.contains(0)).isFalse();
         recent.add(0);

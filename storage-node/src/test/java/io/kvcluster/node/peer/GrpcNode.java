@@ -7,6 +7,7 @@ import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SystemEnvironment;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.RingTable;
@@ -60,7 +61,8 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
                         new CorrectedClock(clock),
                         environment.newRandom("peer"),
                         environment.newLoop(name + "-peers", 1_000),
-                        coreLoops));
+                        coreLoops,
+                        TestMemory.ample()));
         peerNetwork.start(this);
         transport.start(List.of(others), PeerPortListener.NONE);
     }

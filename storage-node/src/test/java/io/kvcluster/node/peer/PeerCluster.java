@@ -8,6 +8,7 @@ import io.kvcluster.node.seams.SimNetwork;
 import io.kvcluster.node.seams.SimTransport;
 import io.kvcluster.node.seams.SimWorld;
 import io.kvcluster.node.seams.Transport;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.proto.link.Link;
 import io.kvcluster.proto.peer.Hello;
 import io.kvcluster.proto.peer.PeerFrame;
@@ -157,7 +158,8 @@ public final class PeerCluster {
                             correctedClock,
                             world.newRandom(name + incarnation),
                             peerLoop,
-                            List.copyOf(coreLoops)));
+                            List.copyOf(coreLoops),
+                            TestMemory.ample()));
             peerNetwork.start(this);
         }
 

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.kvcluster.node.seams.SimClock;
 import io.kvcluster.node.seams.SimLoop;
 import io.kvcluster.node.seams.SimWorld;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.proto.peer.KeysQuestion;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
@@ -40,7 +41,8 @@ class RequestTableTest {
                         new SimClock(world),
                         () -> ring,
                         List.copyOf(loops),
-                        cluster.startNode("a", "a", 1).peerNetwork),
+                        cluster.startNode("a", "a", 1).peerNetwork,
+                        TestMemory.ample()),
                 PARTITIONS,
                 () -> overloaded++));
         table.registerPartitionService(BodyCase.READ_REQUEST, this::serve);

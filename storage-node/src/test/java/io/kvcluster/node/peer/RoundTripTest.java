@@ -3,6 +3,7 @@ package io.kvcluster.node.peer;
 import static io.kvcluster.node.peer.PeerCluster.storeIdOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.proto.peer.Heartbeat;
 import java.time.Duration;
 import java.util.List;
@@ -82,8 +83,8 @@ class RoundTripTest {
         PeerCluster.Node old = cluster.get("b");
         old.tap.protocolMax = protocol;
         // Without a ring or any service, the table responds only if it rejects the probe immediately.
-        NodeContext context =
-                new NodeContext(old.storeId, old.clock, () -> null, List.copyOf(old.coreLoops), old.peerNetwork);
+        NodeContext context = new NodeContext(
+                old.storeId, old.clock, () -> null, List.copyOf(old.coreLoops), old.peerNetwork, TestMemory.ample());
         old.handler = new RequestTable(new RequestTable.Setup(context, 8, () -> {}));
         cluster.awaitLinked();
 

@@ -24,6 +24,8 @@ import io.kvcluster.node.seams.SimLoop;
 import io.kvcluster.node.seams.SimNetwork;
 import io.kvcluster.node.seams.SimWorld;
 import io.kvcluster.node.seams.SimulatedDisk;
+import io.kvcluster.node.seams.memory.MemoryBudget;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.node.storage.StoreConfig;
 import io.kvcluster.node.storage.StoreListener;
 import io.kvcluster.node.storage.hints.HintBounds;
@@ -309,6 +311,7 @@ final class RepairCluster {
     // --- simulated environment and listeners ---
 
     private final class MachineEnvironment implements Environment {
+        private final MemoryBudget memory = TestMemory.ample();
         private final Machine machine;
         private final String name;
         private final List<SimLoop> loops;
@@ -358,6 +361,11 @@ final class RepairCluster {
         @Override
         public Disk disk() {
             return machine.disk;
+        }
+
+        @Override
+        public MemoryBudget memory() {
+            return memory;
         }
 
         @Override

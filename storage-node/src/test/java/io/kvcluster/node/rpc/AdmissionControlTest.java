@@ -7,8 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class AdmissionControlTest {
-    private final AdmissionControl admission =
-            new AdmissionControl(RpcFixture.limits(2, RpcLimits.BODY_BYTES, Duration.ofSeconds(1)));
+    private final AdmissionControl admission = new AdmissionControl(RpcFixture.limits(2, Duration.ofSeconds(1)));
 
     @Test
     void requestsBeyondTheLimitAreRefusedAndCounted() {
@@ -17,19 +16,8 @@ class AdmissionControlTest {
         assertThat(admission.tryAdmit()).isEqualTo(AdmissionControl.Decision.OVERLOADED);
         assertThat(admission.rejections()).isEqualTo(1);
         assertThat(admission.inFlightRequests()).isEqualTo(2);
-        admission.release(0);
+        admission.release();
         assertThat(admission.tryAdmit()).isEqualTo(AdmissionControl.Decision.ADMITTED);
-    }
-
-    @Test
-    void bytesBeyondTheLimitAreRefusedUntilARequestReleasesItsBytes() {
-        admission.tryAdmit();
-        assertThat(admission.tryReserveBytes(RpcLimits.BODY_BYTES)).isTrue();
-        assertThat(admission.tryReserveBytes(1)).isFalse();
-        assertThat(admission.rejections()).isEqualTo(1);
-        admission.release(RpcLimits.BODY_BYTES);
-        admission.tryAdmit();
-        assertThat(admission.tryReserveBytes(RpcLimits.BODY_BYTES)).isTrue();
     }
 
     @Test
@@ -39,7 +27,7 @@ class AdmissionControlTest {
         assertThat(admission.tryAdmit()).isEqualTo(AdmissionControl.Decision.CLOSED);
         assertThat(admission.rejections()).as("not counted as overload").isZero();
         assertThat(admission.awaitIdle(Duration.ZERO)).isFalse();
-        admission.release(0);
+        admission.release();
         assertThat(admission.awaitIdle(Duration.ZERO)).isTrue();
     }
 
@@ -51,13 +39,9 @@ class AdmissionControlTest {
 
     @Test
     void limitsThatCannotHoldOneRequestAreRefused() {
-        assertThatThrownBy(() -> RpcFixture.limits(0, RpcLimits.BODY_BYTES, Duration.ofSeconds(1)))
+        assertThatThrownBy(() -> RpcFixture.limits(0, Duration.ofSeconds(1)))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> RpcFixture.limits(1, RpcLimits.BODY_BYTES - 1, Duration.ofSeconds(1)))
-                .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> RpcFixture.limits(1, RpcLimits.BODY_BYTES, Duration.ZERO))
-                .isInstanceOf(IllegalArgumentException.class);
-        assertThat(RpcLimits.forHeap(1L << 30).requestBytes()).isEqualTo(1L << 27);
-        assertThat(RpcLimits.forHeap(0).requestBytes()).isEqualTo(2L * RpcLimits.BODY_BYTES);
+
+        assertThatThrownBy(() -> RpcFixture.limits(1, Duration.ZERO)).isInstanceOf(IllegalArgumentException.class);
     }
 }

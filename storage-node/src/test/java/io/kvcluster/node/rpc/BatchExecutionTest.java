@@ -10,6 +10,7 @@ import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContexts;
+import io.kvcluster.node.seams.memory.TestMemory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,10 @@ class BatchExecutionTest {
     void outcomesFollowCommandOrderRegardlessOfCompletionOrder() {
         List<Runnable> answers = new ArrayList<>();
         BatchExecution.start(
-                (command, done) -> answers.add(() -> done.accept(outcomeOf(command))), gets(5), result::set);
+                (command, done) -> answers.add(() -> done.accept(outcomeOf(command))),
+                gets(5),
+                TestMemory.account().newLease(),
+                result::set);
         assertThat(answers).hasSize(5);
         answers.reversed().forEach(Runnable::run);
         assertThat(versions()).containsExactly(0L, 1L, 2L, 3L, 4L);
@@ -45,6 +49,7 @@ class BatchExecutionTest {
                     answers.add(() -> done.accept(outcomeOf(command)));
                 },
                 gets(200),
+                TestMemory.account().newLease(),
                 result::set);
         assertThat(started).hasValue(RpcLimits.BATCH_WINDOW);
         for (int i = 1; i <= 200; i++) {
@@ -56,7 +61,11 @@ class BatchExecutionTest {
 
     @Test
     void synchronousCompletionsDoNotGrowTheStack() {
-        BatchExecution.start((command, done) -> done.accept(outcomeOf(command)), gets(100_000), result::set);
+        BatchExecution.start(
+                (command, done) -> done.accept(outcomeOf(command)),
+                gets(100_000),
+                TestMemory.account().newLease(),
+                result::set);
         assertThat(versions()).hasSize(100_000).isSorted();
     }
 
@@ -69,7 +78,10 @@ class BatchExecutionTest {
                 result.set(outcomes);
             };
             BatchExecution.start(
-                    (command, done) -> threads.execute(() -> done.accept(outcomeOf(command))), gets(1_000), once);
+                    (command, done) -> threads.execute(() -> done.accept(outcomeOf(command))),
+                    gets(1_000),
+                    TestMemory.account().newLease(),
+                    once);
             await().until(() -> result.get() != null);
             assertThat(versions()).hasSize(1_000).isSorted();
             assertThat(times).hasValue(1);
@@ -86,6 +98,7 @@ class BatchExecutionTest {
                     done.accept(new Outcome.Read(List.of(value), new byte[0], MapHandler.SERVING_INFO));
                 },
                 gets(Limits.BATCH_OPERATIONS),
+                TestMemory.account().newLease(),
                 result::set);
         assertThat(result.get().subList(0, 4)).allMatch(Outcome.Read.class::isInstance);
         assertThat(result.get().subList(4, 1_000))
@@ -97,7 +110,8 @@ class BatchExecutionTest {
 
     @Test
     void anEmptyBatchThrows() {
-        assertThatThrownBy(() -> BatchExecution.start((_, _) -> {}, List.of(), result::set))
+        assertThatThrownBy(() -> BatchExecution.start(
+                        (_, _) -> {}, List.of(), TestMemory.account().newLease(), result::set))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 

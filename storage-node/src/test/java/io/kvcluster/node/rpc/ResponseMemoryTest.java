@@ -3,6 +3,7 @@ package io.kvcluster.node.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.seams.Clock;
+import io.kvcluster.node.seams.memory.TestMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +13,7 @@ class ResponseMemoryTest {
     private static final long MIB = 1024 * 1024;
 
     private long nanos;
-    private final ResponseMemory memory = new ResponseMemory(16 * MIB, new Clock() {
+    private final ResponseMemory memory = new ResponseMemory(TestMemory.account(16 * MIB), new Clock() {
         @Override
         public long wallMillis() {
             return 0;
@@ -63,6 +64,7 @@ class ResponseMemoryTest {
         advanceMillis(200);
         assertThat(disconnected).isEmpty();
         idle.tryReserve(MIB);
+        advanceMillis(1);
         assertThat(disconnected).containsExactly("slow");
     }
 
@@ -86,5 +88,6 @@ class ResponseMemoryTest {
 
     private void advanceMillis(int millis) {
         nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+        memory.disconnectStalled();
     }
 }

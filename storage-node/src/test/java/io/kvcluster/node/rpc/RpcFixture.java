@@ -7,6 +7,8 @@ import io.kvcluster.node.rpc.http.HttpServer;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.SystemClock;
+import io.kvcluster.node.seams.memory.MemoryBudget;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.kv.GetMappingResponse;
 import io.kvcluster.proto.kv.MovingTo;
@@ -38,10 +40,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RpcFixture implements AutoCloseable {
     /** Limits with a body timeout that is long enough for a busy machine. */
-    public static final RpcLimits LONG_TIMEOUT_LIMITS = limits(64, 64L * 1024 * 1024, Duration.ofSeconds(10));
+    public static final RpcLimits LONG_TIMEOUT_LIMITS = limits(64, Duration.ofSeconds(10));
 
     /** Limits with a short body timeout, for tests of bodies that never arrive. */
-    public static final RpcLimits SHORT_TIMEOUT_LIMITS = limits(64, 64L * 1024 * 1024, Duration.ofMillis(300));
+    public static final RpcLimits SHORT_TIMEOUT_LIMITS = limits(64, Duration.ofMillis(300));
 
     public static final Clock CLOCK = new SystemClock();
 
@@ -112,9 +114,13 @@ public final class RpcFixture implements AutoCloseable {
                 new HttpOrigins(Set.of("https://shop.example")));
     }
 
-    /** Returns limits that allow the same amount of memory for responses as for requests. */
-    public static RpcLimits limits(int requests, long requestBytes, Duration bodyTimeout) {
-        return new RpcLimits(requests, requestBytes, requestBytes, requestBytes, bodyTimeout);
+    /** Returns limits with the heap of a 1Gi pod. */
+    public static RpcLimits limits(int requests, Duration bodyTimeout) {
+        return limits(requests, TestMemory.ofHeap(400L << 20), bodyTimeout);
+    }
+
+    public static RpcLimits limits(int requests, MemoryBudget memory, Duration bodyTimeout) {
+        return new RpcLimits(requests, memory, new ClientConnections(memory, new SystemClock()), bodyTimeout);
     }
 
     public void reset() {

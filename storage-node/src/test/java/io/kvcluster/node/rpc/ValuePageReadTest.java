@@ -8,6 +8,8 @@ import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.seams.memory.MemoryLease;
+import io.kvcluster.node.seams.memory.TestMemory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -94,9 +96,7 @@ class ValuePageReadTest {
 
     private CompletableFuture<ValuePageRead.Result> read(Optional<Key> after, int limit) {
         CompletableFuture<ValuePageRead.Result> result = new CompletableFuture<>();
-        ResponseMemory.Reservation memory = new ResponseMemory(memoryBytes, RpcFixture.CLOCK)
-                .registerClient(() -> {})
-                .newReservation();
+        MemoryLease memory = TestMemory.account(memoryBytes).newLease();
         ValuePageRead.start(
                 store, store, new KeyFinder.Query(new byte[0], after, limit, 0), "", memory, result::complete);
         return result;

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.WatchEvent;
+import io.kvcluster.node.seams.memory.TestMemory;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class WatchBufferTest {
-    private final ResponseMemory memory = new ResponseMemory(1 << 20, RpcFixture.CLOCK);
+    private final ResponseMemory memory = new ResponseMemory(TestMemory.account(1 << 20), RpcFixture.CLOCK);
     private final AtomicInteger signals = new AtomicInteger();
     private final WatchBuffer buffer = new WatchBuffer(memory.registerClient(() -> {}), true, signals::incrementAndGet);
     private ScriptedWatcher.Opened watch;

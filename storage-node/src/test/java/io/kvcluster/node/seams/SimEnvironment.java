@@ -1,5 +1,6 @@
 package io.kvcluster.node.seams;
 
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,9 +17,15 @@ public final class SimEnvironment implements Environment {
      */
     public static final long FIRST_BUSY_SEED = 1_000_000;
 
+    /** The memory of a 512Mi pod. */
+    private static final long HEAP_BYTES = 197L << 20;
+
+    private static final long DIRECT_BYTES = 76L << 20;
+
     private final SimWorld world;
     private final SimClock clock;
     private final Disk disk;
+    private final MemoryBudget memory;
     private final String name;
     private final String bootId;
     private final Consumer<Throwable> onDeath;
@@ -36,6 +43,7 @@ public final class SimEnvironment implements Environment {
         this.world = world;
         this.clock = clock;
         this.disk = disk;
+        this.memory = new MemoryBudget(HEAP_BYTES, DIRECT_BYTES, clock);
         this.name = name;
         this.bootId = bootId;
         this.onDeath = onDeath;
@@ -82,6 +90,11 @@ public final class SimEnvironment implements Environment {
     @Override
     public Disk disk() {
         return disk;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 
     @Override

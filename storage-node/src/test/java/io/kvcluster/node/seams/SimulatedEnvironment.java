@@ -1,5 +1,7 @@
 package io.kvcluster.node.seams;
 
+import io.kvcluster.node.seams.memory.MemoryBudget;
+import io.kvcluster.node.seams.memory.TestMemory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +16,7 @@ import java.util.random.RandomGenerator;
  * chosen by a seeded generator, so every interleaving of tasks is possible and reproducible.
  */
 public final class SimulatedEnvironment implements Environment {
+    private final MemoryBudget memory = TestMemory.ample();
     private static final long WALL_START = 1_700_000_000_000L;
 
     private final SplittableRandom random;
@@ -230,5 +233,10 @@ public final class SimulatedEnvironment implements Environment {
             this.order = order;
             this.task = task;
         }
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.SimulatedDisk;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.index.Index;
@@ -292,7 +293,7 @@ class IndexRecoveryTest {
     @Test
     void spillsRunsToFilesAboveMemoryBudget() throws Exception {
         disk.makeDirectory(RunDirectory.NAME);
-        PartitionRuns runs = new PartitionRuns(disk, partition -> partition != 2, 4096);
+        PartitionRuns runs = new PartitionRuns(disk, partition -> partition != 2, 4096, TestMemory.account());
         SplittableRandom random = new SplittableRandom(17);
         int[] newest = new int[500];
         for (int lsn = 1; lsn <= 5_000; lsn++) {

@@ -2,11 +2,17 @@ package io.kvcluster.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.node.storage.log.Location;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RecordCacheTest {
@@ -14,7 +20,8 @@ class RecordCacheTest {
     /** Eight slabs of 2,000 bytes, each with space for two records. */
     private static final int BYTES = 16_000;
 
-    private final RecordCache cache = new RecordCache(BYTES);
+    private final RecordCache cache =
+            new RecordCache(BYTES, TestMemory.account().newLease());
 
     private static Location at(int offset) {
         return new Location(1, offset, RECORD);
@@ -76,7 +83,7 @@ class RecordCacheTest {
     @Test
     void tinyCacheStaysWithinLimit() {
         for (int bytes = 0; bytes < 200; bytes += 8) {
-            RecordCache small = new RecordCache(bytes);
+            RecordCache small = new RecordCache(bytes, TestMemory.account().newLease());
             small.put(at(1), new byte[0]);
             small.put(at(2), new byte[100]);
             assertThat(small.bytes()).isLessThanOrEqualTo(bytes);
@@ -125,5 +132,27 @@ class RecordCacheTest {
         byte[] record = new byte[random.nextInt(1_200)];
         Arrays.fill(record, (byte) random.nextInt());
         return record;
+    }
+
+    @Test
+    void aLowerLimitFreesSlabsAndTheCacheGrowsAgainLater() {
+        MemoryAccount account = TestMemory.account();
+        RecordCache elastic = new RecordCache(8 << 20, account.newLease());
+        List<Location> locations = IntStream.rangeClosed(1, 8_000)
+                .mapToObj(i -> new Location(1, 1_024 * i, 1_024))
+                .toList();
+        Function<Location, byte[]> recordAt =
+                at -> ByteBuffer.allocate(1_000).putInt(at.offset()).array();
+        for (long limit : new long[] {8 << 20, 2 << 20, 0, 8 << 20}) {
+            elastic.setLimit(limit);
+            assertThat(account.used()).isLessThanOrEqualTo(limit + (64 << 10));
+            for (Location at : locations) {
+                assertThat(elastic.getIfPresent(at)).isIn(null, recordAt.apply(at));
+            }
+
+            locations.forEach(at -> elastic.put(at, recordAt.apply(at)));
+
+            assertThat(elastic.bytes()).isBetween(limit / 3, limit);
+        }
     }
 }

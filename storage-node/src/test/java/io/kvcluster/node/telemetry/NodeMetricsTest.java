@@ -8,6 +8,9 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.coordinator.OperationEvents.Kind;
 import io.kvcluster.node.repair.RepairEvents.SessionOutcome;
 import io.kvcluster.node.seams.ArchiveDeniedException;
+import io.kvcluster.node.seams.memory.MemoryBudget;
+import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.node.security.TestVolumes;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.proto.raft.GroupState;
@@ -284,6 +287,18 @@ class NodeMetricsTest {
     }
 
     private static class FixedGauges implements NodeGauges {
+        @Override
+        public MemoryBudget memory() {
+            MemoryBudget memory = TestMemory.ample();
+            memory.account(MemoryUse.RAFT).charge(123);
+            return memory;
+        }
+
+        @Override
+        public ConnectionState connections() {
+            return new ConnectionState(7, 2);
+        }
+
         @Override
         public Optional<LinkState> link() {
             return Optional.of(

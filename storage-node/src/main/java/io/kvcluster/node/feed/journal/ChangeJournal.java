@@ -3,6 +3,7 @@ package io.kvcluster.node.feed.journal;
 import com.google.protobuf.ByteString;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyRange;
+import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.proto.feed.ChangedKey;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
@@ -72,13 +73,15 @@ final class ChangeJournal {
 
     private final AtomicLong positions;
     private final long maxBytes;
+    private final MemoryAccount memory;
     private @Nullable Chunk oldest;
     private @Nullable Chunk newest;
     private long allocatedBytes;
     private long evictedUpTo;
 
     /** @param positions shared by all journals of the node, so that one position can stand for several partitions */
-    ChangeJournal(AtomicLong positions, long maxBytes) {
+    ChangeJournal(AtomicLong positions, long maxBytes, MemoryAccount memory) {
+        this.memory = memory;
         this.positions = positions;
         this.maxBytes = maxBytes;
     }
@@ -122,12 +125,13 @@ final class ChangeJournal {
         }
         int size = (int) Math.max(entryBytes, Math.min(CHUNK_BYTES, maxBytes / MIN_CHUNKS));
         ByteBuffer reusable = null;
-        while (oldest != null && allocatedBytes + size > maxBytes) {
+        while (oldest != null && (allocatedBytes + size > maxBytes || mustShrink())) {
             reusable = evict(oldest);
         }
         Chunk chunk = new Chunk(
                 reusable != null && reusable.capacity() == size ? reusable.clear() : ByteBuffer.allocate(size));
         allocatedBytes += size;
+        memory.charge(size);
         chunk.older = newest;
         if (newest == null) {
             oldest = chunk;
@@ -138,9 +142,15 @@ final class ChangeJournal {
         return chunk;
     }
 
+    /** The journal is a cache: a feed that it no longer reaches back to scans instead. */
+    private boolean mustShrink() {
+        return allocatedBytes > maxBytes / 16 && !memory.hasRoom();
+    }
+
     private ByteBuffer evict(Chunk chunk) {
         evictedUpTo = chunk.lastPosition;
         allocatedBytes -= chunk.bytes.capacity();
+        memory.release(chunk.bytes.capacity());
         oldest = chunk.newer;
         if (oldest == null) {
             newest = null;
@@ -154,6 +164,7 @@ final class ChangeJournal {
     void clear() {
         oldest = null;
         newest = null;
+        memory.release(allocatedBytes);
         allocatedBytes = 0;
         evictedUpTo = advance();
     }

@@ -2,6 +2,7 @@ package io.kvcluster.node.feed.journal;
 
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.peer.MalformedMessageException;
+import io.kvcluster.node.seams.memory.ByteBudget;
 import io.kvcluster.proto.feed.ChangesRequest;
 import io.kvcluster.proto.feed.ChangesResponse;
 import io.kvcluster.proto.feed.PartitionChanges;

@@ -12,6 +12,8 @@ import io.kvcluster.node.peer.PeerRequest;
 import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.replica.FeedReplica;
+import io.kvcluster.node.seams.memory.ByteBudget;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.proto.feed.ChangesRequest;
 import io.kvcluster.proto.feed.ChangesResponse;
 import io.kvcluster.proto.feed.FeedReadRequest;
@@ -73,12 +75,19 @@ public final class JournalService {
      */
     public JournalService(Setup setup, RandomGenerator random, long journalBytes, long parkingBytes) {
         this.setup = setup;
-        this.parkingMemory = new ByteBudget(parkingBytes);
+        this.parkingMemory = new ByteBudget(setup.node().memory().account(MemoryUse.FEEDS), parkingBytes);
         long journalId = random.nextLong() | 1; // 0 means none
         AtomicLong positions = new AtomicLong();
         int loops = setup.node().loops().size();
         for (int loop = 0; loop < loops; loop++) {
-            journals.add(new LoopJournal(setup, journalId, loop, new ChangeJournal(positions, journalBytes / loops)));
+            journals.add(new LoopJournal(
+                    setup,
+                    journalId,
+                    loop,
+                    new ChangeJournal(
+                            positions,
+                            journalBytes / loops,
+                            setup.node().memory().account(MemoryUse.JOURNAL))));
         }
     }
 
@@ -178,11 +187,13 @@ public final class JournalService {
     public void read(int partition, FeedReadRequest request, long deadlineNanos, Consumer<@Nullable ReadRecord> done)
             throws MalformedMessageException {
         Key key = PeerValueDecoder.key(request.getKey());
-        if (canServe(partition, request.getJournalId(), request.getPosition())) {
-            setup.reader().read(partition, key, deadlineNanos, done);
-        } else {
-            done.accept(null);
-        }
+        setup.reader()
+                .read(
+                        partition,
+                        key,
+                        deadlineNanos,
+                        () -> canServe(partition, request.getJournalId(), request.getPosition()),
+                        done);
     }
 
     /** @param journalId 0 if the request does not depend on an earlier response */

@@ -1,9 +1,6 @@
 package io.kvcluster.node.rpc.grpc;
 
-import io.grpc.Context;
-import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -15,16 +12,9 @@ import io.grpc.StatusRuntimeException;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.Problem;
-import io.kvcluster.node.rpc.ResponseMemory;
-import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.InvalidRequestException;
-import io.kvcluster.node.wire.RequestRules;
 import io.kvcluster.proto.kv.KvServiceGrpc;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,15 +25,10 @@ import org.slf4j.LoggerFactory;
 final class AdmissionInterceptor implements ServerInterceptor {
     private static final Logger log = LoggerFactory.getLogger(AdmissionInterceptor.class);
 
-    /** The memory account of the current call's connection. Set only for FindKeys and Watch. */
-    static final Context.Key<ResponseMemory.Client> MEMORY = Context.key("response-memory");
-
     private final AdmissionControl admission;
-    private final GrpcConnections connections;
 
-    AdmissionInterceptor(AdmissionControl admission, GrpcConnections connections) {
+    AdmissionInterceptor(AdmissionControl admission) {
         this.admission = admission;
-        this.connections = connections;
     }
 
     ServerServiceDefinition guard(ServerServiceDefinition service) {
@@ -62,23 +47,11 @@ final class AdmissionInterceptor implements ServerInterceptor {
                             : Problem.overloaded("this node has too many requests in flight"));
             return new ServerCall.Listener<>() {};
         }
-        ResponseMemory.Client memory = connections.client(call.getAttributes());
-        MemoryLimitedCall<Q, A> responses = new MemoryLimitedCall<>(call, memory);
-        if (isMethod(call, KvServiceGrpc.getWatchMethod())) {
-            connections.markWatching(memory);
-            // A watch accounts for its own messages.
-            return new GuardedListener<>(responses, startWithMemory(memory, call, headers, next));
-        }
+        MemoryLimitedCall<Q, A> responses = new MemoryLimitedCall<>(
+                call, GatedCall.current().gate().connection().responses());
+        // A watch accounts for its own messages.
         return new GuardedListener<>(
-                responses,
-                isMethod(call, KvServiceGrpc.getFindKeysMethod())
-                        ? startWithMemory(memory, responses, headers, next)
-                        : next.startCall(responses, headers));
-    }
-
-    private static <Q, A> ServerCall.Listener<Q> startWithMemory(
-            ResponseMemory.Client memory, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return Contexts.interceptCall(Context.current().withValue(MEMORY, memory), call, headers, next);
+                responses, next.startCall(isMethod(call, KvServiceGrpc.getWatchMethod()) ? call : responses, headers));
     }
 
     private static boolean isMethod(ServerCall<?, ?> call, MethodDescriptor<?, ?> method) {
@@ -88,7 +61,7 @@ final class AdmissionInterceptor implements ServerInterceptor {
     /** gRPC serializes the callbacks. The last one is either onComplete or onCancel. */
     private final class GuardedListener<Q> extends SimpleForwardingServerCallListener<Q> {
         private final MemoryLimitedCall<Q, ?> call;
-        private long reservedBytes;
+
         private boolean refused;
         private boolean messageReceived;
         private boolean admitted = true;
@@ -99,14 +72,13 @@ final class AdmissionInterceptor implements ServerInterceptor {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // guard() converts every message to an InputStream
         public void onMessage(Q message) {
             if (refused) {
                 return;
             }
             messageReceived = true;
             try {
-                super.onMessage((Q) enforceSizeLimit((InputStream) message));
+                super.onMessage(message);
             } catch (InvalidRequestException rejected) {
                 fail(Problem.of(rejected.error()));
             } catch (StatusRuntimeException malformed) {
@@ -157,37 +129,8 @@ final class AdmissionInterceptor implements ServerInterceptor {
         private void releaseAdmission() {
             if (admitted) {
                 admitted = false;
-                admission.release(reservedBytes);
+                admission.release();
             }
-        }
-
-        /**
-         * Enforces the size limits. A compressed message is inflated here, up to the limit; others are already
-         * buffered.
-         */
-        private InputStream enforceSizeLimit(InputStream message) {
-            try {
-                if (message instanceof KnownLength) {
-                    admit(message.available());
-                    return message;
-                }
-                byte[] bytes = message.readNBytes(RpcLimits.MESSAGE_BYTES + 1);
-                admit(bytes.length);
-                return new ByteArrayInputStream(bytes);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        private void admit(int size) {
-            if (size > RpcLimits.MESSAGE_BYTES) {
-                throw RequestRules.limitExceeded(
-                        Reason.BODY_TOO_LARGE, "request", size, "bytes", RpcLimits.MESSAGE_BYTES);
-            }
-            if (!admission.tryReserveBytes(size)) {
-                throw new InvalidRequest(Reason.OVERLOADED, "", "", "", OVERLOADED_MESSAGE).toException();
-            }
-            reservedBytes += size;
         }
 
         private void fail(Problem problem) {
@@ -195,9 +138,6 @@ final class AdmissionInterceptor implements ServerInterceptor {
             GrpcProblems.close(call, problem);
         }
     }
-
-    private static final String OVERLOADED_MESSAGE =
-            "this node has too many request bytes in flight; nothing was applied, try again later";
 
     private static InvalidRequest invalid(String message) {
         return new InvalidRequest(Reason.INVALID_BODY, "request", "", "", message);

@@ -14,6 +14,9 @@ import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.ResponseMemory;
+import io.kvcluster.node.rpc.RpcLimits;
+import io.kvcluster.node.seams.memory.MemoryLease;
+import io.kvcluster.node.seams.memory.Priority;
 import io.kvcluster.node.wire.InvalidRequestException;
 import io.kvcluster.node.wire.SessionCodec;
 import io.kvcluster.proto.kv.SessionAnswer;
@@ -40,10 +43,11 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
     static final int MAX_PENDING_REQUESTS = 1_024;
     static final long MAX_UNSENT_BYTES = 16L * 1024 * 1024;
     private static final int MESSAGE_BYTES = 256 * 1024;
+    private static final long RESPONSE_OVERHEAD_BYTES = 192;
     /** Queued responses are passed to gRPC only while it buffers less than this. */
     private static final int READY_BYTES = 512 * 1024;
     /** Bytes that gRPC may buffer without being charged to the response budget. */
-    private static final int UNCOUNTED_BYTES = 32 * 1024;
+    private static final int UNCOUNTED_BYTES = 4 * 1024;
 
     private final ServerCall<SessionRequests, SessionAnswers> call;
     private final EventLoop eventLoop;
@@ -123,12 +127,22 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
     public void onMessage(SessionRequests message) {
         reading = false;
         pendingRequests.addAndGet(message.getRequestsCount());
+        MemoryLease large = GatedCall.current().takeLargeMessage();
         for (SessionRequest request : message.getRequestsList()) {
-            if (tracing.isEnabled()) {
-                tracing.continueTrace(request.getTraceparent(), () -> start(request));
-            } else {
-                start(request);
+            if (memory.isOverdrawn()) {
+                break;
             }
+            long bytes = RpcLimits.requestMemory(SessionCodec.size(request));
+            MemoryLease lease =
+                    large == null || bytes <= Priority.SMALL_BYTES ? admission.newLease() : large.split(bytes);
+            if (tracing.isEnabled()) {
+                tracing.continueTrace(request.getTraceparent(), () -> start(request, lease, bytes));
+            } else {
+                start(request, lease, bytes);
+            }
+        }
+        if (large != null) {
+            large.close();
         }
         maybeRequestMore();
     }
@@ -143,17 +157,23 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
         }
     }
 
-    private void start(SessionRequest request) {
+    /** @param lease empty, unless the request has arrived with its memory */
+    private void start(SessionRequest request, MemoryLease lease, long bytes) {
         long id = request.getId();
         AdmissionControl.Decision verdict = admission.tryAdmit();
         if (verdict != AdmissionControl.Decision.ADMITTED) {
+            lease.close();
             enqueueResponse(rejection(id, verdict));
             return;
         }
-        long bytes = SessionCodec.size(request);
-        if (!admission.tryReserveBytes(bytes)) {
-            admission.release(0);
-            enqueueResponse(rejection(id, AdmissionControl.Decision.OVERLOADED));
+        if (lease.bytes() == 0 && !lease.tryAdd(bytes)) {
+            admission.release();
+            enqueueResponse(SessionCodec.encode(
+                    id,
+                    new Outcome.NotApplied(
+                            Reason.OVERLOADED, true, admission.outOfMemory().message()),
+                    0,
+                    false));
             return;
         }
         try {
@@ -161,11 +181,13 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
             long callerEpoch = SessionCodec.callerEpoch(request);
             boolean read = command instanceof Command.Get;
             handler.handle(command, outcome -> {
-                admission.release(bytes);
+                lease.close();
+                admission.release();
                 enqueueResponse(SessionCodec.encode(id, outcome, callerEpoch, read));
             });
         } catch (InvalidRequestException invalid) {
-            admission.release(bytes);
+            lease.close();
+            admission.release();
             enqueueResponse(SessionCodec.refusal(id, invalid));
         }
     }
@@ -194,14 +216,13 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
     /** Enqueues a response. Thread-safe. */
     private void enqueueResponse(SessionAnswer answer) {
         SessionAnswer response = answer;
-        if (answer.hasGot()
-                && (unsentBytes.get() >= MAX_UNSENT_BYTES || !memory.tryReserve(answer.getSerializedSize()))) {
+        if (answer.hasGot() && (unsentBytes.get() >= MAX_UNSENT_BYTES || !memory.tryReserve(sizeOf(answer)))) {
             response = rejection(answer.getId(), AdmissionControl.Decision.OVERLOADED);
         }
         if (!response.hasGot()) {
-            memory.forceReserve(response.getSerializedSize());
+            memory.forceReserve(sizeOf(response));
         }
-        unsentBytes.addAndGet(response.getSerializedSize());
+        unsentBytes.addAndGet(sizeOf(response));
         queuedResponses.add(response);
         if (!flushPending.get() && flushPending.compareAndSet(false, true)) {
             execute(this::flush);
@@ -266,7 +287,7 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
             if (response == null) {
                 break;
             }
-            bytes += response.getSerializedSize();
+            bytes += sizeOf(response);
             count++;
             message.addAnswers(response);
         }
@@ -276,11 +297,16 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
         return message.build();
     }
 
+    /** The heap of a queued response. */
+    private static long sizeOf(SessionAnswer response) {
+        return RESPONSE_OVERHEAD_BYTES + response.getSerializedSize();
+    }
+
     private void dropQueuedResponses() {
         for (SessionAnswer response = queuedResponses.poll(); response != null; response = queuedResponses.poll()) {
             pendingRequests.decrementAndGet();
-            unsentBytes.addAndGet(-response.getSerializedSize());
-            memory.release(response.getSerializedSize());
+            unsentBytes.addAndGet(-sizeOf(response));
+            memory.release(sizeOf(response));
         }
     }
 

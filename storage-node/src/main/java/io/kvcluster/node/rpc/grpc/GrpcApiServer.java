@@ -10,7 +10,6 @@ import io.kvcluster.node.rpc.ClientSecurity;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.ListenAddresses;
 import io.kvcluster.node.rpc.RepairAccess;
-import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.seams.Clock;
@@ -37,7 +36,7 @@ public final class GrpcApiServer {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final GrpcHealth health;
     private final AdmissionControl admission;
-    private final ResponseMemory responses;
+
     private final GrpcConnections connections;
     private final GrpcRelay relay;
     private final EventLoops eventLoops;
@@ -52,8 +51,7 @@ public final class GrpcApiServer {
                 security.volume().derive(GrpcTls::server), HandshakePacer.onEach(eventLoops.loops(1), clock));
         this.health = new GrpcHealth(backend.health());
         this.admission = new AdmissionControl(limits);
-        this.responses = new ResponseMemory(limits.grpcResponseBytes(), clock);
-        this.connections = new GrpcConnections(responses);
+        this.connections = new GrpcConnections(limits, admission, eventLoops, clock);
         this.relay = new GrpcRelay(
                 backend.cluster(),
                 new MemberChannels(eventLoops, this::port, security.volume()),
@@ -98,13 +96,15 @@ public final class GrpcApiServer {
             throws IOException {
 
         Deadlines deadlines = new Deadlines(clock);
-        GrpcSessions sessions = new GrpcSessions(admission, connections, backend, deadlines, eventLoops);
-        AdmissionInterceptor gate = new AdmissionInterceptor(admission, connections);
+        GrpcSessions sessions = new GrpcSessions(admission, backend, deadlines, eventLoops);
+        AdmissionInterceptor gate = new AdmissionInterceptor(admission);
         Server server = NettyServerBuilder.forAddress(address, credentials)
                 .channelFactory(() -> connections.newServerChannel(eventLoops.serverChannel()))
                 .addTransportFilter(connections)
                 .addTransportFilter(access)
                 .intercept(access)
+                .intercept(connections)
+                .flowControlWindow(GrpcConnection.STREAM_WINDOW_BYTES)
                 .bossEventLoopGroup(eventLoops.group())
                 .workerEventLoopGroup(eventLoops.group())
                 // Handlers only decode and dispatch, which is cheaper than a handoff to a thread pool.
@@ -152,7 +152,7 @@ public final class GrpcApiServer {
      * Thread-safe.
      */
     public long overloadRejections() {
-        return admission.rejections() + responses.rejections();
+        return admission.rejections() + connections.rejections();
     }
 
     /**
@@ -184,7 +184,7 @@ public final class GrpcApiServer {
         return drained;
     }
 
-    /** gRPC keeps an ended call open until the client has read its messages, and cannot reset a single call. */
+    /** gRPC keeps an ended call open until the client has read its messages. */
     private void closeStalledWatches(long waitNanos) throws InterruptedException {
         long deadlineNanos = clock.nanos() + waitNanos;
         for (Listener listener : listeners) {

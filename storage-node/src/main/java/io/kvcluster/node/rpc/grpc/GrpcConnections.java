@@ -1,36 +1,60 @@
 package io.kvcluster.node.rpc.grpc;
 
+import com.google.common.collect.Sets;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
+import io.grpc.InternalMetadata;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.kvcluster.node.rpc.AdmissionControl;
+import io.kvcluster.node.rpc.ClientConnections;
 import io.kvcluster.node.rpc.ResponseMemory;
+import io.kvcluster.node.rpc.RpcLimits;
+import io.kvcluster.node.seams.Clock;
+import io.kvcluster.node.seams.EventLoops;
+import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import java.net.SocketAddress;
+import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Tracks client gRPC connections and their share of the {@link ResponseMemory}. gRPC buffers responses for a stalled
- * client in direct memory, and closing the connection is the only way to free them.
- */
-final class GrpcConnections extends ServerTransportFilter {
-    private static final Attributes.Key<ResponseMemory.Client> CLIENT = Attributes.Key.create("response-memory");
+/** Gives each accepted socket a {@link GrpcConnection}, and each call its gate. It must be the first interceptor. */
+final class GrpcConnections extends ServerTransportFilter implements ServerInterceptor {
+    private static final Attributes.Key<GrpcConnection> CONNECTION = Attributes.Key.create("connection");
+
+    /** The heap of an idle connection with TLS. */
+    private static final int CONNECTION_BYTES = 24 * 1024;
 
     private record Accepted(
-            Channel channel, SocketAddress address, ResponseMemory.Client client, AtomicBoolean watching) {}
+            Channel channel, SocketAddress remote, SocketAddress local, ClientConnections.Connection tracked) {}
 
-    private final ResponseMemory memory;
-    private final ResponseMemory.Client fallbackClient;
-    private final Queue<Accepted> connections = new ConcurrentLinkedQueue<>();
+    private final RpcLimits limits;
+    private final AdmissionControl admission;
+    private final ResponseMemory responses;
+    private final ResponseMemory watchEvents;
+    private final List<Loop> loops;
+    private final Queue<Accepted> negotiating = new ConcurrentLinkedQueue<>();
+    private final Set<GrpcConnection> established = Sets.newConcurrentHashSet();
 
-    GrpcConnections(ResponseMemory memory) {
-        this.memory = memory;
-        this.fallbackClient = memory.registerClient(() -> {});
+    GrpcConnections(RpcLimits limits, AdmissionControl admission, EventLoops eventLoops, Clock clock) {
+        this.limits = limits;
+        this.admission = admission;
+        this.responses = ResponseMemory.start(limits.memory().account(MemoryUse.RESPONSES), clock, eventLoops);
+        this.watchEvents = ResponseMemory.start(limits.memory().account(MemoryUse.WATCH_EVENTS), clock, eventLoops);
+        this.loops = eventLoops.loops(1);
     }
 
     /** Creates a server channel that registers each accepted connection. */
@@ -39,72 +63,82 @@ final class GrpcConnections extends ServerTransportFilter {
         channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext context, Object accepted) {
-                if (accepted instanceof Channel connection) {
-                    register(connection);
-                }
+                ((Channel) accepted).pipeline().addFirst(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel connection) {
+                        register(connection);
+                    }
+                });
                 context.fireChannelRead(accepted);
             }
         });
         return channel;
     }
 
-    private void register(Channel connection) {
-        SocketAddress address = connection.remoteAddress();
-        if (address == null) {
-            return; // already disconnected
-        }
+    private void register(Channel channel) {
         Accepted accepted = new Accepted(
-                connection, address, memory.registerClient(() -> forceClose(connection)), new AtomicBoolean());
-        connections.add(accepted);
-        connection.closeFuture().addListener(_ -> {
-            connections.remove(accepted);
-            accepted.client().unregister();
-        });
+                channel,
+                channel.remoteAddress(),
+                channel.localAddress(),
+                limits.connections().add(channel, CONNECTION_BYTES));
+        negotiating.add(accepted);
+        var _ = channel.closeFuture().addListener(_ -> negotiating.remove(accepted));
     }
 
-    /** Records that a connection has opened a watch. */
-    void markWatching(ResponseMemory.Client client) {
-        for (Accepted accepted : connections) {
-            if (accepted.client().equals(client)) {
-                accepted.watching().set(true);
-            }
+    /** Called once per connection, on its loop. Every call on the connection carries the returned attributes. */
+    @Override
+    public Attributes transportReady(Attributes attributes) {
+        return negotiating.stream()
+                .filter(accepted -> accepted.channel().eventLoop().inEventLoop()
+                        && Objects.equals(accepted.remote(), attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
+                        && Objects.equals(accepted.local(), attributes.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR)))
+                .findFirst()
+                .map(accepted -> attributes.toBuilder()
+                        .set(CONNECTION, establish(accepted))
+                        .build())
+                .orElse(attributes);
+    }
+
+    private GrpcConnection establish(Accepted accepted) {
+        negotiating.remove(accepted);
+        Channel channel = accepted.channel();
+        Loop loop = loops.stream().filter(Loop::isCurrent).findFirst().orElseThrow();
+        ResponseMemory.Client client =
+                responses.registerClient(() -> loop.post(() -> ClientConnections.abort(channel)));
+        GrpcConnection connection = GrpcConnection.install(
+                channel, accepted.tracked(), client, new MessageGate.Services(limits, admission, watchEvents, loop));
+        established.add(connection);
+        var _ = channel.closeFuture().addListener(_ -> {
+            established.remove(connection);
+            client.unregister();
+        });
+        return connection;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        GrpcConnection connection = call.getAttributes().get(CONNECTION);
+        if (connection == null) {
+            call.close(Status.UNAVAILABLE.withDescription("the connection is closed"), new Metadata());
+            return new ServerCall.Listener<>() {};
         }
+        MessageGate gate = connection.openingGate();
+        long headerBytes = 0;
+        for (byte[] part : InternalMetadata.serialize(headers)) {
+            headerBytes += part.length;
+        }
+        gate.addOverhead(headerBytes);
+        return gate.attach(call).start(headers, next);
     }
 
     /** Closes every connection that has ever opened a watch. */
     void closeWatching() {
-        for (Accepted accepted : connections) {
-            if (accepted.watching().get()) {
-                forceClose(accepted.channel());
-            }
-        }
+        established.stream().filter(GrpcConnection::isWatching).forEach(GrpcConnection::abort);
     }
 
-    /** Closes the connection immediately, bypassing the gRPC handler, which would wait for open calls. */
-    private static void forceClose(Channel connection) {
-        ChannelHandlerContext nearest = connection.pipeline().firstContext();
-        if (nearest == null) {
-            connection.close();
-        } else {
-            nearest.close();
-        }
-    }
-
-    /** Called once per connection. Every call on the connection carries the returned attributes. */
-    @Override
-    public Attributes transportReady(Attributes attributes) {
-        SocketAddress address = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-        return connections.stream()
-                .filter(accepted -> accepted.address().equals(address))
-                .findFirst()
-                .map(accepted ->
-                        attributes.toBuilder().set(CLIENT, accepted.client()).build())
-                .orElse(attributes);
-    }
-
-    /** Returns the memory account of the connection that a call belongs to. */
-    ResponseMemory.Client client(Attributes callAttributes) {
-        ResponseMemory.Client client = callAttributes.get(CLIENT);
-        return client == null ? fallbackClient : client;
+    /** Returns the number of responses and events that found no memory since startup. */
+    long rejections() {
+        return responses.rejections() + watchEvents.rejections();
     }
 }

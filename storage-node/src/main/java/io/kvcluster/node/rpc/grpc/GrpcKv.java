@@ -16,10 +16,11 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.rpc.BatchExecution;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.Problem;
-import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.RpcBackend;
+import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.rpc.ValuePageRead;
 import io.kvcluster.node.seams.EventLoops;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.wire.RequestCodec;
 import io.kvcluster.node.wire.RequestRules;
 import io.kvcluster.node.wire.ResponseCodec;
@@ -81,7 +82,8 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
     @Override
     public void batch(BatchRequest request, StreamObserver<BatchResponse> client) {
         List<Command> commands = RequestCodec.decode(request, deadline());
-        BatchExecution.start(backend().handler(), commands, outcomes -> {
+        GatedCall.current().reserve((long) commands.size() * RpcLimits.BATCH_OPERATION_BYTES);
+        BatchExecution.start(backend().handler(), commands, GatedCall.current().memory(), outcomes -> {
             BatchResponse.Builder response = BatchResponse.newBuilder();
             outcomes.forEach(outcome -> response.addResults(result(outcome, request.getRingEpoch())));
             client.onNext(response.build());
@@ -160,10 +162,9 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
     }
 
     private void findValues(KeyFinder.Query query, String requestId, StreamObserver<FindKeysResponse> client) {
-        ResponseMemory.Reservation memory = AdmissionInterceptor.MEMORY.get().newReservation();
+        MemoryLease memory = GatedCall.current().memory();
         RpcBackend backend = backend();
         ValuePageRead.start(backend.finder(), backend.handler(), query, requestId, memory, result -> {
-            memory.close(); // the encoded response is charged instead
             switch (result) {
                 case ValuePageRead.Result.Page page -> complete(client, encodeValues(page));
                 case ValuePageRead.Result.Failed failed -> fail(client, failed.problem());
@@ -185,7 +186,7 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
         new GrpcWatch(
                         (ServerCallStreamObserver<WatchResponse>) client,
                         eventLoops.current(),
-                        AdmissionInterceptor.MEMORY.get(),
+                        GatedCall.current().gate().beginWatch(),
                         !request.getOmitValues())
                 .start(backend().watcher(), query);
     }

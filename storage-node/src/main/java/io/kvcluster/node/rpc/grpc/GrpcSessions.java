@@ -25,7 +25,7 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
             StreamMarshaller.of(KvServiceGrpc.getSessionMethod());
 
     private final AdmissionControl admission;
-    private final GrpcConnections connections;
+
     private final RpcBackend backend;
     private final Deadlines deadlines;
     private final EventLoops eventLoops;
@@ -33,14 +33,10 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
     private final ConcurrentLinkedQueue<ClientSession> sessions = new ConcurrentLinkedQueue<>();
     private volatile boolean closed;
 
-    GrpcSessions(
-            AdmissionControl admission,
-            GrpcConnections connections,
-            RpcBackend backend,
-            Deadlines deadlines,
-            EventLoops eventLoops) {
+    GrpcSessions(AdmissionControl admission, RpcBackend backend, Deadlines deadlines, EventLoops eventLoops) {
+
         this.admission = admission;
-        this.connections = connections;
+
         this.backend = backend;
         this.deadlines = deadlines;
         this.eventLoops = eventLoops;
@@ -82,7 +78,7 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
                 call,
                 eventLoops.current(),
                 admission,
-                connections.client(call.getAttributes()),
+                GatedCall.current().gate().connection().responses(),
                 backend.forCaller(caller).handler(),
                 deadlines,
                 backend.tracing(),
@@ -97,7 +93,7 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
 
     private void onSessionClosed(ClientSession session) {
         if (sessions.remove(session)) {
-            admission.release(0);
+            admission.release();
         }
     }
 

@@ -1,6 +1,11 @@
 package io.kvcluster.node.rpc.http;
 
+import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.seams.Clock;
+import io.kvcluster.node.seams.memory.MemoryQueue;
+import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.InvalidRequestException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,8 +13,8 @@ import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -21,13 +26,15 @@ final class BodyStream extends InputStream {
     private final HttpChannel channel;
     private final Clock clock;
     private final long deadlineNanos;
+    private final MemoryQueue uploads;
     private ByteBuffer part = ByteBuffer.allocate(0);
 
     /** Asks the client for the body if it is waiting for that. */
-    BodyStream(HttpChannel channel, RequestHead request, Clock clock, Duration timeout) {
+    BodyStream(HttpChannel channel, RequestHead request, Clock clock, RpcLimits limits) {
         this.channel = channel;
         this.clock = clock;
-        this.deadlineNanos = clock.nanos() + timeout.toNanos();
+        this.deadlineNanos = clock.nanos() + limits.bodyTimeout().toNanos();
+        this.uploads = limits.memory().account(MemoryUse.LARGE_REQUESTS).queue();
         if (request.expectsContinue()) {
             var _ = channel.write(CONTINUE, new byte[0]);
         }
@@ -52,7 +59,7 @@ final class BodyStream extends InputStream {
     private boolean fill() throws IOException {
         try {
             while (!part.hasRemaining()) {
-                Optional<byte[]> next = channel.readBody().get(deadlineNanos - clock.nanos(), TimeUnit.NANOSECONDS);
+                Optional<byte[]> next = await(channel.readBody());
                 if (next.isEmpty()) {
                     return false;
                 }
@@ -70,5 +77,25 @@ final class BodyStream extends InputStream {
             }
             throw new IOException(failed);
         }
+    }
+
+    private <T> T await(CompletableFuture<T> next) throws InterruptedException, ExecutionException, TimeoutException {
+        long stallNanos = RpcLimits.UPLOAD_STALL.toNanos();
+        while (deadlineNanos - clock.nanos() > stallNanos) {
+            try {
+                return next.get(stallNanos, TimeUnit.NANOSECONDS);
+            } catch (TimeoutException stalled) {
+                if (uploads.size() > 0) {
+                    throw new InvalidRequest(
+                                    Reason.OVERLOADED,
+                                    "",
+                                    "",
+                                    "",
+                                    "the body has stalled, and other requests need its memory; nothing was applied, try again later")
+                            .toException();
+                }
+            }
+        }
+        return next.get(deadlineNanos - clock.nanos(), TimeUnit.NANOSECONDS);
     }
 }

@@ -9,6 +9,7 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.rpc.Problem;
+import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.RequestRules;
@@ -45,16 +46,19 @@ final class HttpBatch {
         byte[] body = call.body().read(RpcLimits.BODY_BYTES, HttpBody::tooLarge);
         ArrayNode given = operations(HttpJson.object(call.mediaType().text(body), FIELDS));
         RequestRules.batchOperations(given.size());
+        call.body().reserveOperations(given.size());
         List<Command> commands = new ArrayList<>(given.size());
         for (int i = 0; i < given.size(); i++) {
             commands.add(command("operations[" + i + "]", given.get(i), readContext, writeContext));
         }
         RequestRules.batchBytes(commands.stream().mapToLong(HttpBatch::size).sum());
-        List<Outcome> outcomes = operations.run(commands, call.memory());
+        List<Outcome> outcomes = operations.run(commands, call.results());
         long read = outcomes.stream()
-                .mapToLong(outcome -> outcome instanceof Outcome.Read some ? HttpOperations.bytes(some) : 0)
+                .mapToLong(outcome -> outcome instanceof Outcome.Read some ? HttpResults.jsonBytes(some) : 0)
                 .sum();
-        return operations.buildResponse(read, () -> buildResponse(commands, outcomes));
+        return operations
+                .buildResponse(read, () -> buildResponse(commands, outcomes))
+                .orElseGet(() -> HttpProblems.toResponse(ResponseMemory.full(true)));
     }
 
     private static ArrayNode operations(ObjectNode body) {

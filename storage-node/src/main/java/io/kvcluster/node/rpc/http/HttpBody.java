@@ -1,50 +1,67 @@
 package io.kvcluster.node.rpc.http;
 
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.RpcLimits;
+import io.kvcluster.node.seams.memory.MemoryLease;
+import io.kvcluster.node.seams.memory.MemoryQueue;
+import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.seams.memory.Priority;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.InvalidRequestException;
 import io.kvcluster.node.wire.RequestRules;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketTimeoutException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A request body, read once, with a size limit and a timeout. Confined to the request's thread. */
 final class HttpBody {
     /** Initial buffer size for a body of unknown length. The buffer doubles as needed. */
     private static final int INITIAL_BUFFER_BYTES = 4 * 1024;
 
+    /** A raw value is held as itself and in its record. */
+    private static final int RAW_COPIES = 2;
+
+    /** JSON is also held as characters and as a string while it is parsed. */
+    private static final int JSON_COPIES = 5;
+
     private final boolean present;
     private final OptionalLong declaredLength;
     private final Supplier<InputStream> stream;
     private final AdmissionControl admission;
-    private final Duration timeout;
-    private long reservedBytes;
+    private final RpcLimits limits;
+    private final MemoryLease small;
+    private @Nullable MemoryLease large;
     private boolean finished;
 
     HttpBody(
             boolean present,
             OptionalLong declaredLength,
             Supplier<InputStream> stream,
+            MemoryLease small,
             AdmissionControl admission,
-            Duration timeout) {
+            RpcLimits limits) {
         this.present = present;
         this.declaredLength = declaredLength;
         this.stream = stream;
         this.admission = admission;
-        this.timeout = timeout;
+        this.limits = limits;
+        this.small = small;
         this.finished = !present;
     }
 
-    /** Returns the bytes reserved from {@link AdmissionControl}, which must be released when the request completes. */
-    long reservedBytes() {
-        return reservedBytes;
+    /** Releases the memory of a large body. Call when the request completes. */
+    void release() {
+        if (large != null) {
+            large.close();
+        }
     }
 
     /** Returns false if the client may still be sending, in which case the connection cannot be reused. */
@@ -76,25 +93,43 @@ final class HttpBody {
             return new byte[0];
         }
         try {
-            byte[] body = readAll(stream.get(), limit, tooLarge);
+            int copies = limit > Limits.VALUE_BYTES ? JSON_COPIES : RAW_COPIES;
+            byte[] body = declaredLength.isPresent()
+                    ? readExactly((int) declaredLength.getAsLong(), copies)
+                    : readChunks(limit, copies, tooLarge);
             finished = true;
             return body;
         } catch (SocketTimeoutException late) {
-            throw incomplete("did not arrive within " + timeout.toMillis() + " ms");
+            throw incomplete("did not arrive within " + limits.bodyTimeout().toMillis() + " ms");
         } catch (IOException cutOff) {
             throw incomplete("ended before its declared length, or its chunks are malformed");
         }
     }
 
-    private byte[] readAll(InputStream in, int limit, LongFunction<InvalidRequestException> tooLarge)
+    private byte[] readExactly(int length, int copies) throws IOException {
+        reserve(length, copies);
+        InputStream in = stream.get();
+        byte[] body = new byte[length];
+        if (in.readNBytes(body, 0, length) < length || in.read() >= 0) {
+            throw new EOFException();
+        }
+        return body;
+    }
+
+    private byte[] readChunks(int limit, int copies, LongFunction<InvalidRequestException> tooLarge)
             throws IOException {
+        InputStream in = stream.get();
         byte[] body = new byte[0];
         int length = 0;
         while (true) {
             if (length == body.length) {
-                int grown = (int) Math.min(
-                        (long) limit + 1, Math.max(length * 2L, declaredLength.orElse(INITIAL_BUFFER_BYTES) + 1));
-                reserve(grown - length);
+                int grown = (int) Math.min((long) limit + 1, Math.max(length * 2L, INITIAL_BUFFER_BYTES));
+                // Uploads that all grew in small steps would fill the memory together, and none could finish.
+                reserve(
+                        grown <= RpcLimits.SMALL_REQUEST_BYTES
+                                ? grown
+                                : Math.clamp(grown, Math.min(limit + 1, 2 * Limits.VALUE_BYTES), limit + 1),
+                        copies);
                 body = Arrays.copyOf(body, grown);
             }
             int read = in.read(body, length, body.length - length);
@@ -112,17 +147,34 @@ final class HttpBody {
         return RequestRules.limitExceeded(Reason.BODY_TOO_LARGE, "body", length, "bytes", RpcLimits.BODY_BYTES);
     }
 
-    private void reserve(int bytes) {
-        if (!admission.tryReserveBytes(bytes)) {
-            throw new InvalidRequest(
-                            Reason.OVERLOADED,
-                            "",
-                            "",
-                            "",
-                            "this node has too many request bytes in flight; nothing was applied, try again later")
-                    .toException();
+    /** A large body waits for its memory, and stays in the socket meanwhile. */
+    private void reserve(int length, int copies) {
+        long bytes = (long) length * copies;
+        boolean reserved;
+        if (length <= RpcLimits.SMALL_REQUEST_BYTES) {
+            reserved = small.tryAdd((long) length * RAW_COPIES);
+        } else if (large != null) {
+            reserved = large.tryGrowTo(bytes, Priority.HIGH);
+        } else {
+            large = limits.memory()
+                    .account(MemoryUse.LARGE_REQUESTS)
+                    .queue()
+                    .await(
+                            bytes,
+                            Priority.HIGH,
+                            MemoryQueue.waitNanos(limits.bodyTimeout().toNanos()));
+            reserved = large != null;
         }
-        reservedBytes += bytes;
+        if (!reserved) {
+            throw admission.outOfMemory().toException();
+        }
+    }
+
+    /** Reserves memory for the operations that the body contains. */
+    void reserveOperations(int count) {
+        if (!small.tryAdd((long) count * RpcLimits.BATCH_OPERATION_BYTES)) {
+            throw admission.outOfMemory().toException();
+        }
     }
 
     private static InvalidRequestException incomplete(String cause) {

@@ -2,16 +2,19 @@ package io.kvcluster.node.rpc.http;
 
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.ResponseMemory;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.RequestRules;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * An HTTP request before decoding.
  *
  * @param path the percent-encoded path, starting with '/'
  * @param memory the reservation that covers read values until the response is sent
+ * @param results covers the request, and the results that a batch or a page collects
  * @param arrivedNanos arrival time on the monotonic clock
  */
 record HttpCall(
@@ -21,6 +24,8 @@ record HttpCall(
         Function<String, Optional<String>> headers,
         HttpBody body,
         ResponseMemory.Reservation memory,
+        MemoryLease results,
+        Supplier<ResponseMemory.Client> watchMemory,
         RequestThread thread,
         long arrivedNanos) {
 

@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.kvcluster.node.rpc.ClientConnections;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.RpcLimits;
@@ -35,7 +36,7 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
     static final int SLICE_BYTES = 64 * 1024;
 
     /** A body up to this size is collected on the loop, if it follows its headers promptly. */
-    private static final int SMALL_BODY_BYTES = 16 * 1024;
+    private static final int SMALL_BODY_BYTES = RpcLimits.SMALL_REQUEST_BYTES;
 
     private static final long SMALL_BODY_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -58,6 +59,8 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
     private final HttpConnection connection;
     private final HttpRequestHandler handler;
     private final ResponseMemory.Client memory;
+    private final ClientConnections.Connection tracked;
+    private final ResponseMemory watchEvents;
     private final Clock clock;
     private final RequestParser parser = new RequestParser();
 
@@ -71,19 +74,24 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
     private boolean inputEnded;
     private boolean advancing;
     private boolean closeWhenIdle;
+    private volatile ResponseMemory.@Nullable Client watch;
 
     HttpChannel(
             Channel channel,
             HttpConnection connection,
+            ClientConnections.Connection tracked,
             HttpRequestHandler handler,
             ResponseMemory responses,
+            ResponseMemory watchEvents,
             Clock clock) {
         this.channel = channel;
         this.connection = connection;
         this.handler = handler;
+        this.tracked = tracked;
+        this.watchEvents = watchEvents;
         this.clock = clock;
         this.activeNanos = clock.nanos();
-        this.memory = responses.registerClient(() -> HttpListener.abort(channel));
+        this.memory = responses.registerClient(() -> ClientConnections.abort(channel));
     }
 
     HttpConnection connection() {
@@ -92,6 +100,17 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
 
     ResponseMemory.Client memory() {
         return memory;
+    }
+
+    /** Returns the memory for the events of a watch. Call on the request's thread. */
+    ResponseMemory.Client watchMemory() {
+        ResponseMemory.Client client = watch;
+        if (client == null) {
+            client = watchEvents.registerClient(() -> ClientConnections.abort(channel));
+            watch = client;
+            onClose(client::unregister);
+        }
+        return client;
     }
 
     EventLoop loop() {
@@ -117,10 +136,12 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         try {
-            if (state != State.DISCARDING) {
+            if (tracked.isEvicted()) {
+                ClientConnections.abort(channel);
+            } else if (state != State.DISCARDING) {
                 parser.add(bytes);
             } else if ((discardedBytes += bytes.readableBytes()) > MAX_DISCARD_BYTES) {
-                HttpListener.abort(channel);
+                ClientConnections.abort(channel);
             }
         } finally {
             bytes.release();
@@ -146,7 +167,7 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
         if (!(cause instanceof IOException) && !(cause.getCause() instanceof IOException)) {
             log.error("event=http_connection_failed", cause);
         }
-        HttpListener.abort(channel);
+        ClientConnections.abort(channel);
     }
 
     /** Processes the buffered input. Iterates instead of recursing when requests complete immediately. */
@@ -166,6 +187,7 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
         } finally {
             advancing = false;
         }
+        tracked.update(state == State.SERVING || watch != null, parser.memoryBytes());
         if (!inputEnded) {
             channel.config().setAutoRead(state != State.SERVING || bodyRead != null || parser.bufferedBytes() == 0);
         }
@@ -287,7 +309,7 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
                 bodyRead = null;
                 activeNanos = clock.nanos();
                 if (failure != null) {
-                    HttpListener.abort(channel);
+                    ClientConnections.abort(channel);
                 } else if (last) {
                     finish();
                 } else if (channel.isActive()) {
@@ -328,6 +350,7 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
             if (!result.isSuccess()) {
                 written.completeExceptionally(new IOException(result.cause()));
             } else if (offset + length < bytes.length) {
+                memory.onProgress();
                 loop().execute(() -> writeSlice(NO_BYTES, bytes, offset + length, written));
             } else {
                 written.complete(true);

@@ -100,8 +100,8 @@ final class HttpCompatEndpoints {
         return switch (operations.run(get, call.memory())) {
             case Outcome.Read read ->
                 ResponseCodec.newestLiveVersion(read)
-                        .map(shown -> operations.buildResponse(
-                                HttpOperations.bytes(read), () -> HttpKv.value(found(true), key, read, shown)))
+                        .map(shown -> operations.buildReply(
+                                HttpResults.jsonBytes(read), () -> HttpKv.value(found(true), key, read, shown)))
                         .orElseGet(() -> HttpKv.notFound(found(false), key, read));
             case Outcome.NotApplied refused -> HttpProblems.toResponse(Problem.of(refused));
             case Outcome.Unknown unknown -> HttpProblems.toResponse(Problem.of(unknown, false));

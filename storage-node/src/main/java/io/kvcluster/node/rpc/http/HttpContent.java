@@ -7,6 +7,7 @@ import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.InvalidRequestException;
 import io.kvcluster.node.wire.RequestRules;
+import java.io.Reader;
 import java.util.Arrays;
 import java.util.List;
 
@@ -65,7 +66,7 @@ record HttpContent(byte[] value, byte[] context) {
                 .toException();
     }
 
-    private static HttpContent object(HttpCall call, String text, byte[] inHeader) {
+    private static HttpContent object(HttpCall call, Reader text, byte[] inHeader) {
         ObjectNode body = HttpJson.object(text, FIELDS);
         byte[] value = HttpKv.value("body", "value", body);
         byte[] inBody = HttpParameters.contextToken("body.context", HttpJson.text("body", body, "context"));

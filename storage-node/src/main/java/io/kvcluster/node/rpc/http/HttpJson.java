@@ -1,18 +1,24 @@
 package io.kvcluster.node.rpc.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Reason;
-import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.InvalidRequestException;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -20,15 +26,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Strict JSON parsing. Rejects trailing tokens, duplicate or unknown fields, and values of the wrong type. */
 final class HttpJson {
+    /** Fits the largest value in base64. The parser needs several bytes of heap for each character. */
+    private static final int MAX_STRING_CHARACTERS = 5 * Limits.VALUE_BYTES / 2;
+
+    /** Three times the tokens of the largest batch. A token of one character can become an object. */
+    private static final int MAX_TOKENS = 54 * Limits.BATCH_OPERATIONS;
+
     static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxNestingDepth(32)
                             .maxNameLength(256)
                             .maxNumberLength(100)
-                            .maxStringLength(RpcLimits.BODY_BYTES)
+                            .maxStringLength(MAX_STRING_CHARACTERS)
+                            .maxTokenCount(MAX_TOKENS)
                             .build())
                     .build())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -39,17 +53,55 @@ final class HttpJson {
     private HttpJson() {}
 
     /** @param known the allowed fields, in the order in which error messages list them */
-    static ObjectNode object(String text, List<String> known) {
-        if (text.isEmpty()) {
-            throw invalid("body", "", "a JSON object with " + String.join(", ", known), "the body is empty");
-        }
+    static ObjectNode object(Reader text, List<String> known) {
         JsonNode node;
-        try {
-            node = MAPPER.readTree(text);
+        try (JsonParser parser = MAPPER.createParser(text)) {
+            node = readTree(parser);
         } catch (JsonProcessingException e) {
             throw invalid("body", "", "JSON", "the body is not valid JSON: " + reason(e));
+        } catch (IOException inMemory) {
+            throw new UncheckedIOException(inMemory);
+        }
+        if (node == null) {
+            throw invalid("body", "", "a JSON object with " + String.join(", ", known), "the body is empty");
         }
         return object("body", node, known);
+    }
+
+    private static @Nullable JsonNode readTree(JsonParser parser) throws IOException {
+        try {
+            return MAPPER.readTree(parser);
+        } catch (StreamConstraintsException limit) {
+            String path = parser.getParsingContext().pathAsPointer().toString();
+            if (parser.currentTokenCount() > MAX_TOKENS && path.startsWith("/operations/")) {
+                throw exceeded(
+                        Reason.BATCH_TOO_MANY_OPERATIONS,
+                        "operations",
+                        MAX_TOKENS + " JSON tokens",
+                        Limits.BATCH_OPERATIONS,
+                        "operations");
+            }
+            if (parser.currentToken() == JsonToken.VALUE_STRING && path.endsWith("/value")) {
+                String field = path.substring(1).replaceAll("/(\\d+)/", "[$1].");
+                throw exceeded(
+                        Reason.VALUE_TOO_LARGE,
+                        field,
+                        MAX_STRING_CHARACTERS + " characters",
+                        Limits.VALUE_BYTES,
+                        "bytes");
+            }
+            throw limit;
+        }
+    }
+
+    private static InvalidRequestException exceeded(Reason reason, String field, String seen, int limit, String unit) {
+        return new InvalidRequest(
+                        reason,
+                        field,
+                        "more than " + seen,
+                        Integer.toString(limit),
+                        field + " has more than " + seen + "; the limit is " + limit + " " + unit)
+                .toException();
     }
 
     static ObjectNode object(String field, JsonNode node, List<String> known) {

@@ -51,7 +51,7 @@ final class HttpKeys {
             KeyFinder.Query request = new KeyFinder.Query(prefix, from, limit, deadline);
             return values
                     ? valuesResponse(operations.findValues(finder, request, call))
-                    : prefixResponse(operations.find(finder, request));
+                    : prefixResponse(operations.find(finder, request, call.results()));
         }
         if (values) {
             throw HttpParameters.refusal(Reason.INVALID_PARAMETER, VALUES, "true", "omitted when partition is set");
@@ -64,7 +64,7 @@ final class HttpKeys {
         }
         KeyLister.Query request = new KeyLister.Query(
                 RequestRules.partition(PARTITION, number(PARTITION, query, "a non-negative integer")), after, limit);
-        return switch (operations.list(keys, request, deadline)) {
+        return switch (operations.list(keys, request, deadline, call.results())) {
             case KeyLister.Result.Page page -> page(request.partition(), page);
             case KeyLister.Result.Refused refused -> HttpProblems.toResponse(Problem.of(refused.error()));
         };
@@ -98,12 +98,18 @@ final class HttpKeys {
     private HttpReply valuesResponse(ValuePageRead.Result response) {
         return switch (response) {
             case ValuePageRead.Result.Page page ->
-                operations.buildResponse(page.bytes(), () -> {
-                    ObjectNode json = HttpJson.newObject();
-                    ArrayNode listed = json.putArray("keys");
-                    page.items().forEach(item -> HttpResults.item(item.key(), item.read(), true, listed.addObject()));
-                    return prefixPage(json, page.next(), page.ringEpoch());
-                });
+                operations.buildReply(
+                        page.items().stream()
+                                .mapToLong(item -> HttpResults.jsonBytes(item.read()))
+                                .sum(),
+                        () -> {
+                            ObjectNode json = HttpJson.newObject();
+                            ArrayNode listed = json.putArray("keys");
+                            page.items()
+                                    .forEach(item ->
+                                            HttpResults.item(item.key(), item.read(), true, listed.addObject()));
+                            return prefixPage(json, page.next(), page.ringEpoch());
+                        });
             case ValuePageRead.Result.Failed failed -> HttpProblems.toResponse(failed.problem());
         };
     }

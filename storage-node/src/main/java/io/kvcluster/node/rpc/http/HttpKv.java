@@ -6,7 +6,6 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.rpc.Problem;
-import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.RequestRules;
 import io.kvcluster.node.wire.ResponseCodec;
@@ -26,7 +25,7 @@ final class HttpKv {
             HttpParameters.withWriteParameters(HttpParameters.KEY_ENCODING, HttpParameters.IF_VERSION);
 
     /** Encoding larger values would delay an event loop, and may wait for memory. */
-    private static final int LARGE_JSON_BYTES = ResponseMemory.SMALL_BYTES / 4;
+    private static final int LARGE_JSON_BYTES = HttpOperations.SMALL_JSON_BYTES / 6;
 
     private final HttpOperations operations;
     private final DeleteWarning deleteWarning;
@@ -61,8 +60,8 @@ final class HttpKv {
                 ResponseCodec.newestLiveVersion(read)
                         .map(shown -> bytes
                                 ? raw(read, shown)
-                                : operations.buildResponse(
-                                        HttpOperations.bytes(read),
+                                : operations.buildReply(
+                                        HttpResults.jsonBytes(read),
                                         () -> value(HttpJson.newObject(), key, read, shown)))
                         .orElseGet(() -> notFound(HttpJson.newObject(), key, read));
             case Outcome.NotApplied refused -> HttpProblems.toResponse(Problem.of(refused));

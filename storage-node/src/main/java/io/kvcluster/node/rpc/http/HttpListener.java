@@ -8,18 +8,16 @@ import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.FixedRecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
 import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
-import io.kvcluster.node.rpc.RpcLimits;
+import io.kvcluster.node.rpc.ClientConnections;
 import io.kvcluster.node.seams.EventLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** One listening port and its connections. Thread-safe. */
 final class HttpListener {
@@ -38,7 +36,8 @@ final class HttpListener {
     private final Channel server;
 
     /** @param protocol creates the first handler of a connection */
-    HttpListener(InetSocketAddress address, EventLoops loops, Supplier<ChannelHandler> protocol) throws IOException {
+    HttpListener(InetSocketAddress address, EventLoops loops, Function<Channel, ChannelHandler> protocol)
+            throws IOException {
         connections = new DefaultChannelGroup(loops.group().next(), true);
         ChannelFuture bound = new ServerBootstrap()
                 .group(loops.group())
@@ -50,12 +49,11 @@ final class HttpListener {
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.ALLOCATOR, new Allocator())
                 .childOption(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(READ_BYTES))
-                .handler(new ConnectionLimit())
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         connections.add(channel);
-                        channel.pipeline().addLast(protocol.get());
+                        channel.pipeline().addLast(protocol.apply(channel));
                     }
                 })
                 .bind(address)
@@ -78,35 +76,8 @@ final class HttpListener {
         server.close().awaitUninterruptibly(CLOSE_MILLIS);
         connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(new Stopping()));
         connections.newCloseFuture().awaitUninterruptibly(RESPONSE_GRACE_MILLIS);
-        connections.forEach(HttpListener::abort);
+        connections.forEach(ClientConnections::abort);
         connections.close().awaitUninterruptibly(CLOSE_MILLIS);
-    }
-
-    /** Closes the socket without waiting for TLS to deliver its pending output. */
-    static void abort(Channel channel) {
-        ChannelHandlerContext first = channel.pipeline().firstContext();
-        var _ = first == null ? channel.close() : first.close();
-    }
-
-    /** Leaves further connections in the kernel's backlog while the limit is reached. Confined to the server's loop. */
-    private static final class ConnectionLimit extends ChannelInboundHandlerAdapter {
-        private int open;
-
-        @Override
-        public void channelRead(ChannelHandlerContext context, Object accepted) {
-            context.fireChannelRead(accepted);
-            count(context, 1);
-            var _ = ((Channel) accepted).closeFuture().addListener(_ -> {
-                if (context.channel().isOpen()) {
-                    context.executor().execute(() -> count(context, -1));
-                }
-            });
-        }
-
-        private void count(ChannelHandlerContext context, int change) {
-            open += change;
-            context.channel().config().setAutoRead(open < RpcLimits.HTTP_CONNECTIONS);
-        }
     }
 
     /** Uses direct memory, which is scarce and shared with the peer connections, only where a socket needs it. */

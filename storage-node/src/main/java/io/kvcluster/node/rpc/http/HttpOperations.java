@@ -12,9 +12,15 @@ import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.ValuePageRead;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryBudget;
+import io.kvcluster.node.seams.memory.MemoryLease;
+import io.kvcluster.node.seams.memory.MemoryQueue;
+import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.seams.memory.Priority;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,43 +33,45 @@ final class HttpOperations {
     private static final Outcome.NotApplied LIST_TIMED_OUT =
             new Outcome.NotApplied(Reason.TIMEOUT, true, "timed out while listing keys");
 
-    /** Peak memory to encode a 1 MiB value as JSON if every byte needs escaping. */
-    private static final long PEAK_ENCODING_BYTES = 16L * 1024 * 1024;
+    /** JSON up to this size is encoded without a reservation. */
+    static final int SMALL_JSON_BYTES = 96 * 1024;
+
+    /** The values as strings, the encoder's buffers, and its result. */
+    private static final int ENCODING_COPIES = 3;
 
     private final CommandHandler handler;
     private final Deadlines deadlines;
-    private final Semaphore largeResponsePermits;
+    private final MemoryBudget budget;
 
-    /** @param responseBytes the memory budget for responses */
-    HttpOperations(CommandHandler handler, Deadlines deadlines, long responseBytes) {
-        this(handler, deadlines, new Semaphore((int) Math.max(1, responseBytes / PEAK_ENCODING_BYTES)));
-    }
-
-    private HttpOperations(CommandHandler handler, Deadlines deadlines, Semaphore largeResponsePermits) {
+    HttpOperations(CommandHandler handler, Deadlines deadlines, MemoryBudget budget) {
         this.handler = handler;
         this.deadlines = deadlines;
-        this.largeResponsePermits = largeResponsePermits;
+        this.budget = budget;
     }
 
-    /** Uses another handler, and shares the memory limit with this instance. */
     HttpOperations withHandler(CommandHandler other) {
-        return new HttpOperations(other, deadlines, largeResponsePermits);
+        return new HttpOperations(other, deadlines, budget);
     }
 
-    /**
-     * Builds a response that contains values. Large ones are built with limited concurrency, because JSON encoding
-     * temporarily needs many times the value size.
-     */
-    <T> T buildResponse(long valueBytes, Supplier<T> maker) {
-        if (valueBytes <= ResponseMemory.SMALL_BYTES) {
-            return maker.get();
+    /** Builds a response that contains values. A large one waits for the memory to encode it, and is empty if it gets none. */
+    <T> Optional<T> buildResponse(long jsonBytes, Supplier<T> maker) {
+        if (jsonBytes <= SMALL_JSON_BYTES) {
+            return Optional.of(maker.get());
         }
-        largeResponsePermits.acquireUninterruptibly();
-        try {
-            return maker.get();
-        } finally {
-            largeResponsePermits.release();
+        MemoryAccount account = budget.account(MemoryUse.JSON);
+        if (jsonBytes > account.max()) {
+            account.countRefusal();
+            return Optional.empty();
         }
+        try (MemoryLease lease = account.queue()
+                .await(ENCODING_COPIES * jsonBytes, Priority.HIGH, MemoryQueue.waitNanos(Long.MAX_VALUE))) {
+            return lease == null ? Optional.empty() : Optional.of(maker.get());
+        }
+    }
+
+    /** Like {@link #buildResponse}, for a read. */
+    HttpReply buildReply(long jsonBytes, Supplier<HttpReply> maker) {
+        return buildResponse(jsonBytes, maker).orElseGet(() -> HttpProblems.toResponse(ResponseMemory.full(false)));
     }
 
     /** @param memory the reservation to which read values are charged */
@@ -94,13 +102,9 @@ final class HttpOperations {
     }
 
     /** @param memory the reservation to which read values are charged */
-    List<Outcome> run(List<Command> commands, ResponseMemory.Reservation memory) {
+    List<Outcome> run(List<Command> commands, MemoryLease memory) {
         CompletableFuture<List<Outcome>> done = new CompletableFuture<>();
-        BatchExecution.start(
-                (command, ended) ->
-                        handler.handle(command, outcome -> ended.accept(reserveReadMemory(outcome, memory))),
-                commands,
-                done::complete);
+        BatchExecution.start(handler, commands, memory, done::complete);
         List<Outcome> allLate = commands.stream().map(command -> timedOut()).toList();
         return await(done, commands.getFirst().request().deadlineNanos(), allLate);
     }
@@ -123,21 +127,33 @@ final class HttpOperations {
         return bytes;
     }
 
-    KeyLister.Result list(KeyLister keys, KeyLister.Query request, long deadlineNanos) {
+    KeyLister.Result list(KeyLister keys, KeyLister.Query request, long deadlineNanos, MemoryLease memory) {
         CompletableFuture<KeyLister.Result> done = new CompletableFuture<>();
-        keys.list(request, done::complete);
+        keys.list(
+                request,
+                result -> done.complete(
+                        result instanceof KeyLister.Result.Page page
+                                        && !memory.tryAdd(ValuePageRead.sizeOf(page.keys()))
+                                ? new KeyLister.Result.Refused(ResponseMemory.FULL)
+                                : result));
         return await(done, deadlineNanos, new KeyLister.Result.Refused(LIST_TIMED_OUT));
     }
 
-    KeyFinder.Result find(KeyFinder finder, KeyFinder.Query request) {
+    KeyFinder.Result find(KeyFinder finder, KeyFinder.Query request, MemoryLease memory) {
         CompletableFuture<KeyFinder.Result> done = new CompletableFuture<>();
-        finder.find(request, done::complete);
+        finder.find(
+                request,
+                result -> done.complete(
+                        result instanceof KeyFinder.Result.Page page
+                                        && !memory.tryAdd(ValuePageRead.sizeOf(page.keys()))
+                                ? new KeyFinder.Result.Refused(ResponseMemory.FULL)
+                                : result));
         return await(done, request.deadlineNanos(), new KeyFinder.Result.Refused(LIST_TIMED_OUT));
     }
 
     ValuePageRead.Result findValues(KeyFinder finder, KeyFinder.Query request, HttpCall call) {
         CompletableFuture<ValuePageRead.Result> done = new CompletableFuture<>();
-        ValuePageRead.start(finder, handler, request, call.requestId(), call.memory(), done::complete);
+        ValuePageRead.start(finder, handler, request, call.requestId(), call.results(), done::complete);
         return await(done, request.deadlineNanos(), new ValuePageRead.Result.Failed(Problem.of(LIST_TIMED_OUT)));
     }
 

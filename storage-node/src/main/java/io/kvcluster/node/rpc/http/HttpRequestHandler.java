@@ -8,7 +8,9 @@ import io.kvcluster.node.command.RequestTracing;
 import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.ResponseMemory;
+import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.seams.Clock;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.InvalidRequestException;
 import java.io.ByteArrayInputStream;
@@ -29,11 +31,14 @@ import org.slf4j.LoggerFactory;
 final class HttpRequestHandler {
     private static final Logger log = LoggerFactory.getLogger(HttpRequestHandler.class);
 
+    /** The heap of a request with a virtual thread. */
+    private static final int THREAD_BYTES = 6 * 1024;
+
     private final HttpDispatcher dispatcher;
     private final HttpOrigins origins;
     private final AdmissionControl admission;
     private final Clock clock;
-    private final Duration bodyTimeout;
+    private final RpcLimits limits;
     private final RequestTracing tracing;
 
     HttpRequestHandler(
@@ -41,18 +46,18 @@ final class HttpRequestHandler {
             HttpOrigins origins,
             AdmissionControl admission,
             Clock clock,
-            Duration bodyTimeout,
+            RpcLimits limits,
             RequestTracing tracing) {
         this.dispatcher = dispatcher;
         this.origins = origins;
         this.admission = admission;
         this.clock = clock;
-        this.bodyTimeout = bodyTimeout;
+        this.limits = limits;
         this.tracing = tracing;
     }
 
     Duration bodyTimeout() {
-        return bodyTimeout;
+        return limits.bodyTimeout();
     }
 
     /**
@@ -77,6 +82,7 @@ final class HttpRequestHandler {
         private final RequestThread thread;
         private final HttpCredentials credentials;
         private final HttpBody body;
+        private final MemoryLease lease = admission.newLease();
         private final ResponseMemory.Reservation memory;
 
         Exchange(HttpChannel channel, RequestHead request, byte @Nullable [] buffered, RequestThread thread) {
@@ -89,10 +95,11 @@ final class HttpRequestHandler {
                     request.hasBody(),
                     request.bodyLength(),
                     () -> buffered == null
-                            ? new BodyStream(channel, request, clock, bodyTimeout)
+                            ? new BodyStream(channel, request, clock, limits)
                             : new ByteArrayInputStream(buffered),
+                    lease,
                     admission,
-                    bodyTimeout);
+                    limits);
         }
 
         void serveBlocking() {
@@ -166,7 +173,16 @@ final class HttpRequestHandler {
                 case CLOSED ->
                     CompletableFuture.completedFuture(
                             HttpProblems.toResponse(Problem.shuttingDown()).withConnectionClose());
-                case ADMITTED -> dispatch().whenComplete((_, _) -> admission.release(body.reservedBytes()));
+                case ADMITTED ->
+                    (lease.tryAdd(thread instanceof RequestThread.OnLoop ? RpcLimits.requestMemory(0) : THREAD_BYTES)
+                                    ? dispatch()
+                                    : CompletableFuture.completedFuture(
+                                            problem(admission.outOfMemory().toException())))
+                            .whenComplete((_, _) -> {
+                                body.release();
+                                lease.close();
+                                admission.release();
+                            });
             };
         }
 
@@ -194,6 +210,8 @@ final class HttpRequestHandler {
                         request::header,
                         body,
                         memory,
+                        lease,
+                        channel::watchMemory,
                         thread,
                         clock.nanos());
                 return dispatcher.dispatch(call, credentials).exceptionally(this::problem);
@@ -221,15 +239,14 @@ final class HttpRequestHandler {
          * disconnected.
          */
         private HttpReply reserveResponseMemory(HttpReply reply) {
-            memory.release();
-            // The body, and its copy in direct memory.
-            long bytes = 2L * reply.body().length;
+            // The body, and one slice in direct memory.
+            long bytes = (long) reply.body().length + Math.min(reply.body().length, HttpChannel.SLICE_BYTES);
             String method = request.method();
-            if (!method.equals("GET") && !method.equals("POST")) {
+            if ((!method.equals("GET") && !method.equals("POST")) || HttpRoutes.isMonitoringPath(request.path())) {
                 memory.forceReserve(bytes);
                 return reply;
             }
-            return memory.tryReserve(bytes)
+            return memory.tryGrowTo(bytes)
                     ? reply
                     : HttpProblems.toResponse(ResponseMemory.full(method.equals("POST")));
         }

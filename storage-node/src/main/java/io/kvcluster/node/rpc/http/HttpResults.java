@@ -64,6 +64,19 @@ final class HttpResults {
         }
     }
 
+    /** Estimates the size of the values in JSON, where a control character takes six bytes. */
+    static long jsonBytes(Outcome.Read read) {
+        long bytes = 0;
+        for (Outcome.Version version : read.siblings()) {
+            int escapes = 0;
+            for (int i = version.offset(); i < version.offset() + version.length(); i++) {
+                escapes += (version.buffer()[i] & 0xe0) == 0 ? 1 : 0;
+            }
+            bytes += version.length() + Math.max(version.length() / 3, 5L * escapes);
+        }
+        return bytes;
+    }
+
     /** In RFC 3339 form; empty if the value never expires. */
     static Optional<String> expiresAt(Outcome.Version value) {
         return value.expiresAtMillis() == 0

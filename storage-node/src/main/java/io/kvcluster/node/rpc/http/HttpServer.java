@@ -2,6 +2,7 @@ package io.kvcluster.node.rpc.http;
 
 import io.kvcluster.node.access.AccessControl;
 import io.kvcluster.node.rpc.AdmissionControl;
+import io.kvcluster.node.rpc.ClientConnections;
 import io.kvcluster.node.rpc.ClientSecurity;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.ListenAddresses;
@@ -10,6 +11,7 @@ import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -22,12 +24,18 @@ import java.util.Optional;
  * core loops (ADR 41).
  */
 public final class HttpServer {
+    /** The heap of an idle connection. */
+    private static final int CONNECTION_BYTES = 3 * 1024;
+
+    private static final int TLS_CONNECTION_BYTES = 16 * 1024;
+
     private final EventLoops loops;
     private final Clock clock;
     private final RpcLimits limits;
     private final HttpOrigins origins;
     private final AdmissionControl admission;
     private final ResponseMemory responses;
+    private final ResponseMemory watchEvents;
     private final HttpOperations operations;
     private final List<HttpListener> plaintext = new ArrayList<>();
     private Optional<HttpsPorts> https = Optional.empty();
@@ -38,8 +46,9 @@ public final class HttpServer {
         this.limits = limits;
         this.origins = origins;
         admission = new AdmissionControl(limits);
-        responses = new ResponseMemory(limits.httpResponseBytes(), clock);
-        operations = new HttpOperations(backend.handler(), new Deadlines(clock), limits.httpResponseBytes());
+        responses = ResponseMemory.start(limits.memory().account(MemoryUse.RESPONSES), clock, loops);
+        watchEvents = ResponseMemory.start(limits.memory().account(MemoryUse.WATCH_EVENTS), clock, loops);
+        operations = new HttpOperations(backend.handler(), new Deadlines(clock), limits.memory());
     }
 
     /**
@@ -121,7 +130,7 @@ public final class HttpServer {
                 origins,
                 admission,
                 clock,
-                limits.bodyTimeout(),
+                limits,
                 backend.tracing());
     }
 
@@ -131,11 +140,14 @@ public final class HttpServer {
 
     private HttpListener listen(InetSocketAddress address, HttpRequestHandler handler, Optional<TlsAcceptor> tls)
             throws IOException {
-        return new HttpListener(
-                address,
-                loops,
-                () -> new ProtocolDetector(
-                        tls, (channel, connection) -> new HttpChannel(channel, connection, handler, responses, clock)));
+        return new HttpListener(address, loops, accepted -> {
+            ClientConnections.Connection tracked =
+                    limits.connections().add(accepted, tls.isPresent() ? TLS_CONNECTION_BYTES : CONNECTION_BYTES);
+            return new ProtocolDetector(
+                    tls,
+                    (channel, connection) ->
+                            new HttpChannel(channel, connection, tracked, handler, responses, watchEvents, clock));
+        });
     }
 
     public int port() {
@@ -157,7 +169,7 @@ public final class HttpServer {
      * Thread-safe.
      */
     public long overloadRejections() {
-        return admission.rejections() + responses.rejections();
+        return admission.rejections() + responses.rejections() + watchEvents.rejections();
     }
 
     /**

@@ -40,7 +40,7 @@ final class HttpWatch {
         String resumeField = lastEventId.isPresent() ? LAST_EVENT_ID : RESUME;
         KeyWatcher.Query request = new KeyWatcher.Query(range(query), HttpParameters.flag(query, LIST, false), resume);
         WatchStream stream =
-                new WatchStream(call.memory().client(), HttpParameters.flag(query, VALUES, true), operations);
+                new WatchStream(call.watchMemory().get(), HttpParameters.flag(query, VALUES, true), operations);
         return stream.open(watcher, request)
                 .map(error -> HttpProblems.toResponse(Problem.ofWatch(error, resumeField, resume)))
                 .orElseGet(() -> eventStream(new byte[0], stream));

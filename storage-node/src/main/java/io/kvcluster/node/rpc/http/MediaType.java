@@ -1,10 +1,17 @@
 package io.kvcluster.node.rpc.http;
 
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
+import java.io.ByteArrayInputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
@@ -53,14 +60,26 @@ record MediaType(String name, String declaredCharset) {
      *
      * @throws io.kvcluster.node.wire.InvalidRequestException if the charset is unsupported or the body is not valid in it
      */
-    String text(byte[] body) {
+    Reader text(byte[] body) {
         int mark = bomIndex(body);
         int from = mark < 0 ? 0 : BYTE_ORDER_MARKS[mark].length;
         Charset charset = mark < 0 ? charset() : BOM_CHARSETS[mark];
         try {
-            return charset.newDecoder()
-                    .decode(ByteBuffer.wrap(body, from, body.length - from))
-                    .toString();
+            // Checked first and in pieces, because the whole text would take several times the size of the body.
+            CharsetDecoder decoder = charset.newDecoder();
+            ByteBuffer bytes = ByteBuffer.wrap(body, from, body.length - from);
+            if (body.length <= RpcLimits.SMALL_REQUEST_BYTES) {
+                return Reader.of(decoder.decode(bytes).toString());
+            }
+            CharBuffer piece = CharBuffer.allocate(4096);
+            CoderResult result;
+            do {
+                result = decoder.decode(bytes, piece.clear(), true);
+            } while (result.isOverflow());
+            if (result.isError()) {
+                result.throwException();
+            }
+            return new InputStreamReader(new ByteArrayInputStream(body, from, body.length - from), charset);
         } catch (CharacterCodingException e) {
             throw HttpJson.invalid(
                     "body",

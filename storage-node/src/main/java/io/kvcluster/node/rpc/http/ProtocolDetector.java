@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.kvcluster.node.rpc.ClientConnections;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -46,7 +47,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
         long timeoutNanos =
                 acceptor.map(TlsAcceptor::timeout).orElse(PLAINTEXT_TIMEOUT).toNanos();
         Future<?> timer =
-                context.executor().schedule(() -> HttpListener.abort(channel), timeoutNanos, TimeUnit.NANOSECONDS);
+                context.executor().schedule(() -> ClientConnections.abort(channel), timeoutNanos, TimeUnit.NANOSECONDS);
         cancelTimeout = () -> timer.cancel(false);
         var _ = channel.closeFuture().addListener(_ -> cancelTimeout.run());
     }

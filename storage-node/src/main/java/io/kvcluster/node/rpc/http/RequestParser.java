@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMessage;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequestDecoder;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
+import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.kvcluster.node.rpc.RpcLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,9 +28,17 @@ final class RequestParser extends HttpRequestDecoder {
     /** The line with a chunk's size, after the end of the previous chunk. */
     private static final Pattern CHUNK_SIZE = Pattern.compile("\\s*([0-9a-fA-F]{7,8})\\b[^\n]*\n");
 
+    private static final int HEADER_OVERHEAD_BYTES = 96;
+
     private final List<Object> decoded = new ArrayList<>();
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     private boolean inBody;
+
+    /** The heap for the head that is being parsed, including the decoder's line buffer. */
+    private long headBytes;
+
+    /** The decoder keeps its buffer, and the connection its latest request. */
+    private long largestHeadBytes;
 
     RequestParser() {
         super(new HttpDecoderConfig()
@@ -48,6 +57,16 @@ final class RequestParser extends HttpRequestDecoder {
         return input.readableBytes();
     }
 
+    long memoryBytes() {
+        return input.capacity() + headBytes + largestHeadBytes;
+    }
+
+    @Override
+    protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+        headBytes += HEADER_OVERHEAD_BYTES;
+        return super.splitHeaderName(line, start, length);
+    }
+
     void discardInput() {
         input = Unpooled.EMPTY_BUFFER;
     }
@@ -58,10 +77,14 @@ final class RequestParser extends HttpRequestDecoder {
      * @throws InvalidRequestException if the request is malformed
      */
     @Nullable RequestHead nextHead(ChannelHandlerContext context) {
+        int before = input.readableBytes();
         Object next = next(context);
+        headBytes += 2L * (before - input.readableBytes());
         if (next == null) {
             return null;
         }
+        largestHeadBytes = Math.max(largestHeadBytes, headBytes);
+        headBytes = 0;
         RequestHead head = RequestHead.of((HttpRequest) next);
         inBody = head.hasBody();
         if (!inBody && !LastHttpContent.EMPTY_LAST_CONTENT.equals(next(context))) {

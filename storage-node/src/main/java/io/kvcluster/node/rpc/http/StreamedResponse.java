@@ -30,13 +30,19 @@ final class StreamedResponse {
     }
 
     void write(byte[] bytes) {
-        if (!chunked) {
-            channel.write(NO_BYTES, bytes).join();
-            return;
-        }
+        write(bytes, () -> {});
+    }
+
+    /** @param onProgress runs after each slice */
+    void write(byte[] bytes, Runnable onProgress) {
         for (int offset = 0; offset < bytes.length; offset += HttpChannel.SLICE_BYTES) {
-            int length = Math.min(HttpChannel.SLICE_BYTES, bytes.length - offset);
-            writeChunk(Arrays.copyOfRange(bytes, offset, offset + length));
+            byte[] slice = Arrays.copyOfRange(bytes, offset, Math.min(offset + HttpChannel.SLICE_BYTES, bytes.length));
+            if (chunked) {
+                writeChunk(slice);
+            } else {
+                channel.write(NO_BYTES, slice).join();
+            }
+            onProgress.run();
         }
     }
 

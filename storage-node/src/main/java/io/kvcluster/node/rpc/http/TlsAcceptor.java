@@ -2,6 +2,7 @@ package io.kvcluster.node.rpc.http;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.kvcluster.node.rpc.ClientConnections;
 import io.kvcluster.node.security.ServerTls;
 import io.kvcluster.security.SecurityVolume;
 import java.security.GeneralSecurityException;
@@ -71,7 +72,7 @@ final class TlsAcceptor {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         if (handler == null || handler.handshakeFuture().isDone()) {
             // Renegotiation would bypass the handshake timeout, and could change the client certificate.
-            HttpListener.abort(channel);
+            ClientConnections.abort(channel);
             return;
         }
         Thread.startVirtualThread(() -> {

@@ -2,6 +2,7 @@ package io.kvcluster.node.rpc.http;
 
 import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.WatchEvent;
 import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.WatchBuffer;
 import java.util.Optional;
@@ -66,12 +67,17 @@ final class WatchStream implements AutoCloseable {
         WatchBuffer.Batch batch = buffer.take();
         ResponseMemory.Reservation encoded = memory.newReservation();
         try {
-            byte[] bytes =
-                    operations.buildResponse(batch.bytes(), () -> ServerSentEvents.encode(batch.events(), values));
-            if (!encoded.tryReserve(bytes.length)) {
+            long jsonBytes = batch.events().stream()
+                    .mapToLong(event -> event instanceof WatchEvent.Put put ? HttpResults.jsonBytes(put.read()) : 0)
+                    .sum();
+            Optional<byte[]> bytes =
+                    operations.buildResponse(jsonBytes, () -> ServerSentEvents.encode(batch.events(), values));
+            // The encoded events replace the batch.
+            batch.events().clear();
+            if (bytes.isEmpty() || !encoded.tryGrowTo(bytes.get().length - batch.bytes())) {
                 return false;
             }
-            response.write(bytes);
+            response.write(bytes.get(), memory::onProgress);
             return true;
         } finally {
             encoded.close();

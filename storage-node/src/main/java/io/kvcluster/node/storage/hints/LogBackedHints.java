@@ -3,6 +3,8 @@ package io.kvcluster.node.storage.hints;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.storage.log.EntryType;
 import io.kvcluster.node.storage.log.Log;
 import io.kvcluster.node.storage.log.LogEntry;
@@ -30,11 +32,14 @@ import org.slf4j.LoggerFactory;
 public final class LogBackedHints implements HintLog, LogUser {
     private static final Logger log = LoggerFactory.getLogger(LogBackedHints.class);
     private static final int MAX_PAGE = 10_000;
+    private static final long INDEX_BYTES_PER_HINT = 150;
 
     private final HintBounds bounds;
     private final Log storeLog;
     private final Loop loop;
     private final Worker readers;
+    private final MemoryAccount memory;
+    private final MemoryLease indexMemory;
 
     // Owned by the log loop.
     private final HintIndex index = new HintIndex();
@@ -42,7 +47,9 @@ public final class LogBackedHints implements HintLog, LogUser {
 
     private volatile Report report = new Report(false, Map.of());
 
-    public LogBackedHints(HintBounds bounds, Log storeLog, Worker readers) {
+    public LogBackedHints(HintBounds bounds, Log storeLog, Worker readers, MemoryAccount memory) {
+        this.memory = memory;
+        this.indexMemory = memory.newLease();
         this.bounds = bounds;
         this.storeLog = storeLog;
         this.loop = storeLog.loop();
@@ -91,8 +98,16 @@ public final class LogBackedHints implements HintLog, LogUser {
     @Override
     public void append(
             long target, int partition, Key key, byte[] record, long hlc, Loop caller, Consumer<AppendResult> done) {
+        MemoryLease queued = memory.newLease();
+        if (!queued.tryAdd(INDEX_BYTES_PER_HINT + key.bytes().length + record.length)) {
+            caller.post(() -> done.accept(new AppendResult.Full("the memory for hints is in use")));
+            return;
+        }
         byte[] payload = HintPayload.encodeHint(target, key.bytes(), record);
-        loop.post(() -> appendNow(target, partition, payload, hlc, result -> caller.post(() -> done.accept(result))));
+        loop.post(() -> appendNow(target, partition, payload, hlc, result -> {
+            queued.close();
+            caller.post(() -> done.accept(result));
+        }));
     }
 
     private void appendNow(long target, int partition, byte[] payload, long hlc, Consumer<AppendResult> done) {
@@ -226,5 +241,6 @@ public final class LogBackedHints implements HintLog, LogUser {
 
     private void publish() {
         report = index.report(recovered);
+        indexMemory.resize(INDEX_BYTES_PER_HINT * report.hints());
     }
 }

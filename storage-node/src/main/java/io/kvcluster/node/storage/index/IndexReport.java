@@ -5,10 +5,11 @@ package io.kvcluster.node.storage.index;
  *
  * @param full whether an index {@link Index#isFull is full}
  */
-public record IndexReport(long fileBytes, int files, boolean full) {
-    public static final IndexReport EMPTY = new IndexReport(0, 0, false);
+public record IndexReport(long fileBytes, int files, boolean full, long heapBytes) {
+    public static final IndexReport EMPTY = new IndexReport(0, 0, false, 0);
 
     public IndexReport plus(IndexReport other) {
-        return new IndexReport(fileBytes + other.fileBytes, files + other.files, full || other.full);
+        return new IndexReport(
+                fileBytes + other.fileBytes, files + other.files, full || other.full, heapBytes + other.heapBytes);
     }
 }

@@ -57,6 +57,11 @@ final class Memtable {
         return bytes;
     }
 
+    /** Includes the memory that {@link #clear} has kept. */
+    long allocatedBytes() {
+        return Math.max(bytes, (long) SLAB_BYTES * slabs.size() + (long) Long.BYTES * slots.length);
+    }
+
     boolean hasChanges() {
         return !changes.isEmpty();
     }

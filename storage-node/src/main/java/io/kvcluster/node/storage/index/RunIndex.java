@@ -177,7 +177,9 @@ final class RunIndex implements Index {
 
     @Override
     public IndexReport report() {
-        return new IndexReport(fileBytes(), runs.size(), isFull());
+        long allocated =
+                active.allocatedBytes() + frozenBytes + (lastFlushed == null ? 0 : lastFlushed.allocatedBytes());
+        return new IndexReport(fileBytes(), runs.size(), isFull(), allocated);
     }
 
     private long fileBytes() {

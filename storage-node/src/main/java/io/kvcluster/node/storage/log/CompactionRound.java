@@ -2,6 +2,7 @@ package io.kvcluster.node.storage.log;
 
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.storage.log.LogEntry.Header;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -38,6 +39,8 @@ final class CompactionRound {
         Worker worker();
 
         Loop loop();
+
+        MemoryAccount memory();
 
         SegmentContents contents();
 
@@ -129,7 +132,10 @@ final class CompactionRound {
                 host.finishRound(abortReason == null ? CLOSING : abortReason);
             }
         } else if (hasMoreSlices) {
-            if (!reading && !pausing && slicesInFlight < host.maxSlicesInFlight()) {
+            if (!reading
+                    && !pausing
+                    && slicesInFlight < host.maxSlicesInFlight()
+                    && (slicesInFlight == 0 || host.memory().hasRoom())) {
                 readSlices(host.maxSlicesInFlight() - slicesInFlight);
             }
         } else if (slicesInFlight == 0 && !pausing) {
@@ -143,10 +149,13 @@ final class CompactionRound {
             List<Slice> slices = new ArrayList<>();
             try {
                 boolean moreFollows = true;
-                while (moreFollows && slices.size() < count) {
+                while (moreFollows
+                        && slices.size() < count
+                        && (slices.isEmpty() || host.memory().hasRoom())) {
                     List<StoredEntry> entries = new ArrayList<>();
                     moreFollows = scan.next(SLICE_BYTES, new EntryCollector(format, entries, corruptRanges));
                     slices.add(new Slice(scan.window(), entries));
+                    host.memory().charge(scan.window().capacity());
                 }
                 boolean notAll = moreFollows;
                 host.loop().post(() -> onSlicesRead(slices, notAll));
@@ -192,6 +201,7 @@ final class CompactionRound {
         slicesInFlight++;
         Relocation relocation = host.newRelocation(result -> {
             scan.releaseWindow(slice.bytes);
+            host.memory().release(slice.bytes.capacity());
             onRelocated(result);
             slicesInFlight--;
             advance();
@@ -270,8 +280,10 @@ final class CompactionRound {
         }
         runOnWorker(() -> {
             List<StoredEntry> batch = new ArrayList<>();
-            while (offsets.hasNext() && batch.size() < RETAINED_PER_SLICE) {
+            int bytes = 0;
+            while (offsets.hasNext() && batch.size() < RETAINED_PER_SLICE && bytes < SLICE_BYTES) {
                 batch.add(read(offsets.next()));
+                bytes += batch.getLast().at().length();
             }
             return () -> {
                 Relocation relocation = host.newRelocation(result -> {

@@ -4,6 +4,10 @@ import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryBudget;
+import io.kvcluster.node.seams.memory.MemoryLease;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,9 +65,11 @@ final class Compactor implements CompactionRound.Host {
             SegmentContents contents,
             LogFormats formats,
             int owner,
-            List<LogUser> users) {}
+            List<LogUser> users,
+            MemoryBudget memory) {}
 
     private final Setup setup;
+    private final MemoryLease summaryMemory;
     private final Map<Integer, SegmentSummary> summaries = new HashMap<>();
     /** Bytes of dead entries that were retained because they shadow other entries, by segment. */
     private final Map<Integer, Long> retainedBytes = new HashMap<>();
@@ -91,6 +97,7 @@ final class Compactor implements CompactionRound.Host {
 
     Compactor(Setup setup, SegmentGaps gaps) {
         this.setup = setup;
+        this.summaryMemory = setup.memory.account(MemoryUse.INDEX).newLease();
         this.gaps = gaps;
         this.releasedGaps = gaps;
     }
@@ -227,6 +234,8 @@ final class Compactor implements CompactionRound.Host {
         if (ended == null) {
             throw new IllegalStateException("no compaction round is in progress");
         }
+        summaryMemory.resize(
+                summaries.values().stream().mapToLong(SegmentSummary::heapBytes).sum());
         SealedSegment victim = ended.victim();
         if (abortReason != null) {
             if (!stopped) {
@@ -375,6 +384,11 @@ final class Compactor implements CompactionRound.Host {
     @Override
     public Map<Integer, SegmentSummary> summaries() {
         return summaries;
+    }
+
+    @Override
+    public MemoryAccount memory() {
+        return setup.memory.account(MemoryUse.COMPACTION);
     }
 
     @Override

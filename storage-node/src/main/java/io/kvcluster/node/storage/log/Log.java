@@ -100,7 +100,8 @@ public final class Log {
                         contents,
                         setup.formats,
                         logLoopOwner,
-                        users),
+                        users,
+                        setup.environment.memory()),
                 recovered.gaps());
     }
 

@@ -14,6 +14,7 @@ import java.util.Map;
 public final class SegmentSummary implements EntryVisitor {
     private static final int BITS_PER_KEY = 16;
     private static final int PROBES = 8;
+    private static final int RANGE_BYTES = 72;
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
     private final long[] bits;
@@ -58,6 +59,11 @@ public final class SegmentSummary implements EntryVisitor {
         if (entry.key().length > 0) {
             add(hash(entry.partition(), entry.key()));
         }
+    }
+
+    long heapBytes() {
+        return (long) Long.BYTES * bits.length
+                + RANGE_BYTES * ranges.values().stream().mapToLong(Map::size).sum();
     }
 
     private void add(long hash) {

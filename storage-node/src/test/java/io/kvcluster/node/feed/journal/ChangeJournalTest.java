@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.proto.feed.ChangedKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ class ChangeJournalTest {
     @ParameterizedTest(name = "{0} bytes")
     @ValueSource(ints = {256, 4_096, 65_536})
     void everyPositionThatItReachesBackToYieldsAllLaterChanges(int maxBytes) {
-        ChangeJournal journal = new ChangeJournal(positions, maxBytes);
+        ChangeJournal journal = new ChangeJournal(positions, maxBytes, TestMemory.account());
         Random random = new Random(maxBytes);
         KeyRange range = KeyRange.withPrefix(Key.of("a").bytes());
         List<Change> inRange = new ArrayList<>();
@@ -62,7 +63,7 @@ class ChangeJournalTest {
 
     @Test
     void aStoppedReadContinuesAtTheRefusedEntry() {
-        ChangeJournal journal = new ChangeJournal(positions, 4_096);
+        ChangeJournal journal = new ChangeJournal(positions, 4_096, TestMemory.account());
         journal.append(0, Key.of("a"), 1, 0);
         long second = journal.append(0, Key.of("b"), 2, 0);
 
@@ -74,7 +75,7 @@ class ChangeJournalTest {
 
     @Test
     void aLongRunOfOtherKeysTakesSeveralReads() {
-        ChangeJournal journal = new ChangeJournal(positions, 1 << 20);
+        ChangeJournal journal = new ChangeJournal(positions, 1 << 20, TestMemory.account());
         KeyRange range = KeyRange.of(Key.of("wanted"));
         for (int i = 0; i < 30_000; i++) {
             journal.append(0, Key.of("other"), i, 0);
@@ -89,7 +90,7 @@ class ChangeJournalTest {
 
     @Test
     void aKeyThatExceedsTheLimitIsKeptUntilTheNextChange() {
-        ChangeJournal journal = new ChangeJournal(positions, 256);
+        ChangeJournal journal = new ChangeJournal(positions, 256, TestMemory.account());
 
         journal.append(0, Key.of("k".repeat(Limits.KEY_BYTES)), 1, 0);
         assertThat(read(journal, 0, ALL)).hasSize(1);
@@ -101,7 +102,7 @@ class ChangeJournalTest {
 
     @Test
     void clearingInvalidatesEvenTheLatestPosition() {
-        ChangeJournal journal = new ChangeJournal(positions, 4_096);
+        ChangeJournal journal = new ChangeJournal(positions, 4_096, TestMemory.account());
         long latest = journal.append(0, Key.of("a"), 1, 0);
 
         journal.clear();

@@ -11,7 +11,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.link.RemoteCluster.Reply;
 import io.kvcluster.node.rpc.RpcFixture;
-import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.rpc.ScriptedEndpoint;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
@@ -58,7 +57,7 @@ class GrpcRemoteClusterTest {
             },
             IMPORT_BYTES,
             NodeSecurity.none());
-    private final RpcFixture west = new RpcFixture(RpcFixture.limits(1, RpcLimits.BODY_BYTES, Duration.ofSeconds(5)));
+    private final RpcFixture west = new RpcFixture(RpcFixture.limits(1, Duration.ofSeconds(5)));
     private final LoopbackProxy proxy = new LoopbackProxy(west.grpc.port());
     private final String direct = "localhost:" + west.grpc.port();
 

@@ -12,7 +12,6 @@ import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.rpc.MapHandler;
 import io.kvcluster.node.rpc.RpcFixture;
-import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.proto.kv.DeleteRequest;
 import io.kvcluster.proto.kv.GetRequest;
 import io.kvcluster.proto.kv.KvServiceGrpc;
@@ -51,7 +50,7 @@ class GrpcSessionTest {
 
     @BeforeEach
     void start() throws Exception {
-        node = new RpcFixture(RpcFixture.limits(4_096, RpcLimits.BODY_BYTES, Duration.ofSeconds(5)));
+        node = new RpcFixture(RpcFixture.limits(4_096, Duration.ofSeconds(5)));
         channel = NettyChannelBuilder.forAddress("127.0.0.1", node.grpc.port())
                 .usePlaintext()
                 .build();

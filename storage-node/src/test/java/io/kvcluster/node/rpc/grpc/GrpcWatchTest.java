@@ -19,6 +19,9 @@ import io.kvcluster.node.command.WatchEvent;
 import io.kvcluster.node.rpc.RpcFixture;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.rpc.ScriptedWatcher;
+import io.kvcluster.node.seams.memory.MemoryBudget;
+import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.proto.kv.GetResponse;
 import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.WatchRequest;
@@ -36,6 +39,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class GrpcWatchTest {
+    private final MemoryBudget memory = TestMemory.ofHeap(100L << 20);
+
     private static final WatchRequest ALL_KEYS =
             WatchRequest.newBuilder().setPrefix(ByteString.EMPTY).build();
     private static final Outcome.NotApplied SHUTTING_DOWN =
@@ -47,7 +52,7 @@ class GrpcWatchTest {
 
     @BeforeEach
     void start() throws Exception {
-        node = new RpcFixture(RpcFixture.limits(2, RpcLimits.BODY_BYTES, Duration.ofSeconds(10)));
+        node = new RpcFixture(RpcFixture.limits(2, memory, Duration.ofSeconds(10)));
         node.watcher.acceptWatches();
         channel = NettyChannelBuilder.forAddress("127.0.0.1", node.grpc.port())
                 .flowControlWindow(65_535)
@@ -175,6 +180,8 @@ class GrpcWatchTest {
         ScriptedWatcher.Opened watch = node.watcher.next();
         assertThat(stream.next().getEvents(0).hasSynced()).isTrue();
 
+        // The events of other watches. Alone, an event may have any size.
+        memory.account(MemoryUse.WATCH_EVENTS).charge(2 << 20);
         watch.sink.accept(ScriptedWatcher.put("large", new byte[RpcLimits.BODY_BYTES]));
         watch.sink.accept(new WatchEvent.Progress("skips the put"));
 

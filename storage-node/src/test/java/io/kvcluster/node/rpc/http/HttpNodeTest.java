@@ -9,9 +9,14 @@ import io.kvcluster.node.rpc.HealthView;
 import io.kvcluster.node.rpc.MapHandler;
 import io.kvcluster.node.rpc.RpcFixture;
 import io.kvcluster.node.rpc.RpcLimits;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.proto.admin.NodeStatus;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -210,8 +215,7 @@ class HttpNodeTest {
     @Test
     void requestsBeyondTheInFlightLimitAreRefusedButProbesAreServed() throws Exception {
         node.close();
-        node = new RpcFixture(
-                RpcFixture.limits(2, RpcFixture.SHORT_TIMEOUT_LIMITS.requestBytes(), Duration.ofSeconds(5)));
+        node = new RpcFixture(RpcFixture.limits(2, Duration.ofSeconds(5)));
         var held = new CopyOnWriteArrayList<Consumer<Outcome>>();
         node.store.handleWith((_, done) -> held.add(done));
         try (RawHttp first = new RawHttp(node.http.port());
@@ -236,29 +240,79 @@ class HttpNodeTest {
     @Test
     void theTotalMemoryOfRequestBodiesIsBounded() throws Exception {
         node.close();
-        node = new RpcFixture(RpcFixture.limits(64, RpcLimits.BODY_BYTES, Duration.ofSeconds(20)));
+        RpcLimits limits = RpcFixture.limits(64, Duration.ofSeconds(60));
+        MemoryAccount uploads = limits.memory().account(MemoryUse.LARGE_REQUESTS);
+        node = new RpcFixture(limits);
+        var held = new CopyOnWriteArrayList<Consumer<Outcome>>();
         try (RawHttp first = new RawHttp(node.http.port())) {
-            first.send("POST /batch HTTP/1.1\r\nContent-Length: " + (RpcLimits.BODY_BYTES - 1), "{".getBytes());
-            await().until(() -> node.http.inFlightRequests() == 1);
-            await().until(() -> RawHttp.request(
-                                    node.http.port(),
-                                    "PUT /kv/a HTTP/1.1\r\nContent-Length: 13",
-                                    "{\"value\":\"v\"}".getBytes())
-                            .status()
-                    == 503);
-            RawHttp.Response refused = RawHttp.request(
-                    node.http.port(), "PUT /kv/a HTTP/1.1\r\nContent-Length: 13", "{\"value\":\"v\"}".getBytes());
+            node.store.handleWith((_, done) -> held.add(done));
+            byte[] padded = ("{\"value\":\"v\"}" + " ".repeat(7 << 20)).getBytes();
+            first.send("PUT /kv/a?timeout=60s HTTP/1.1\r\nContent-Length: " + padded.length, padded);
+            await().until(() -> held.size() == 1);
+            node.store.reset();
+
+            RawHttp.Response refused = putBytes(20_000);
             assertThat(refused.json().get("reason").textValue()).isEqualTo("OVERLOADED");
             assertThat(refused.json().get("retryable").booleanValue()).isTrue();
+            assertThat(putBytes(1_000).status()).as("a small request").isEqualTo(200);
+            held.getFirst().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO));
         }
-        await().until(() -> node.http.inFlightRequests() == 0);
-        assertThat(RawHttp.request(
-                                node.http.port(),
-                                "PUT /kv/a HTTP/1.1\r\nContent-Length: 13",
-                                "{\"value\":\"v\"}".getBytes())
-                        .status())
-                .as("the memory was released")
-                .isEqualTo(200);
+        await().until(() -> uploads.used() == 0);
+        assertThat(putBytes(20_000).status()).as("the memory was released").isEqualTo(200);
+    }
+
+    @Test
+    void aStalledUploadGivesWayToWaitingRequests() throws Exception {
+        node.close();
+        RpcLimits limits = RpcFixture.limits(64, Duration.ofMinutes(10));
+        node = new RpcFixture(limits);
+        try (RawHttp stalled = new RawHttp(node.http.port())) {
+            stalled.send("POST /batch HTTP/1.1\r\nContent-Length: " + RpcLimits.BODY_BYTES, "{".getBytes());
+            await().until(() ->
+                    limits.memory().account(MemoryUse.LARGE_REQUESTS).used() > 0);
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> putBytes(20_000).status() == 200);
+
+            assertThat(stalled.response().json().get("reason").textValue()).isEqualTo("OVERLOADED");
+        }
+    }
+
+    @Test
+    void atTheConnectionLimitTheLongestIdleConnectionIsClosed() throws Exception {
+        node.close();
+        RpcLimits limits = RpcFixture.limits(64, TestMemory.ofHeap(8 << 20), Duration.ofSeconds(60));
+        node = new RpcFixture(limits);
+        var held = new CopyOnWriteArrayList<Consumer<Outcome>>();
+        node.store.handleWith((_, done) -> held.add(done));
+        List<RawHttp> idle = new ArrayList<>();
+        try (RawHttp busy = new RawHttp(node.http.port())) {
+            busy.send("DELETE /kv/a?timeout=60s HTTP/1.1", new byte[0]);
+            await().until(() -> held.size() == 1);
+            for (int i = 0; i < 100; i++) {
+                idle.add(new RawHttp(node.http.port()));
+            }
+
+            assertThat(get("/health/live").status()).isEqualTo(200);
+
+            assertThat(idle.getFirst().isClosed()).isTrue();
+            assertThat(limits.connections().evictions()).isBetween(1L, 99L);
+            idle.getLast().send("GET /health/live HTTP/1.1", new byte[0]);
+            assertThat(idle.getLast().response().status()).isEqualTo(200);
+            held.getFirst().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO));
+            assertThat(busy.response().status()).isEqualTo(200);
+        } finally {
+            for (RawHttp each : idle) {
+                each.close();
+            }
+        }
+        await().until(() -> limits.memory().account(MemoryUse.CONNECTIONS).used() == 0);
+    }
+
+    private RawHttp.Response putBytes(int length) throws IOException {
+        return RawHttp.request(
+                node.http.port(),
+                "PUT /kv/a HTTP/1.1\r\nContent-Type: application/octet-stream\r\nContent-Length: " + length,
+                new byte[length]);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.kvcluster.node.command.WatchEvent;
 import io.kvcluster.node.rpc.RpcFixture;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.rpc.ScriptedWatcher;
+import io.kvcluster.node.seams.memory.TestMemory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -34,7 +35,7 @@ class HttpWatchTest {
 
     @BeforeEach
     void start() throws Exception {
-        node = new RpcFixture(RpcFixture.limits(2, RpcLimits.BODY_BYTES, Duration.ofSeconds(10)));
+        node = new RpcFixture(RpcFixture.limits(2, TestMemory.ofHeap(100L << 20), Duration.ofSeconds(10)));
     }
 
     @AfterEach

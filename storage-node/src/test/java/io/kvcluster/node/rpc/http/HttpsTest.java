@@ -19,6 +19,7 @@ import io.kvcluster.node.rpc.ListenAddresses;
 import io.kvcluster.node.rpc.RpcFixture;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.rpc.ScriptedWatcher;
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.security.TestVolumes;
 import io.kvcluster.proto.security.ClientAuthMode;
 import io.kvcluster.proto.security.PeerTlsStage;
@@ -322,15 +323,10 @@ class HttpsTest {
 
     @Test
     void aStalledClientIsDisconnectedUnderMemoryPressure() throws IOException {
-        // One response, charged at twice its size, takes more than half of the budget.
+        // One response takes more than half of the budget.
         start(
                 ONE_PORT,
-                new RpcLimits(
-                        64,
-                        RpcLimits.BODY_BYTES,
-                        RpcLimits.BODY_BYTES,
-                        3L * Limits.VALUE_BYTES,
-                        Duration.ofSeconds(10)),
+                RpcFixture.limits(64, new MemoryBudget(96L << 20, 6L << 20, RpcFixture.CLOCK), Duration.ofSeconds(10)),
                 new TlsAcceptor());
         node.put("a", "v".repeat(Limits.VALUE_BYTES));
         byte[] read =
@@ -339,7 +335,7 @@ class HttpsTest {
             for (int i = 0; i < 100; i++) {
                 stalled.sendBytes(read);
             }
-            // The node looks for stalled clients when it reserves memory for another response.
+
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
                 assertThat(node.request(null, "GET /health", "", "").status()).isEqualTo(200);
                 assertThatThrownBy(() -> stalled.sendBytes(read)).isInstanceOf(IOException.class);

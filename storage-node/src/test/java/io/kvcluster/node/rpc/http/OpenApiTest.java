@@ -15,7 +15,6 @@ import io.kvcluster.node.command.WatchEvent;
 import io.kvcluster.node.rpc.HealthView;
 import io.kvcluster.node.rpc.MapHandler;
 import io.kvcluster.node.rpc.RpcFixture;
-import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.Levels;
 import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.security.ClientAuthMode;
@@ -340,7 +339,7 @@ class OpenApiTest {
         for (String path : List.of("/health", "/health/live", "/health/ready")) {
             document.assertDescribes("GET " + path, request("GET " + path, ""));
         }
-        try (RpcFixture full = new RpcFixture(RpcFixture.limits(1, RpcLimits.BODY_BYTES, Duration.ofSeconds(10)));
+        try (RpcFixture full = new RpcFixture(RpcFixture.limits(1, Duration.ofSeconds(10)));
                 RawHttp waiting = new RawHttp(full.http.port())) {
             full.store.handleWith((_, _) -> {});
             waiting.send("GET /kv/a HTTP/1.1", NOTHING);

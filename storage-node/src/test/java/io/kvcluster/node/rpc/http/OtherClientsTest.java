@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.rpc.RpcFixture;
-import io.kvcluster.node.rpc.RpcLimits;
+import io.kvcluster.node.seams.memory.TestMemory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -79,7 +79,7 @@ class OtherClientsTest {
     @Test
     void manySmallChunkedBodiesAreAcceptedConcurrently() throws Exception {
         try (RpcFixture small =
-                new RpcFixture(RpcFixture.limits(64, 2L * RpcLimits.BODY_BYTES, Duration.ofSeconds(60)))) {
+                new RpcFixture(RpcFixture.limits(64, TestMemory.ofHeap(96L << 20), Duration.ofSeconds(60)))) {
             List<RawHttp> clients = new ArrayList<>();
             for (int i = 0; i < 40; i++) {
                 RawHttp client = new RawHttp(small.http.port());
