@@ -25,8 +25,8 @@ final class Healing {
                         .isPresent();
     }
 
-    /** Returns the healing pod, once its new store has joined the ring. */
-    String ensureStarted() {
+    /** Returns once the new store has joined the ring. */
+    void ensureStarted() {
         if (isComplete()) {
             List<String> pods = cluster.podNames();
             pod = pods.reversed().get(losses++ % pods.size());
@@ -43,6 +43,9 @@ final class Healing {
                                         && !member.getStoreId().equals(lostStore));
                     });
         }
-        return pod;
+    }
+
+    String describe() {
+        return pod + (isComplete() ? " has healed" : " is healing");
     }
 }

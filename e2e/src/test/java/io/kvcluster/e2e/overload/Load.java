@@ -3,8 +3,8 @@ package io.kvcluster.e2e.overload;
 import io.grpc.ManagedChannel;
 import io.kvcluster.e2e.cluster.NodeClient;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -17,8 +17,8 @@ final class Load implements AutoCloseable {
 
     private final Outcomes outcomes;
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final List<Future<?>> running = new ArrayList<>();
-    private final List<AutoCloseable> connections = new ArrayList<>();
+    private final List<Future<?>> running = new CopyOnWriteArrayList<>();
+    private final List<AutoCloseable> connections = new CopyOnWriteArrayList<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     Load(Outcomes outcomes) {

@@ -94,10 +94,11 @@ final class OverloadE2E {
         for (Level level : LEVELS) {
             for (Protocol protocol : PROTOCOLS) {
                 String name = memory + ", " + level.label() + ", " + protocol;
-                progress(name + ": starting while " + healing.ensureStarted() + " heals");
-                Outcomes outcomes = new Phase(level, protocol).run(cluster, stored);
-                progress(name + ": healing " + (healing.isComplete() ? "is complete" : "continues") + "\n"
-                        + outcomes.table());
+                healing.ensureStarted();
+                progress(name + ": connecting");
+                Outcomes outcomes = new Phase(level, protocol)
+                        .run(cluster, stored, () -> progress("the load starts; " + healing.describe()));
+                progress("the load has ended; " + healing.describe() + "\n" + outcomes.table());
                 Phase.violations(outcomes).forEach(violation -> violations.add(name + ": " + violation));
                 neverServed.removeIf(client -> outcomes.successes(client) > 0);
                 assertThat(watch.crashes()).as("crashes at %s", name).isEmpty();

@@ -36,13 +36,14 @@ record Phase(Level level, Protocol protocol) {
         return new Keys("small/" + level.label() + "/", 500, 1_024);
     }
 
-    Outcomes run(Cluster cluster, Keys stored) throws Exception {
+    Outcomes run(Cluster cluster, Keys stored, Runnable onStart) throws Exception {
         Outcomes outcomes = new Outcomes();
         Keys large = largeKeys(level);
         try (Load load = new Load(outcomes)) {
             List<Protocol.Caller> callers = protocol.connect(cluster, level, load);
             KvClient lister = load.own(cluster.connect());
             Watches.start(cluster, large, WATCHES, load);
+            onStart.run();
             LivenessProbes.start(cluster, load);
             startSmallClient(load.own(cluster.connect()), load);
             startPrefixReads(lister, large, load);

@@ -15,6 +15,11 @@ import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /** Opens watches with values. Of every ten, two never read their prefix (one of them over HTTP), one reads it, and seven read one key. */
 final class Watches {
@@ -28,7 +33,7 @@ final class Watches {
         List<NodeClient> nodes = cluster.nodes();
         Duration patience = cluster.target().patience();
         WatchOptions prefix = WatchOptions.prefix(keys.prefix()).within(patience);
-        for (int i = 0; i < count; i++) {
+        IntConsumer open = i -> {
             switch (i % 10) {
                 case 0 -> stall(nodes.get(i % nodes.size()), keys, patience, load);
                 case 1 -> load.own(client.watch(prefix));
@@ -36,6 +41,13 @@ final class Watches {
                 default ->
                     read(client.watch(WatchOptions.key(keys.key(keys.any())).within(patience)), load);
             }
+        };
+        // One at a time, a member could heal before the last watch is open.
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            IntStream.range(0, count)
+                    .mapToObj(i -> CompletableFuture.runAsync(() -> open.accept(i), threads))
+                    .toList()
+                    .forEach(CompletableFuture::join);
         }
     }
 
