@@ -254,6 +254,8 @@ final class ChaosE2E {
                 .orElse("");
         List<String> properties = Stream.of(
                         "slowness",
+                        "storage.size",
+                        "chaos.load",
                         "chaos.without",
                         "chaos.convergence",
                         "chaos.recovery",

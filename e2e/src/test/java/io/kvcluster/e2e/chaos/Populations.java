@@ -2,6 +2,7 @@ package io.kvcluster.e2e.chaos;
 
 import io.kvcluster.client.Level;
 import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import java.time.Duration;
@@ -14,24 +15,27 @@ import java.util.stream.Stream;
 final class Populations implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    private static final long LOAD_PERCENT = Settings.number("chaos.load", 100);
     static final List<TrafficPlan> PLANS = List.of(
-            new TrafficPlan("hot", 12, 96, Duration.ofMillis(32), Level.QUORUM, TIMEOUT, 50, 5),
-            new TrafficPlan("many", 4, 4_000, Duration.ofMillis(40), Level.QUORUM, TIMEOUT, 70, 20),
-            new TrafficPlan("eventual", 2, 200, Duration.ofMillis(80), Level.EVENTUAL, TIMEOUT, 50, 10),
-            new TrafficPlan("one", 2, 200, Duration.ofMillis(80), Level.ONE, TIMEOUT, 50, 10),
-            new TrafficPlan("strong", 16, 64, Duration.ofMillis(64), Level.STRONG, TIMEOUT, 50, 5)
-                    .withCompareAndSet(30),
-            new TrafficPlan("mixed", 4, 64, Duration.ofMillis(40), Level.STRONG, TIMEOUT, 50, 5)
-                    .mixedWith(Level.QUORUM),
+            new TrafficPlan("hot", 12, 96, pace(32), Level.QUORUM, TIMEOUT, 50, 5),
+            new TrafficPlan("many", 4, 4_000, pace(40), Level.QUORUM, TIMEOUT, 70, 20),
+            new TrafficPlan("eventual", 2, 200, pace(80), Level.EVENTUAL, TIMEOUT, 50, 10),
+            new TrafficPlan("one", 2, 200, pace(80), Level.ONE, TIMEOUT, 50, 10),
+            new TrafficPlan("strong", 16, 64, pace(64), Level.STRONG, TIMEOUT, 50, 5).withCompareAndSet(30),
+            new TrafficPlan("mixed", 4, 64, pace(40), Level.STRONG, TIMEOUT, 50, 5).mixedWith(Level.QUORUM),
             // The TTL outlasts the run, so that a backup and a link have expiry times to preserve.
-            new TrafficPlan("sized", 2, 200, Duration.ofMillis(400), Level.QUORUM, TIMEOUT, 50, 5)
+            new TrafficPlan("sized", 2, 200, pace(400), Level.QUORUM, TIMEOUT, 50, 5)
                     .withAllSizes()
                     .withTtl(Duration.ofDays(30)),
-            new TrafficPlan("sized-strong", 2, 100, Duration.ofMillis(400), Level.STRONG, TIMEOUT, 50, 5)
+            new TrafficPlan("sized-strong", 2, 100, pace(400), Level.STRONG, TIMEOUT, 50, 5)
                     .withAllSizes()
                     .withCompareAndSet(30));
 
     private static final TrafficPlan HOT = PLANS.getFirst();
+
+    private static Duration pace(long millis) {
+        return Duration.ofMillis(100 * millis).dividedBy(LOAD_PERCENT);
+    }
 
     static List<String> hotKeys() {
         return HOT.allKeys();
