@@ -1,5 +1,6 @@
 package io.kvcluster.e2e.overload;
 
+import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
@@ -19,6 +20,7 @@ import io.kvcluster.proto.kv.PutRequest;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 
 /** The ways in which callers reach a cluster. Only the Java client retries. */
 enum Protocol {
@@ -81,11 +83,18 @@ enum Protocol {
                 .getDetailsList();
         try {
             return details.isEmpty()
-                    ? error.getStatus().getCode().name()
+                    ? summary(error)
                     : details.getFirst().unpack(ErrorInfo.class).getReason();
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError("the first detail of " + error + " is not an ErrorInfo", e);
         }
+    }
+
+    /** Names a transport error. Numbers are left out, so that equal causes are counted together. */
+    private static String summary(Throwable error) {
+        String message =
+                Objects.requireNonNullElse(error.getMessage(), error.getClass().getSimpleName());
+        return Ascii.truncate(message.replaceAll("-?[0-9][0-9.]*", "N").replace('\n', ' '), 60, "...");
     }
 
     private static Caller http(NodeClient node, String parameters) {
@@ -99,7 +108,7 @@ enum Protocol {
                 }
                 return put ? Outcomes.OK : Outcomes.ofValue(UnsafeByteOperations.unsafeWrap(response.body()), value);
             } catch (UncheckedIOException e) {
-                return e.getCause().getClass().getSimpleName();
+                return summary(e.getCause());
             }
         };
     }
