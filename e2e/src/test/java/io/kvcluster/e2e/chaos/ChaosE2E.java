@@ -254,6 +254,7 @@ final class ChaosE2E {
                 .orElse("");
         List<String> properties = Stream.of(
                         "slowness",
+                        "loops",
                         "storage.size",
                         "chaos.load",
                         "chaos.without",

@@ -11,8 +11,10 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.Spec;
+import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Gives the members of each zone their own number of event loops. A pod template may not set {@code KV_LOOPS}, so each JVM is told the CPU
@@ -23,8 +25,11 @@ public final class EventLoops {
     private static final String ANNOTATION = "example.com/jvm-options";
     /** More compiler threads would only compete for the CPUs that the machine really has. */
     private static final String OPTIONS = "-XX:CICompilerCount=2 -XX:ActiveProcessorCount=";
-    /** The smallest and the largest default, and a number that divides no partition count. */
-    private static final List<Integer> BY_ZONE = List.of(1, 3, 8);
+    /** By default, the extremes that a node chooses, and a number that divides no partition count. */
+    private static final List<Integer> BY_ZONE = Stream.of(
+                    Settings.text("loops").orElse("1,3,8").split(","))
+            .map(Integer::valueOf)
+            .toList();
 
     private EventLoops() {}
 
