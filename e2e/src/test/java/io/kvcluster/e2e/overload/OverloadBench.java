@@ -58,7 +58,7 @@ final class OverloadBench {
                     KvClient client = cluster.connect()) {
                 System.out.println(Machine.describe() + """
 
-                        | bytes | generator | peak, op/s | successes at 4x, op/s | of peak | put p50, p99 before, ms | 10 s after | outcomes at 4x |
+                        | bytes | generator | peak before, after, op/s | successes at 4x, op/s | of the higher peak | put p50, p99 before, ms | 10 s after | outcomes at 4x |
                         |---|---|---|---|---|---|---|---|""");
                 for (String size : List.of(
                         Settings.text("bench.sizes").orElse("1024,102400").split(","))) {
@@ -75,27 +75,35 @@ final class OverloadBench {
     }
 
     private static void measure(String name, KvClient client, int bytes, Generator generator) throws Exception {
-        double peak = 0;
-        for (int inFlight : List.of(48, 192, 768)) {
-            peak = Math.max(
-                    peak, generator.run(new Pace.Closed(inFlight), SAMPLE).successesPerSecond());
-        }
+        double peak = peak(generator, bytes);
         Pace light = new Pace.Open(peak / 10);
         String before = latency(client, plan(bytes, light, SAMPLE, SAMPLE));
         Round overload = generator.run(new Pace.Open(4 * peak), ROUND);
         Duration rest = Duration.ofNanos(Math.max(0, overload.endNanos() + RECOVERY.toNanos() - System.nanoTime()));
         String after = latency(client, plan(bytes, light, rest, SAMPLE));
+        // A peak that was measured before the JIT compiler had finished would flatter the result.
+        double laterPeak = peak(generator, bytes);
         System.out.printf(
                 Locale.ROOT,
-                "| %d | %s | %.0f | %.0f | %.2f | %s | %s | %s |%n",
+                "| %d | %s | %.0f, %.0f | %.0f | %.2f | %s | %s | %s |%n",
                 bytes,
                 name,
                 peak,
+                laterPeak,
                 overload.successesPerSecond(),
-                overload.successesPerSecond() / peak,
+                overload.successesPerSecond() / Math.max(peak, laterPeak),
                 before,
                 after,
                 overload.details());
+    }
+
+    private static double peak(Generator generator, int bytes) throws Exception {
+        double peak = 0;
+        for (int inFlight : bytes < 10_000 ? List.of(192, 768, 3_072) : List.of(12, 48, 192)) {
+            peak = Math.max(
+                    peak, generator.run(new Pace.Closed(inFlight), SAMPLE).successesPerSecond());
+        }
+        return peak;
     }
 
     private static Round sessions(Cluster cluster, Keys keys, Pace pace, Duration length) throws Exception {
