@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** The leader's view of one other member. */
 final class Progress {
     private static final int MAX_RETRIES = 5;
+    private static final int LARGE_BYTES = 256 << 10;
 
     private record Sent(long previous, long last, int bytes, long at) {}
 
@@ -192,7 +193,9 @@ final class Progress {
 
     /** Resends unacknowledged entries with exponential backoff, so that a busy member does not get more work. */
     void retry(int ticks, long now) {
-        if (!inFlight.isEmpty() && now - inFlight.element().at() > (long) ticks << retries) {
+        // Large entries are more often slow than lost, and a second copy would slow the link further.
+        int doublings = Math.max(retries, inFlightBytes > LARGE_BYTES ? 2 : 0);
+        if (!inFlight.isEmpty() && now - inFlight.element().at() > (long) ticks << doublings) {
             retries = Math.min(retries + 1, MAX_RETRIES);
             resend();
         }

@@ -89,4 +89,20 @@ class ProgressTest {
         progress.retry(RETRY_TICKS, now + RETRY_TICKS + 1);
         assertThat(progress.nextIndex()).as("a lost link resets the backoff").isEqualTo(1);
     }
+
+    @Test
+    void aLargeAppendIsResentLaterThanASmallOne() {
+        Progress follower = new Progress(1, 0);
+        follower.sent(
+                new Message.Append(
+                        TERM, LogPosition.START, Collections.nCopies(1, new Entry(TERM, 1 << 20)), 0, 0, 0, 0),
+                1 << 20,
+                0);
+
+        follower.retry(10, 40);
+        assertThat(follower.nextIndex()).isEqualTo(2);
+
+        follower.retry(10, 41);
+        assertThat(follower.nextIndex()).isEqualTo(1);
+    }
 }

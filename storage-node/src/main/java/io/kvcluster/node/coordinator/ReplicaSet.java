@@ -51,7 +51,9 @@ record ReplicaSet(
             MissedWrites missed,
             CurrentRing rings,
             MemoryBudget memory) {
+        /** Counts a read that got no memory, and returns its outcome. */
         Outcome.NotApplied outOfMemory() {
+            events.overloaded();
             return new Outcome.NotApplied(
                     Reason.OVERLOADED,
                     true,

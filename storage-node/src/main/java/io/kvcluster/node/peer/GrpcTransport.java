@@ -48,7 +48,8 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
             StreamMarshaller.of(PeerServiceGrpc.getConnectMethod(), new FrameParser());
 
     private static final int MAX_MESSAGE_BYTES = Limits.PEER_MESSAGE_BYTES + 64 * 1024;
-    private static final int FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024;
+    /** Bounds the data that a small message cannot overtake, because it has already left the outbox. */
+    private static final int FLOW_CONTROL_WINDOW_BYTES = 2 * 1024 * 1024;
     /** A link accepts frames while the transport buffers fewer bytes than this. */
     static final int READY_THRESHOLD_BYTES = 512 * 1024;
 

@@ -1,16 +1,24 @@
 package io.kvcluster.node.peer;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerMessage;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The bounded send queue of one link. Any thread may add messages; only the link's thread removes them. Exactly one
  * producer is chosen to wake the link, which then stays awake until a flush finds the queue empty.
+ *
+ * <p>Small messages overtake large ones. Otherwise a backlog of large values would delay small requests and heartbeats until
+ * they time out. Large Raft appends take turns with the other large messages.
+ *
+ * <p><b>Must</b>: the messages of one Raft group keep their order, and so do writes of the same record (ADR 27).
  */
 final class Outbox {
     private final int maxMessages;
@@ -20,8 +28,15 @@ final class Outbox {
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean awake = new AtomicBoolean();
 
-    /** A dequeued message that did not fit into the previous frame. Link thread only. */
-    private @Nullable OutgoingMessage carryOver;
+    // Link thread only.
+    private final ArrayDeque<OutgoingMessage> small = new ArrayDeque<>();
+    private final ArrayDeque<OutgoingMessage> large = new ArrayDeque<>();
+    private final ArrayDeque<OutgoingMessage> largeRaft = new ArrayDeque<>();
+    private final List<ArrayDeque<OutgoingMessage>> turns = List.of(small, largeRaft, small, large);
+    private int turn;
+
+    /** The groups of the messages in {@link #largeRaft}. */
+    private final Multiset<Integer> delayedGroups = HashMultiset.create();
 
     Outbox(int maxMessages, long maxBytes) {
         this.maxMessages = maxMessages;
@@ -76,11 +91,41 @@ final class Outbox {
      * to send. Link thread only.
      */
     boolean drainTo(PeerFrame.Builder frame, int frameBytes) {
-        int size = 0;
-        for (OutgoingMessage next = poll(); next != null; next = poll()) {
-            if (size > 0 && size + next.bytes > frameBytes) {
-                carryOver = next;
+        for (OutgoingMessage next = queue.poll(); next != null; next = queue.poll()) {
+            sort(next);
+        }
+        for (int i = 0; i < turns.size(); i++) {
+            turn = (turn + 1) % turns.size();
+            if (drain(turns.get(turn), frame, frameBytes)) {
                 return true;
+            }
+        }
+        return false;
+    }
+
+    private void sort(OutgoingMessage message) {
+        if (message.group == OutgoingMessage.NO_GROUP) {
+            (message.large ? large : small).add(message);
+        } else if (message.large || (!delayedGroups.isEmpty() && delayedGroups.contains(message.group))) {
+            // Earlier messages of the group must not be overtaken either.
+            small.removeIf(earlier -> earlier.group == message.group && delay(earlier));
+            delay(message);
+        } else {
+            small.add(message);
+        }
+    }
+
+    private boolean delay(OutgoingMessage message) {
+        delayedGroups.add(message.group);
+        return largeRaft.add(message);
+    }
+
+    private boolean drain(ArrayDeque<OutgoingMessage> from, PeerFrame.Builder frame, int frameBytes) {
+        int size = 0;
+        while (!from.isEmpty() && (size == 0 || size + from.getFirst().bytes <= frameBytes)) {
+            OutgoingMessage next = from.removeFirst();
+            if (!delayedGroups.isEmpty()) {
+                delayedGroups.remove(next.group);
             }
             messages.decrementAndGet();
             bytes.addAndGet(-next.bytes);
@@ -95,12 +140,6 @@ final class Outbox {
             }
         }
         return size > 0;
-    }
-
-    private @Nullable OutgoingMessage poll() {
-        OutgoingMessage first = carryOver;
-        carryOver = null;
-        return first == null ? queue.poll() : first;
     }
 
     int depth() {

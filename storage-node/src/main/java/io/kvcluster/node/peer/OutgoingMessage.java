@@ -14,6 +14,11 @@ final class OutgoingMessage {
     /** Size in a frame, including tag and length. */
     final int bytes;
 
+    final boolean large;
+
+    /** The partition of a Raft message, or {@link #NO_GROUP}. */
+    final int group;
+
     /**
      * Set by the link's thread when the message enters a frame. Other threads read it only after the link has closed.
      */
@@ -22,6 +27,11 @@ final class OutgoingMessage {
     OutgoingMessage(PeerMessage message) {
         this.message = message;
         this.bytes = message.getSerializedSize() + FRAME_OVERHEAD_BYTES;
+        this.large = (message.hasWriteRequest()
+                        ? message.getWriteRequest().getRecord().size()
+                        : bytes)
+                > LARGE_BYTES;
+        this.group = message.hasGroupMessage() ? message.getPartition() : NO_GROUP;
     }
 
     /** The heap of the message, with its objects and those that wait for its response. */
@@ -30,5 +40,7 @@ final class OutgoingMessage {
     }
 
     static final int FRAME_OVERHEAD_BYTES = 5;
+    static final int NO_GROUP = -1;
+    private static final int LARGE_BYTES = 64 << 10;
     private static final long HEAP_OVERHEAD_BYTES = 512;
 }

@@ -21,7 +21,9 @@ public final class ResponseMemory {
     /** Bytes by which responses that cannot be refused may exceed the limit before their clients are disconnected. */
     private static final int OVERDRAFT_BYTES = 2 << 20;
 
-    private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** A busy client often reads nothing for a second, and a disconnect leaves the outcomes of its writes unknown. */
+    private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
+
     private static final long STALL_CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** The outcome of a read whose response does not fit in the budget. */

@@ -51,7 +51,7 @@ class ResponseMemoryTest {
     }
 
     @Test
-    void clientsStalledForASecondAreDisconnectedWhenHalfOfTheMemoryIsUsed() {
+    void stalledClientsAreDisconnectedWhenHalfOfTheMemoryIsUsed() {
         ResponseMemory.Client slow = memory.registerClient(() -> disconnected.add("slow"));
         ResponseMemory.Client steady = memory.registerClient(() -> disconnected.add("steady"));
         ResponseMemory.Client idle = memory.registerClient(() -> disconnected.add("idle"));
@@ -59,7 +59,7 @@ class ResponseMemoryTest {
             slow.tryReserve(MIB);
             steady.tryReserve(MIB / 4);
         }
-        advanceMillis(900);
+        advanceMillis(3_900);
         steady.release(MIB / 4);
         advanceMillis(200);
         assertThat(disconnected).isEmpty();

@@ -3,6 +3,8 @@ package io.kvcluster.node.simulation;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.seams.memory.MemoryBudget;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import java.util.stream.Stream;
  * <li>No hints remain, no replica is suspect, and all replicas are equal. Hinted handoff alone must achieve this if no
  * process has exited; otherwise every pair of replicas is repaired.
  * <li>Tombstones are collected, every key reads as before, and a search finds exactly the keys that have values.
+ * <li>Finished work holds no memory.
  * </ol>
  */
 final class Ending {
@@ -37,6 +40,15 @@ final class Ending {
      * to allow for forwarding.
      */
     private static final long LATE_MILLIS = 1_500;
+
+    /** Without PEER_OUTPUT, in which a feed always has a waiting poll. */
+    private static final List<MemoryUse> TRANSIENT_MEMORY = List.of(
+            MemoryUse.RESPONSES,
+            MemoryUse.PEER_READS,
+            MemoryUse.PEER_INPUT,
+            MemoryUse.LISTINGS,
+            MemoryUse.REPAIR,
+            MemoryUse.COMPACTION);
 
     private final SimCluster cluster;
     private final SimOperator operator;
@@ -66,6 +78,19 @@ final class Ending {
         Map<String, TreeSet<String>> last = read();
         checkUnchanged(before, last);
         checkSearch(last);
+        awaitMemoryReturned();
+    }
+
+    private void awaitMemoryReturned() {
+        for (SimMachine machine : cluster.serving()) {
+            MemoryBudget memory = StrongScript.core(machine).memory();
+            for (MemoryUse use : TRANSIENT_MEMORY) {
+                cluster.await(
+                        machine.name + " has returned its memory for " + use,
+                        () -> memory.account(use).used() == 0
+                                || !cluster.serving().contains(machine));
+            }
+        }
     }
 
     /** Checks that a search over all partitions finds exactly the keys that have values. */

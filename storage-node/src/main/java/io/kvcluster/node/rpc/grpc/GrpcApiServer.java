@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 
 /**
  * The gRPC server for clients: KvService, ClusterService, RepairService, RelayService, grpc.health.v1 and reflection. It also serves ReplicationService to a linked cluster.
@@ -30,6 +31,13 @@ import java.util.concurrent.TimeUnit;
 public final class GrpcApiServer {
     /** At shutdown, the time for a client to read the end of its watches. */
     private static final Duration WATCH_DRAIN = Duration.ofSeconds(1);
+
+    /** gRPC logs a stack trace for each call that a client cancels before it has the whole response. */
+    private static final Logger HANDLER_LOG = Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
+
+    static {
+        HANDLER_LOG.setFilter(line -> !"Stream Error".equals(line.getMessage()));
+    }
 
     private record Listener(Server server, GrpcSessions sessions) {}
 

@@ -16,7 +16,10 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.kvcluster.node.rpc.ClientConnections;
 import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.seams.memory.Priority;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +46,7 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
     private final ClientConnections.Connection tracked;
     private final ResponseMemory.Client responses;
     private final MessageGate.Services services;
+    private final Map<Http2Stream, ResponseMemory.Client> watches = new HashMap<>();
 
     private @Nullable MessageGate opening;
     private long bufferedBytes;
@@ -79,8 +83,9 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
             public void onStreamClosed(Http2Stream stream) {
                 MessageGate gate = stream.removeProperty(connection.gates);
                 if (gate != null) {
-                    gate.onStreamClosed();
+                    gate.close();
                 }
+                Optional.ofNullable(connection.watches.remove(stream)).ifPresent(ResponseMemory.Client::unregister);
             }
         });
         connection.run(() ->
@@ -123,26 +128,23 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
 
     @Override
     public int onDataRead(ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean last) {
-        MessageGate gate = gateOf(id);
+        MessageGate gate = http2.connection().stream(id).getProperty(gates);
         int length = data.readableBytes();
         return gate != null && !tracked.isEvicted() && gate.onData(data, last) ? padding : length + padding;
     }
 
     @Override
     public void onWindowUpdateRead(ChannelHandlerContext ctx, int id, int increment) throws Http2Exception {
-        MessageGate gate = gateOf(id);
         if (increment >= Priority.SMALL_BYTES) {
             responses.onProgress();
-            if (gate != null) {
-                gate.onClientRead();
-            }
+            // A watch with an open window waits for the connection, and not for its reader.
+            watches.forEach((stream, events) -> {
+                if (stream.id() == id || http2.encoder().flowController().windowSize(stream) > 0) {
+                    events.onProgress();
+                }
+            });
         }
         super.onWindowUpdateRead(ctx, id, increment);
-    }
-
-    private @Nullable MessageGate gateOf(int id) {
-        Http2Stream stream = http2.connection().stream(id);
-        return stream == null ? null : stream.getProperty(gates);
     }
 
     // --- for the gates
@@ -178,7 +180,7 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
     }
 
     /** Drops a stream with its unsent output. The client sees UNAVAILABLE, and may repeat the call. Thread-safe. */
-    void reset(Http2Stream stream) {
+    private void reset(Http2Stream stream) {
         services.loop().post(() -> {
             if (stream.state() != Http2Stream.State.CLOSED) {
                 run(() -> super.onRstStreamRead(context, stream.id(), Http2Error.CANCEL.code()));
@@ -201,8 +203,12 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
         return responses;
     }
 
-    void markWatching() {
+    /** Returns the memory for the stream's events. A watch stalls on its own, because other calls may share its connection. */
+    ResponseMemory.Client beginWatch(Http2Stream stream) {
         watching = true;
+        ResponseMemory.Client events = services.watchEvents().registerClient(() -> reset(stream));
+        watches.put(stream, events);
+        return events;
     }
 
     /** Whether the connection has ever opened a watch. Thread-safe. */

@@ -65,7 +65,6 @@ final class MessageGate {
     private boolean advancing;
     private @Nullable MemoryLease lease;
     private Loop.@Nullable Timer stallTimer;
-    private ResponseMemory.@Nullable Client watch;
 
     /** The small messages that gRPC holds. */
     private final ArrayDeque<Integer> queuedSizes = new ArrayDeque<>(1);
@@ -141,6 +140,9 @@ final class MessageGate {
                     new Metadata());
         } else if (length > gated.maxMessageBytes()) {
             refuseLength(gated, length);
+        } else if (!queuedSizes.isEmpty() && missingBytes((int) length) > 0) {
+            // The service is not reading, so the window must stay closed.
+            return false;
         } else if (state == State.OPEN && length > gated.smallMessageBytes()) {
             acquire(gated, RpcLimits.requestMemory(length), (int) length);
         } else if (missingBytes((int) length) > 0) {
@@ -260,8 +262,8 @@ final class MessageGate {
     @Nullable MemoryLease onMessageTaken() {
         if (!queuedSizes.isEmpty()) {
             overheadBytes -= queuedSizes.remove();
-            if (!advancing) {
-                addOverhead(0);
+            if (queuedSizes.isEmpty()) {
+                resume();
             }
             return null;
         }
@@ -270,11 +272,15 @@ final class MessageGate {
         releaseLease();
         if (state == State.DELIVERED) {
             state = State.OPEN;
-            if (!advancing) {
-                services.loop().post(this::advance);
-            }
+            resume();
         }
         return taken;
+    }
+
+    private void resume() {
+        if (!advancing) {
+            services.loop().post(this::advance);
+        }
     }
 
     /** Charges the connection with everything that the call holds without a lease. */
@@ -290,19 +296,8 @@ final class MessageGate {
         chargedBytes = total;
     }
 
-    // --- watches
-
-    /** Returns the memory for the call's events. A watch stalls on its own, because other calls may share its connection. */
     ResponseMemory.Client beginWatch() {
-        connection.markWatching();
-        watch = services.watchEvents().registerClient(() -> connection.reset(stream));
-        return watch;
-    }
-
-    void onClientRead() {
-        if (watch != null) {
-            watch.onProgress();
-        }
+        return connection.beginWatch(stream);
     }
 
     // --- ending
@@ -328,14 +323,7 @@ final class MessageGate {
         GrpcProblems.close(gated, Problem.of(error));
     }
 
-    void onStreamClosed() {
-        close();
-        if (watch != null) {
-            watch.unregister();
-        }
-    }
-
-    private void close() {
+    void close() {
         state = State.CLOSED;
         if (input.isReadable()) {
             connection.discard(stream, input.readableBytes());

@@ -33,6 +33,7 @@ final class HttpBody {
     private static final int JSON_COPIES = 5;
 
     private final boolean present;
+    private final boolean expectsContinue;
     private final OptionalLong declaredLength;
     private final Supplier<InputStream> stream;
     private final AdmissionControl admission;
@@ -42,14 +43,14 @@ final class HttpBody {
     private boolean finished;
 
     HttpBody(
-            boolean present,
-            OptionalLong declaredLength,
+            RequestHead request,
             Supplier<InputStream> stream,
             MemoryLease small,
             AdmissionControl admission,
             RpcLimits limits) {
-        this.present = present;
-        this.declaredLength = declaredLength;
+        this.present = request.hasBody();
+        this.declaredLength = request.bodyLength();
+        this.expectsContinue = request.expectsContinue();
         this.stream = stream;
         this.admission = admission;
         this.limits = limits;
@@ -107,7 +108,14 @@ final class HttpBody {
     }
 
     private byte[] readExactly(int length, int copies) throws IOException {
-        reserve(length, copies);
+        if (!tryReserve(length, copies)) {
+            if (!expectsContinue) {
+                // The client sends the body in any case. Skipping it saves a new connection and its TLS handshake.
+                stream.get().skipNBytes(length);
+                finished = true;
+            }
+            throw admission.outOfMemory().toException();
+        }
         InputStream in = stream.get();
         byte[] body = new byte[length];
         if (in.readNBytes(body, 0, length) < length || in.read() >= 0) {
@@ -125,11 +133,12 @@ final class HttpBody {
             if (length == body.length) {
                 int grown = (int) Math.min((long) limit + 1, Math.max(length * 2L, INITIAL_BUFFER_BYTES));
                 // Uploads that all grew in small steps would fill the memory together, and none could finish.
-                reserve(
-                        grown <= RpcLimits.SMALL_REQUEST_BYTES
-                                ? grown
-                                : Math.clamp(grown, Math.min(limit + 1, 2 * Limits.VALUE_BYTES), limit + 1),
-                        copies);
+                int expected = grown <= RpcLimits.SMALL_REQUEST_BYTES
+                        ? grown
+                        : Math.max(grown, Math.min(limit + 1, 2 * Limits.VALUE_BYTES));
+                if (!tryReserve(expected, copies)) {
+                    throw admission.outOfMemory().toException();
+                }
                 body = Arrays.copyOf(body, grown);
             }
             int read = in.read(body, length, body.length - length);
@@ -148,26 +157,23 @@ final class HttpBody {
     }
 
     /** A large body waits for its memory, and stays in the socket meanwhile. */
-    private void reserve(int length, int copies) {
+    private boolean tryReserve(int length, int copies) {
         long bytes = (long) length * copies;
-        boolean reserved;
+
         if (length <= RpcLimits.SMALL_REQUEST_BYTES) {
-            reserved = small.tryAdd((long) length * RAW_COPIES);
-        } else if (large != null) {
-            reserved = large.tryGrowTo(bytes, Priority.HIGH);
-        } else {
-            large = limits.memory()
-                    .account(MemoryUse.LARGE_REQUESTS)
-                    .queue()
-                    .await(
-                            bytes,
-                            Priority.HIGH,
-                            MemoryQueue.waitNanos(limits.bodyTimeout().toNanos()));
-            reserved = large != null;
+            return small.tryAdd((long) length * RAW_COPIES);
         }
-        if (!reserved) {
-            throw admission.outOfMemory().toException();
+        if (large != null) {
+            return large.tryGrowTo(bytes, Priority.HIGH);
         }
+        large = limits.memory()
+                .account(MemoryUse.LARGE_REQUESTS)
+                .queue()
+                .await(
+                        bytes,
+                        Priority.HIGH,
+                        MemoryQueue.waitNanos(limits.bodyTimeout().toNanos()));
+        return large != null;
     }
 
     /** Reserves memory for the operations that the body contains. */

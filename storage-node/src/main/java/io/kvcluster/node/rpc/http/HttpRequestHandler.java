@@ -92,8 +92,7 @@ final class HttpRequestHandler {
             this.credentials = new HttpCredentials(channel.connection(), request.headers());
             this.memory = channel.memory().newReservation();
             this.body = new HttpBody(
-                    request.hasBody(),
-                    request.bodyLength(),
+                    request,
                     () -> buffered == null
                             ? new BodyStream(channel, request, clock, limits)
                             : new ByteArrayInputStream(buffered),

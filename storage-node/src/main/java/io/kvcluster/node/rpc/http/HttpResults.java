@@ -2,6 +2,7 @@ package io.kvcluster.node.rpc.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Utf8;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.rpc.Problem;
@@ -64,15 +65,23 @@ final class HttpResults {
         }
     }
 
-    /** Estimates the size of the values in JSON, where a control character takes six bytes. */
+    /** Estimates the size of the values in JSON: base64, or text in which a control character takes six bytes. */
     static long jsonBytes(Outcome.Read read) {
         long bytes = 0;
         for (Outcome.Version version : read.siblings()) {
-            int escapes = 0;
-            for (int i = version.offset(); i < version.offset() + version.length(); i++) {
-                escapes += (version.buffer()[i] & 0xe0) == 0 ? 1 : 0;
+            bytes += version.length();
+            if (!Utf8.isWellFormed(version.buffer(), version.offset(), version.length())) {
+                bytes += version.length() / 3;
+                continue;
             }
-            bytes += version.length() + Math.max(version.length() / 3, 5L * escapes);
+            for (int i = version.offset(); i < version.offset() + version.length(); i++) {
+                byte next = version.buffer()[i];
+                if (next == '"' || next == '\\' || next == '\n') {
+                    bytes++;
+                } else if (next >= 0 && next < ' ') {
+                    bytes += 5;
+                }
+            }
         }
         return bytes;
     }

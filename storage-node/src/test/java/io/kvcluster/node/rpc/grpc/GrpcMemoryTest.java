@@ -32,6 +32,7 @@ import io.kvcluster.proto.kv.WatchRequest;
 import io.kvcluster.proto.kv.WatchResponse;
 import io.kvcluster.proto.kv.WriteResponse;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -120,6 +121,34 @@ class GrpcMemoryTest {
 
         await().until(() -> answers.size() == sizes.length);
         assertThat(answers).allMatch(SessionAnswer::hasWritten);
+    }
+
+    @Test
+    void aSessionWithTooManyPendingRequestsStopsItsClient() {
+        List<Consumer<Outcome>> running = new CopyOnWriteArrayList<>();
+        node.store.handleWith((_, done) -> running.add(done));
+        ClientCall<SessionRequests, SessionAnswers> session =
+                channel.newCall(KvServiceGrpc.getSessionMethod(), CallOptions.DEFAULT);
+        session.start(new ClientCall.Listener<>() {}, new Metadata());
+        session.request(Integer.MAX_VALUE);
+        SessionRequests message = SessionRequests.newBuilder()
+                .addAllRequests(Collections.nCopies(
+                        16, SessionRequest.newBuilder().setPut(put(1_000)).build()))
+                .build();
+        for (int i = 0; i < 200; i++) {
+            session.sendMessage(message);
+        }
+        await().until(() -> running.size() == ClientSession.MAX_PENDING_REQUESTS);
+        node.store.reset();
+
+        // Each round trip would let the session send another window.
+        for (int i = 0; i < 20; i++) {
+            assertThat(kv.put(put(1)).getVersion()).isPositive();
+        }
+
+        assertThat(memory.account(MemoryUse.CONNECTIONS).used()).isLessThan(256 << 10);
+        running.forEach(done -> done.accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO)));
+        await().until(() -> node.store.receivedCommands.size() + running.size() == 20 + 200 * 16);
     }
 
     @Test

@@ -254,6 +254,9 @@ class HttpNodeTest {
             RawHttp.Response refused = putBytes(20_000);
             assertThat(refused.json().get("reason").textValue()).isEqualTo("OVERLOADED");
             assertThat(refused.json().get("retryable").booleanValue()).isTrue();
+            assertThat(refused.header("Connection"))
+                    .as("the connection stays usable")
+                    .isNull();
             assertThat(putBytes(1_000).status()).as("a small request").isEqualTo(200);
             held.getFirst().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO));
         }

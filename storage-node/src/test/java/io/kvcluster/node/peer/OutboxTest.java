@@ -1,0 +1,85 @@
+package io.kvcluster.node.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.kvcluster.proto.peer.PeerFrame;
+import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.proto.peer.WriteRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class OutboxTest {
+    private static final ByteString LARGE = ByteString.copyFrom(new byte[1 << 20]);
+
+    private final Outbox outbox = new Outbox(1_000, 64 << 20);
+
+    @Test
+    void aSmallMessageWaitsForAtMostOneLargeOne() {
+        for (int id = 1; id <= 4; id++) {
+            write(id, LARGE);
+        }
+        assertThat(nextFrame()).containsExactly(1L);
+        write(5, ByteString.EMPTY);
+        assertThat(nextFrame()).containsExactly(5L);
+        write(6, ByteString.EMPTY);
+        write(7, ByteString.EMPTY);
+
+        assertThat(rest()).containsSubsequence(6L, 7L, 3L).containsSubsequence(2L, 3L, 4L);
+    }
+
+    @Test
+    void smallMessagesDoNotStarveLargeOnes() {
+        write(1, LARGE);
+        raft(2, 0, LARGE);
+        List<Long> sent = new ArrayList<>();
+        for (int id = 10; id < 14; id++) {
+            write(id, ByteString.EMPTY);
+            sent.addAll(nextFrame());
+        }
+
+        assertThat(sent).contains(1L, 2L);
+    }
+
+    @Test
+    void theMessagesOfOneRaftGroupKeepTheirOrder() {
+        raft(1, 7, ByteString.EMPTY);
+        raft(2, 7, LARGE);
+        raft(3, 7, LARGE);
+        raft(4, 7, ByteString.EMPTY);
+        raft(5, 8, ByteString.EMPTY);
+
+        assertThat(rest()).containsSubsequence(1L, 2L, 3L, 4L).containsSubsequence(5L, 3L);
+        assertThat(outbox.depth()).isZero();
+    }
+
+    private void write(long id, ByteString record) {
+        outbox.add(new OutgoingMessage(PeerMessage.newBuilder()
+                .setId(id)
+                .setWriteRequest(WriteRequest.newBuilder().setRecord(record))
+                .build()));
+    }
+
+    private void raft(long id, int partition, ByteString body) {
+        outbox.add(new OutgoingMessage(PeerMessage.newBuilder()
+                .setId(id)
+                .setPartition(partition)
+                .setGroupMessage(body)
+                .build()));
+    }
+
+    private List<Long> nextFrame() {
+        PeerFrame.Builder frame = PeerFrame.newBuilder();
+        outbox.drainTo(frame, 1 << 20);
+        return frame.getMessagesList().stream().map(PeerMessage::getId).toList();
+    }
+
+    private List<Long> rest() {
+        return Stream.generate(this::nextFrame)
+                .takeWhile(ids -> !ids.isEmpty())
+                .flatMap(List::stream)
+                .toList();
+    }
+}
