@@ -33,8 +33,9 @@ if [ -n "${OTEL_EXPORTER_OTLP_ENDPOINT:-}" ]; then
     agent="-javaagent:/app/opentelemetry-javaagent.jar"
     metaspace=256
 fi
+# Relocating the AOT cache to a random address would turn about 65 MiB of its pages into memory that the kernel cannot reclaim.
 cache="" # the JVM cannot use the AOT cache together with an agent
-if [ -z "$agent" ] && [ -f /app/start.cache ]; then cache="-XX:AOTCache=/app/start.cache"; fi
+if [ -z "$agent" ] && [ -f /app/start.cache ]; then cache="-XX:AOTCache=/app/start.cache -XX:ArchiveRelocationMode=0"; fi
 # The AOT cache must contain no machine code: the JVM would run it on a CPU that lacks features of the build machine.
 portable="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"
 # The serial collector needs the least memory, but its pauses grow with the heap until they cause Raft elections.
