@@ -59,6 +59,14 @@ groups:
           summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} is rejecting requests because it is overloaded"
           description: "A queue or concurrency limit is full. Reduce the load or add capacity."
           runbook_url: "docs/guides/troubleshooting.md#kvoverloaded"
+      - alert: KvConnectionsEvicted
+        expr: rate(kvstore_client_connections_evicted_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} is closing client connections because it has too many"
+          description: "Use smaller connection pools, or give the pods more memory."
+          runbook_url: "docs/guides/troubleshooting.md#kvconnectionsevicted"
       - alert: KvIndexBehind
         expr: avg_over_time(kvstore_index_full[10m]) > 0.1 unless on (namespace, cluster, pod) kvstore_disk_full > 0
         for: 5m
