@@ -26,6 +26,9 @@ final class HttpListener {
 
     private static final int READ_BYTES = 16 * 1024;
 
+    /** Keeps the iterations of an event loop short while many clients upload. */
+    private static final int READS_PER_ITERATION = 2;
+
     /** Bounds the input of a connection that was half-closed, which Netty reads without flow control. */
     private static final int SOCKET_RECEIVE_BYTES = 256 * 1024;
 
@@ -48,7 +51,9 @@ final class HttpListener {
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.ALLOCATOR, new Allocator())
-                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(READ_BYTES))
+                .childOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(READS_PER_ITERATION))
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {

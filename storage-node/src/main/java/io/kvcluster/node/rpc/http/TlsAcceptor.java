@@ -1,7 +1,12 @@
 package io.kvcluster.node.rpc.http;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.kvcluster.node.rpc.ClientConnections;
 import io.kvcluster.node.security.ServerTls;
 import io.kvcluster.security.SecurityVolume;
@@ -12,23 +17,20 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts TLS connections with the current certificates, and limits the CPU time and duration of handshakes. Thread-safe. */
 final class TlsAcceptor {
     static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
-    private record Certificates(SSLContext context, boolean requestClientCertificate) {}
+    private static final int CACHED_SESSIONS = 256;
 
     private final Semaphore cpuPermits;
     private final Duration timeout;
-    private volatile @Nullable Certificates certificates;
+    private volatile @Nullable SslContext context;
 
     /** Handshakes use at most half of the CPUs, so that reconnecting clients cannot delay Raft heartbeats. */
     TlsAcceptor() {
@@ -42,10 +44,24 @@ final class TlsAcceptor {
 
     /** A new context also invalidates session tickets, so a resumed session never has a replaced server certificate. */
     void use(SecurityVolume volume) throws GeneralSecurityException {
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(
-                new KeyManager[] {ServerTls.keyManager(volume)}, new TrustManager[] {ServerTls.trustManager()}, null);
-        certificates = new Certificates(context, !volume.clientCas().isEmpty());
+        try {
+            // The JDK's ciphers are so slow before they are compiled that large uploads would block the event loops.
+            context = SslContextBuilder.forServer(ServerTls.keyManager(volume))
+                    .sslProvider(SslProvider.OPENSSL)
+                    .trustManager(ServerTls.trustManager())
+                    .clientAuth(volume.clientCas().isEmpty() ? ClientAuth.NONE : ClientAuth.OPTIONAL)
+                    .protocols("TLSv1.3", "TLSv1.2")
+                    .applicationProtocolConfig(new ApplicationProtocolConfig(
+                            ApplicationProtocolConfig.Protocol.ALPN,
+                            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                            "http/1.1",
+                            "http/1.0"))
+                    .sessionCacheSize(CACHED_SESSIONS)
+                    .build();
+        } catch (SSLException failed) {
+            throw new GeneralSecurityException(failed);
+        }
     }
 
     /** Returns the time that a new connection has to complete its handshake. */
@@ -54,20 +70,13 @@ final class TlsAcceptor {
     }
 
     SslHandler newHandler(Channel channel) {
-        Certificates current = Objects.requireNonNull(certificates, "an HTTPS port was opened without certificates");
-        SSLEngine engine = current.context().createSSLEngine();
-        engine.setUseClientMode(false);
-        SSLParameters parameters = engine.getSSLParameters();
-        parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
-        parameters.setApplicationProtocols(new String[] {"http/1.1", "http/1.0"});
-        parameters.setWantClientAuth(current.requestClientCertificate());
-        engine.setSSLParameters(parameters);
-        SslHandler handler = new SslHandler(engine, task -> runHandshakeStep(channel, task));
+        SslHandler handler = Objects.requireNonNull(context, "an HTTPS port was opened without certificates")
+                .newHandler(channel.alloc(), task -> runHandshakeStep(channel, task));
         handler.setHandshakeTimeoutMillis(0);
         return handler;
     }
 
-    /** Runs the expensive part of a handshake off the event loop. A permit is never held while waiting for the client. */
+    /** Continues a handshake once it has a permit. A permit is never held while waiting for the client. */
     private void runHandshakeStep(Channel channel, Runnable task) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         if (handler == null || handler.handshakeFuture().isDone()) {
@@ -80,6 +89,8 @@ final class TlsAcceptor {
             try {
                 if (channel.isActive()) {
                     task.run();
+                    // The task has queued the key exchange and the signature on the loop.
+                    channel.eventLoop().submit(() -> {}).awaitUninterruptibly();
                 }
             } finally {
                 cpuPermits.release();
