@@ -259,6 +259,7 @@ final class Node {
                 security.peerPortAudit());
         mounted.ifPresent(MountedRing::start);
         security.follow();
+        memory.window().follow(core.loops());
         core.peerLoop().post(this::awaitClockComparison);
         LOG.info("event=started httpPort={} clientPort={} peerPort={}", http.port(), clients.port(), transport.port());
     }

@@ -8,6 +8,7 @@ import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.seams.memory.ByteBudget;
 import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.seams.memory.Priority;
 import io.kvcluster.node.version.Hash64;
@@ -226,10 +227,14 @@ final class KeyReads {
         }
         long bytes = READ_OVERHEAD_BYTES
                 + Integer.toUnsignedLong(state.waiting.getLast().valueBytes());
-        if (mustAwaitDelivery(bytes) || !host.permits().tryAcquire(bytes, this)) {
+        MemoryLease lease = reserveValue(bytes);
+        if (lease == null) {
             return false;
         }
-        values.charge(bytes);
+        if (!host.permits().tryAcquire(bytes, this)) {
+            lease.close();
+            return false;
+        }
         queue.removeFirst();
         reads++;
         readBytes += bytes;
@@ -247,7 +252,7 @@ final class KeyReads {
                             host.services().node().storeId(),
                             partition,
                             attempt,
-                            read -> onRead(state, null, bytes, read));
+                            read -> onRead(state, null, lease, read));
             return true;
         }
         String storeId = reporter == null ? anyReplica(partition) : reporter.storeId();
@@ -259,14 +264,20 @@ final class KeyReads {
         state.served = take(state, report -> isServedBy(reporter, report));
         List<Report> direct = List.copyOf(state.served);
         state.served.addAll(take(state, report -> isIncluded(report, direct)));
-        host.client().read(storeId, partition, request.build(), read -> onRead(state, reporter, bytes, read));
+        host.client().read(storeId, partition, request.build(), read -> onRead(state, reporter, lease, read));
         return true;
     }
 
     /** A watch reads a large value only while the undelivered events of all watches leave room for it. */
-    private boolean mustAwaitDelivery(long bytes) {
-        if (feed.isRecordFeed() || bytes <= Priority.SMALL_BYTES || values.hasRoom(Priority.LOW)) {
-            return false;
+    private @Nullable MemoryLease reserveValue(long bytes) {
+        if (feed.isRecordFeed() || bytes <= Priority.SMALL_BYTES) {
+            MemoryLease lease = values.newLease();
+            lease.charge(bytes);
+            return lease;
+        }
+        MemoryLease lease = values.queue().tryAcquire(bytes, Priority.LOW);
+        if (lease != null) {
+            return lease;
         }
         feed.rounds().excuseDelay();
         if (!retryScheduled) {
@@ -276,7 +287,7 @@ final class KeyReads {
                 startReads();
             });
         }
-        return true;
+        return null;
     }
 
     /**
@@ -332,8 +343,12 @@ final class KeyReads {
     }
 
     private void onRead(
-            PendingKey state, ReportBatch.@Nullable Reporter coordinator, long bytes, @Nullable ReadRecord read) {
-        values.release(bytes); // The consumer charges what it keeps.
+            PendingKey state,
+            ReportBatch.@Nullable Reporter coordinator,
+            MemoryLease lease,
+            @Nullable ReadRecord read) {
+        long bytes = lease.bytes();
+        lease.close(); // The consumer charges what it keeps.
         if (read == null || !feed.acceptsResultOf(read.recoveryEpoch())) {
             onReadFailed(state, coordinator);
             release(bytes);

@@ -37,7 +37,7 @@ public final class ResponseMemory {
 
     private final Set<Client> clients = Sets.newConcurrentHashSet();
     private final LongAdder rejections = new LongAdder();
-    private long checkedRefusals;
+    private long checkedShortages;
 
     ResponseMemory(MemoryAccount account, Clock clock) {
         this.account = account;
@@ -91,9 +91,9 @@ public final class ResponseMemory {
     }
 
     void disconnectStalled() {
-        long refusals = account.refusals();
-        boolean pressure = refusals != checkedRefusals || account.queue().size() > 0 || !account.hasRoom(Priority.LOW);
-        checkedRefusals = refusals;
+        long shortages = account.shortages();
+        boolean pressure = shortages != checkedShortages || !account.hasRoom(Priority.LOW);
+        checkedShortages = shortages;
         if (!pressure) {
             return;
         }

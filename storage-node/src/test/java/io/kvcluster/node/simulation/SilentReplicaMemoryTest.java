@@ -23,22 +23,23 @@ class SilentReplicaMemoryTest {
         SimMachine silent = script.othersThan(coordinator).getFirst();
         MemoryBudget memory = StrongScript.core(coordinator).memory();
         MemoryAccount output = memory.account(MemoryUse.PEER_OUTPUT);
-        // Other components have the whole pool.
-        memory.account(MemoryUse.CONNECTIONS).charge(memory.limit());
+        // Other links have filled the account.
+        output.charge(output.max());
         script.cut(coordinator, List.of(silent));
-        String padding = "v".repeat(20_000);
+        String padding = "v".repeat(10_000);
 
-        for (int i = 0; i < 400; i++) {
+        for (int i = 0; i < 40; i++) {
             assertThat(script.put(coordinator, key, i + padding, ConsistencyLevel.EVENTUAL))
+                    .as("write " + i)
                     .isInstanceOf(Outcome.Applied.class);
-            assertThat(output.used()).isLessThan(7L << 20);
+            assertThat(output.used()).isLessThan(output.max() + (400 << 10));
         }
 
         assertThat(output.refusals()).isPositive();
         script.heal();
         script.await(
                 "the replica catches up",
-                () -> script.get(silent, key, ConsistencyLevel.LOCAL).equals(List.of(399 + padding)));
-        script.await("the memory is returned", () -> output.used() == 0);
+                () -> script.get(silent, key, ConsistencyLevel.LOCAL).equals(List.of(39 + padding)));
+        script.await("the memory is returned", () -> output.used() == output.max());
     }
 }

@@ -15,6 +15,7 @@ public final class MemoryAccount {
     private final Priority borrowing;
     private final AtomicLong used = new AtomicLong();
     private final LongAdder refusals = new LongAdder();
+    private final LongAdder shortages = new LongAdder();
     private final MemoryQueue queue;
 
     MemoryAccount(MemoryBudget budget, long guaranteed, long max, Priority borrowing) {
@@ -22,7 +23,7 @@ public final class MemoryAccount {
         this.guaranteed = Math.min(guaranteed, max);
         this.max = max;
         this.borrowing = borrowing;
-        this.queue = new MemoryQueue(this, budget.clock());
+        this.queue = new MemoryQueue(this, budget);
     }
 
     /** Reserves bytes with the priority for their size. */
@@ -47,6 +48,7 @@ public final class MemoryAccount {
         do {
             before = used.get();
             if (!fits(before, bytes, priority)) {
+                shortages.increment();
                 return false;
             }
         } while (!used.compareAndSet(before, before + bytes));
@@ -104,7 +106,7 @@ public final class MemoryAccount {
 
     /** Returns an empty lease. */
     public MemoryLease newLease() {
-        return new MemoryLease(this, 0);
+        return new MemoryLease(this, 0, 0);
     }
 
     /** The queue for work that waits for memory instead of failing. */
@@ -130,7 +132,12 @@ public final class MemoryAccount {
         return refusals.sum();
     }
 
-    /** Counts work that the caller dropped because {@link #hasRoom} was false. */
+    /** Returns how often a reservation did not fit at once, whether it then waited or was refused. */
+    public long shortages() {
+        return shortages.sum();
+    }
+
+    /** Counts work that was refused for a limit of the caller. */
     public void countRefusal() {
         refusals.increment();
     }

@@ -25,6 +25,7 @@ public final class MemoryBudget {
     private final long limit;
     private final long poolBytes;
     private final Clock clock;
+    private final AdmissionWindow window;
     private final List<MemoryAccount> accounts;
     private final List<MemoryAccount> borrowers;
     private final List<Runnable> caches = new CopyOnWriteArrayList<>();
@@ -40,6 +41,8 @@ public final class MemoryBudget {
                 .filter(use -> use != MemoryUse.RECORD_CACHE)
                 .map(this::account)
                 .toList();
+        this.window = new AdmissionWindow(
+                clock, () -> accounts.forEach(account -> account.queue().grant()));
         long guaranteed = accounts.stream().mapToLong(MemoryAccount::guaranteed).sum();
         this.poolBytes =
                 Math.max(0, heapBytes - Math.max(MIN_UNCOUNTED_BYTES, percent(UNCOUNTED_PERCENT)) - guaranteed);
@@ -64,6 +67,10 @@ public final class MemoryBudget {
 
     public MemoryAccount account(MemoryUse use) {
         return accounts.get(use.ordinal());
+    }
+
+    public AdmissionWindow window() {
+        return window;
     }
 
     public long heapBytes() {

@@ -9,7 +9,11 @@ public final class MemoryLease implements AutoCloseable {
     private final MemoryAccount account;
     private final AtomicLong held;
 
-    MemoryLease(MemoryAccount account, long bytes) {
+    /** The part that counts against the {@link AdmissionWindow}. */
+    private long windowBytes;
+
+    MemoryLease(MemoryAccount account, long bytes, long windowBytes) {
+        this.windowBytes = windowBytes;
         this.account = account;
         this.held = new AtomicLong(bytes);
     }
@@ -62,7 +66,9 @@ public final class MemoryLease implements AutoCloseable {
     public MemoryLease split(long bytes) {
         long moved = Math.min(bytes, bytes());
         held.addAndGet(-moved);
-        return new MemoryLease(account, moved);
+        long movedWindow = Math.min(moved, windowBytes);
+        windowBytes -= movedWindow;
+        return new MemoryLease(account, moved, movedWindow);
     }
 
     public long bytes() {
@@ -71,7 +77,7 @@ public final class MemoryLease implements AutoCloseable {
 
     /** Closes the lease, and lets the next stage of the same work reserve the bytes before waiting work gets them. */
     public void closeFor(Runnable nextStage) {
-        account.subtract(Math.max(0, held.getAndSet(CLOSED)));
+        account.subtract(end());
         nextStage.run();
         account.queue().grant();
     }
@@ -79,6 +85,15 @@ public final class MemoryLease implements AutoCloseable {
     /** Idempotent. */
     @Override
     public void close() {
-        account.release(Math.max(0, held.getAndSet(CLOSED)));
+        account.release(end());
+    }
+
+    /** Returns the bytes to release. */
+    private long end() {
+        long bytes = held.getAndSet(CLOSED);
+        if (bytes != CLOSED && windowBytes > 0) {
+            account.queue().leaveWindow(windowBytes);
+        }
+        return Math.max(0, bytes);
     }
 }

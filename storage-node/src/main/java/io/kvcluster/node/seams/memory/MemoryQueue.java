@@ -1,11 +1,11 @@
 package io.kvcluster.node.seams.memory;
 
-import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
 import java.util.Comparator;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,11 @@ public final class MemoryQueue {
     private record Waiter(long bytes, Priority priority, long rankNanos, long number, Consumer<MemoryLease> granted) {}
 
     private final MemoryAccount account;
-    private final Clock clock;
+    private final MemoryBudget budget;
+
+    /** The granted bytes that count against the {@link AdmissionWindow}. */
+    private final AtomicLong running = new AtomicLong();
+
     private final TreeSet<Waiter> waiters = new TreeSet<>(Comparator.comparing(Waiter::priority)
             .reversed()
             .thenComparingLong(Waiter::rankNanos)
@@ -31,9 +35,9 @@ public final class MemoryQueue {
     private long arrivals;
     private volatile int size;
 
-    MemoryQueue(MemoryAccount account, Clock clock) {
+    MemoryQueue(MemoryAccount account, MemoryBudget budget) {
         this.account = account;
-        this.clock = clock;
+        this.budget = budget;
     }
 
     /** Returns how long a request with this much time left may wait, so that it still has time to run. */
@@ -48,8 +52,9 @@ public final class MemoryQueue {
      */
     public void acquire(
             long bytes, Priority priority, long waitNanos, Loop loop, Consumer<@Nullable MemoryLease> then) {
-        if (size == 0 && account.take(bytes, priority)) {
-            then.accept(new MemoryLease(account, bytes));
+        MemoryLease free = size == 0 ? tryAcquire(bytes, priority) : null;
+        if (free != null) {
+            then.accept(free);
             return;
         }
         CompletableFuture<Loop.Timer> timeout = new CompletableFuture<>();
@@ -84,6 +89,20 @@ public final class MemoryQueue {
         return inTime || !withdraw(waiter) ? granted.join() : null;
     }
 
+    /** Returns null instead of waiting. Work with normal priority continues an operation that has passed the window already. */
+    public @Nullable MemoryLease tryAcquire(long bytes, Priority priority) {
+        long windowBytes = priority == Priority.NORMAL ? 0 : bytes;
+        if ((windowBytes > 0 && running.get() >= budget.window().bytes()) || !account.take(bytes, priority)) {
+            return null;
+        }
+        running.addAndGet(windowBytes);
+        return new MemoryLease(account, bytes, windowBytes);
+    }
+
+    void leaveWindow(long bytes) {
+        running.addAndGet(-bytes);
+    }
+
     public int size() {
         return size;
     }
@@ -93,7 +112,7 @@ public final class MemoryQueue {
             account.countRefusal();
             return null;
         }
-        long rankNanos = clock.nanos() + Math.min(MAX_OVERTAKE_NANOS, bytes * OVERTAKE_NANOS_PER_BYTE);
+        long rankNanos = budget.clock().nanos() + Math.min(MAX_OVERTAKE_NANOS, bytes * OVERTAKE_NANOS_PER_BYTE);
         Waiter waiter = new Waiter(bytes, priority, rankNanos, arrivals++, granted);
         waiters.add(waiter);
         size = waiters.size();
@@ -118,11 +137,15 @@ public final class MemoryQueue {
             return;
         }
         synchronized (this) {
-            while (!waiters.isEmpty()
-                    && account.take(waiters.first().bytes(), waiters.first().priority())) {
+            while (!waiters.isEmpty()) {
+                MemoryLease lease =
+                        tryAcquire(waiters.first().bytes(), waiters.first().priority());
+                if (lease == null) {
+                    return;
+                }
                 Waiter first = waiters.removeFirst();
                 size = waiters.size();
-                first.granted().accept(new MemoryLease(account, first.bytes()));
+                first.granted().accept(lease);
             }
         }
     }

@@ -3,6 +3,8 @@ package io.kvcluster.node.seams.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.SimClock;
+import io.kvcluster.node.seams.SimEnvironment;
 import io.kvcluster.node.seams.SimLoop;
 import io.kvcluster.node.seams.SimWorld;
 import java.util.ArrayList;
@@ -130,6 +132,32 @@ class MemoryBudgetTest {
 
         assertThat(lease.tryAdd(1)).isFalse();
         assertThat(account.used()).isEqualTo(part.bytes()).isEqualTo(30);
+    }
+
+    @Test
+    void aLateEventLoopAdmitsOneLargeValueAtATimeUntilItRecovers() {
+        SimEnvironment node = new SimEnvironment(world, new SimClock(world), null, "node", "", bug -> {
+            throw new AssertionError(bug);
+        });
+        Loop core = node.newLoop("core", 100);
+        node.memory().window().follow(List.of(core));
+        for (int i = 0; i < 5; i++) {
+            world.runForMillis(10);
+            node.pause();
+            world.runForMillis(300);
+            node.resume();
+        }
+        MemoryQueue queue = node.memory().account(MemoryUse.RESPONSES).queue();
+        for (String name : List.of("first", "second")) {
+            core.post(() -> queue.acquire(2 * MIB, Priority.LOW, 60 * SECOND, core, _ -> events.add(name)));
+        }
+
+        world.runForMillis(500);
+        assertThat(events).containsExactly("first");
+
+        world.runForMillis(10_000);
+        assertThat(events).containsExactly("first", "second");
+        assertThat(node.memory().window().bytes()).isEqualTo(Long.MAX_VALUE);
     }
 
     private void enqueue(String name, Priority priority, long waitNanos) {
