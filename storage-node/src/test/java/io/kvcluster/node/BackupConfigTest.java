@@ -44,7 +44,7 @@ class BackupConfigTest {
                         16 << 20,
                         Duration.ofHours(24)));
         assertThat(backup.target(96 << 20, new BackupEvents() {}).settings().bufferBytes())
-                .isEqualTo(12 << 20);
+                .isEqualTo(6 << 20);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.kvcluster.node.coordinator;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.peer.PeerFailure;
 import io.kvcluster.node.peer.PeerResponseListener;
+import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.seams.memory.MemoryUse;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Continuations {
     private @Nullable Request latest;
+    private @Nullable Timer latestTimer;
 
     /** The writes and timers that have not run yet. */
     private int pending;
@@ -30,19 +32,20 @@ final class Continuations {
 
     Runnable track(Runnable timer) {
         pending++;
-        return () -> {
-            timer.run();
-            onRun();
-        };
+        latestTimer = new Timer(timer, latestTimer);
+        return latestTimer;
     }
 
-    /** Detaches the unanswered queries of an operation with large values, and charges the values while anything else is pending. */
-    void onOperationEnded(long valueBytes, MemoryBudget memory) {
+    /** With large values, detaches the unanswered queries, runs the timers early, and charges the values until the writes end. */
+    void onOperationEnded(long valueBytes, Loop loop, MemoryBudget memory) {
         if (valueBytes <= Limits.FULL_READ_BYTES) {
             return;
         }
         for (Request request = latest; request != null; request = request.previous) {
             request.listener = request.write ? request.listener : null;
+        }
+        for (Timer timer = latestTimer; timer != null; timer = timer.previous) {
+            loop.post(timer);
         }
         if (pending > 0) {
             values = memory.account(MemoryUse.PEER_OUTPUT).newLease();
@@ -86,6 +89,26 @@ final class Continuations {
         private void end() {
             listener = null;
             if (write) {
+                onRun();
+            }
+        }
+    }
+
+    private final class Timer implements Runnable {
+        private final @Nullable Timer previous;
+        private @Nullable Runnable task;
+
+        Timer(Runnable task, @Nullable Timer previous) {
+            this.task = task;
+            this.previous = previous;
+        }
+
+        @Override
+        public void run() {
+            Runnable due = task;
+            task = null;
+            if (due != null) {
+                due.run();
                 onRun();
             }
         }

@@ -53,6 +53,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
     final ReplicaSet.NodeServices node;
     final SynchronousLink link;
     final ReadMemory readMemory;
+    private final Supplier<ConflictPolicy> policies;
     private final Supplier<@Nullable Ring> rings;
     private final Protocol quorums;
     private final Protocol strong;
@@ -79,6 +80,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
         this.link = link;
         this.node = node;
         this.rings = rings;
+        this.policies = policies;
         this.listing = listing;
         this.replicas = List.copyOf(replicas);
         this.readMemory = new ReadMemory(node, this.replicas);
@@ -100,6 +102,11 @@ public final class Coordinator implements CommandHandler, KeyLister {
             case LOCAL, ONE, EVENTUAL, QUORUM, ALL -> execution.isOwned() ? strong : quorums;
             case STRONG -> strong;
         };
+    }
+
+    /** Whether a write of any size may load the stored values, and copy them into its record. */
+    boolean keepsSiblings() {
+        return !policies.get().equals(ConflictPolicy.LAST_WRITER_WINS);
     }
 
     /** Starts accepting commands. Thread-safe. */

@@ -27,7 +27,7 @@ final class Execution implements Runnable {
     private final Consumer<Outcome> done;
     private long startedNanos;
 
-    /** Covers the values of a read; null for a write, and for a read whose caller holds the memory. */
+    /** Covers the stored values; null if the command loads none, or its caller holds the memory. */
     private @Nullable MemoryLease memory;
     /** The key is known to be fenced or Raft-owned. */
     private boolean owned;
@@ -159,10 +159,11 @@ final class Execution implements Runnable {
         Outcome.NotApplied refusal = refusal(ring);
         if (refusal != null) {
             complete(refusal);
-        } else if (isWrite() || (internal && !isForLeader())) {
+        } else if ((isWrite() && !coordinator.keepsSiblings()) || (internal && !isForLeader())) {
             serve(ring);
         } else {
-            coordinator.readMemory.acquire(readStage(), partition, command.key(), 1, deadlineNanos(), this::onMemory);
+            coordinator.readMemory.acquire(
+                    readStage(), partition, command.key(), isWrite() ? 2 : 1, deadlineNanos(), this::onMemory);
         }
     }
 

@@ -69,7 +69,8 @@ abstract class Operation {
         finished = true;
         deadline.cancel();
         stop();
-        continuations.onOperationEnded(valueBytes(), replicaSet.node().memory());
+        continuations.onOperationEnded(
+                valueBytes(), replicaSet.loop(), replicaSet.node().memory());
     }
 
     /** The size of the values that the operation refers to. */

@@ -327,6 +327,11 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
         return level == ConsistencyLevel.LOCAL ? tally.all() > 0 : quorums.isWriteQuorum(tally);
     }
 
+    @Override
+    long valueBytes() {
+        return Math.max(super.valueBytes(), encoded.size());
+    }
+
     // --- completion
 
     @Override

@@ -57,7 +57,7 @@ record ReplicaSet(
             return new Outcome.NotApplied(
                     Reason.OVERLOADED,
                     true,
-                    "node " + name + " is overloaded: it has no memory for more reads; retry with backoff");
+                    "node " + name + " is overloaded: it has no memory to read more values; retry with backoff");
         }
     }
 

@@ -32,7 +32,7 @@ final class LinkMemory {
         return tryAdd(responses, responseAccount, responseAccount.max() / 2, bytes);
     }
 
-    /** @param largeLimit the backlog at which large messages are refused; small ones, such as Raft heartbeats, have half as much again */
+    /** @param largeLimit the backlog at which large messages are refused; small ones have half as much again */
     private static boolean tryAdd(MemoryLease lease, MemoryAccount account, long largeLimit, long bytes) {
         if (lease.bytes() < GUARANTEED_BYTES) {
             lease.charge(bytes);

@@ -22,6 +22,9 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
 
     private static final long MAX_EARLY_BYTES = 32L * 1024 * 1024;
 
+    /** Raft heartbeats, votes and acknowledgements are no larger. They need no reservation, and the outbox limits their number. */
+    private static final int CONTROL_MESSAGE_BYTES = 160;
+
     final boolean dialled;
     /** The store that was dialled; empty on an accepted link. */
     final String expectedStoreId;
@@ -126,6 +129,9 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
 
     boolean offerOneWay(PeerMessage message) {
         OutgoingMessage outgoing = new OutgoingMessage(message);
+        if (outgoing.bytes <= CONTROL_MESSAGE_BYTES) {
+            return !closed && outbox.offerRequest(outgoing) && wake();
+        }
         outgoing.whileQueued = memory.requests;
         return offerRequest(outgoing);
     }

@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * The bounded send queue of one link. Any thread may add messages; only the link's thread removes them. Exactly one
  * producer is chosen to wake the link, which then stays awake until a flush finds the queue empty.
  *
- * <p>Small messages overtake large ones. Otherwise a backlog of large values would delay small requests and heartbeats until
+ * <p>Small messages overtake large ones, and are never overtaken.
+ * Otherwise a backlog of large values would delay small requests and heartbeats until
  * they time out. Large Raft appends take turns with the other large messages.
  *
  * <p><b>Must</b>: the messages of one Raft group keep their order, and so do writes of the same record (ADR 27).
@@ -34,6 +35,7 @@ final class Outbox {
     private final ArrayDeque<OutgoingMessage> largeRaft = new ArrayDeque<>();
     private final List<ArrayDeque<OutgoingMessage>> turns = List.of(small, largeRaft, small, large);
     private int turn;
+    private long arrivals;
 
     /** The groups of the messages in {@link #largeRaft}. */
     private final Multiset<Integer> delayedGroups = HashMultiset.create();
@@ -104,27 +106,25 @@ final class Outbox {
     }
 
     private void sort(OutgoingMessage message) {
+        message.sequence = arrivals++;
         if (message.group == OutgoingMessage.NO_GROUP) {
             (message.large ? large : small).add(message);
         } else if (message.large || (!delayedGroups.isEmpty() && delayedGroups.contains(message.group))) {
-            // Earlier messages of the group must not be overtaken either.
-            small.removeIf(earlier -> earlier.group == message.group && delay(earlier));
-            delay(message);
+            delayedGroups.add(message.group);
+            largeRaft.add(message);
         } else {
             small.add(message);
         }
     }
 
-    private boolean delay(OutgoingMessage message) {
-        delayedGroups.add(message.group);
-        return largeRaft.add(message);
-    }
-
+    @SuppressWarnings("ReferenceEquality") // compares queue identity
     private boolean drain(ArrayDeque<OutgoingMessage> from, PeerFrame.Builder frame, int frameBytes) {
         int size = 0;
-        while (!from.isEmpty() && (size == 0 || size + from.getFirst().bytes <= frameBytes)) {
+        while (!from.isEmpty()
+                && (small.isEmpty() || from.getFirst().sequence <= small.getFirst().sequence)
+                && (size == 0 || size + from.getFirst().bytes <= frameBytes)) {
             OutgoingMessage next = from.removeFirst();
-            if (!delayedGroups.isEmpty()) {
+            if (from == largeRaft) {
                 delayedGroups.remove(next.group);
             }
             messages.decrementAndGet();

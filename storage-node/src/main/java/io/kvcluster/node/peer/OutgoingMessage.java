@@ -16,6 +16,9 @@ final class OutgoingMessage {
 
     final boolean large;
 
+    /** The position in the order of arrival. Link thread only. */
+    long sequence;
+
     /** The partition of a Raft message, or {@link #NO_GROUP}. */
     final int group;
 

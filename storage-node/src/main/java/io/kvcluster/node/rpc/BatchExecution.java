@@ -93,7 +93,7 @@ public final class BatchExecution {
         if (readBytes.addAndGet(size) > Limits.BATCH_BYTES) {
             return READ_LIMIT_EXCEEDED;
         }
-        return memory.tryAdd(size) ? outcome : ResponseMemory.FULL;
+        return memory.tryExtend(size) ? outcome : ResponseMemory.FULL;
     }
 
     private void onCompleted(int index, Outcome outcome) {

@@ -120,7 +120,11 @@ public final class ResponseMemory {
 
         /** Reserves bytes. Returns false, and reserves nothing, if the budget is exhausted. */
         public boolean tryReserve(long bytes) {
-            if (!account.tryReserve(bytes)) {
+            return tryExtend(0, bytes);
+        }
+
+        private boolean tryExtend(long heldBytes, long bytes) {
+            if (!account.tryExtend(heldBytes, bytes, Priority.forSize(bytes))) {
                 rejections.increment();
                 return false;
             }
@@ -212,7 +216,7 @@ public final class ResponseMemory {
         /** Grows to the size of the encoded response, which replaces the values that were reserved so far. */
         public boolean tryGrowTo(long bytes) {
             long missing = bytes - reservedBytes.get();
-            return missing <= 0 || tryReserve(missing);
+            return missing <= 0 || (client.tryExtend(client.reservedBytes.get(), missing) && addUnlessClosed(missing));
         }
 
         /** Releases the reservation permanently, after the response was delivered or dropped. */

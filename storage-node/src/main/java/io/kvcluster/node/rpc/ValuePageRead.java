@@ -6,6 +6,7 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.wire.ResponseCodec;
@@ -111,7 +112,8 @@ public final class ValuePageRead {
             int index = i;
             Key key = keys.get(i);
             handler.handle(new Command.Get(key, context), outcome -> {
-                boolean fits = !(outcome instanceof Outcome.Read read) || memory.tryAdd(ResponseMemory.size(key, read));
+                boolean fits =
+                        !(outcome instanceof Outcome.Read read) || reserve(ResponseMemory.size(key, read), index > 0);
                 outcomes[index] = fits ? outcome : ResponseMemory.FULL;
                 if (remaining.decrementAndGet() == 0) {
                     onWaveRead(outcomes);
@@ -120,9 +122,20 @@ public final class ValuePageRead {
         }
     }
 
+    /** The values that were read ahead must not keep the page from getting its next one. */
+    private boolean reserve(long size, boolean ahead) {
+        return ahead ? memory.tryAdd(size) : memory.tryExtend(size);
+    }
+
     private void onWaveRead(Outcome[] outcomes) {
         long largest = 1;
         for (Outcome outcome : outcomes) {
+            if (nextIndex > 0
+                    && outcome instanceof Outcome.NotApplied refused
+                    && refused.reason() == Reason.OVERLOADED) {
+                complete(Optional.of(found.keys().get(nextIndex - 1)));
+                return;
+            }
             if (!(outcome instanceof Outcome.Read read)) {
                 done.accept(new Result.Failed(problem(outcome)));
                 return;

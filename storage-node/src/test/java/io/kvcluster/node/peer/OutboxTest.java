@@ -31,6 +31,18 @@ class OutboxTest {
     }
 
     @Test
+    void aLargeMessageNeverOvertakesASmallOne() {
+        for (long id = 0; id < 12; id += 3) {
+            write(id, ByteString.EMPTY);
+            assertThat(nextFrame()).containsExactly(id);
+            write(id + 1, ByteString.EMPTY);
+            write(id + 2, LARGE);
+
+            assertThat(rest()).containsExactly(id + 1, id + 2);
+        }
+    }
+
+    @Test
     void smallMessagesDoNotStarveLargeOnes() {
         write(1, LARGE);
         raft(2, 0, LARGE);

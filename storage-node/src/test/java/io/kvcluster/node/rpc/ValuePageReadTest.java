@@ -8,6 +8,7 @@ import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.seams.memory.TestMemory;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class ValuePageReadTest {
     private final MapHandler store = new MapHandler();
-    private long memoryBytes = 64 << 20;
+    private final MemoryAccount account = TestMemory.account();
 
     @Test
     void pagesAreBoundedInBytesAndCoverEveryKeyOnce() {
@@ -67,9 +68,20 @@ class ValuePageReadTest {
     }
 
     @Test
+    void anOverloadedReadEndsAPageThatHasItems() {
+        fill(20);
+        store.overrideOutcome(get -> get.key().equals(key(11)) ? ResponseMemory.FULL : null);
+
+        var page = (ValuePageRead.Result.Page) read(Optional.empty(), 1_000).join();
+
+        assertThat(page.items()).hasSize(11);
+        assertThat(page.next()).contains(key(10));
+    }
+
+    @Test
     void valuesCountTowardsTheResponseMemory() {
         fill(20);
-        memoryBytes = 100;
+        account.charge(account.max());
 
         var failed = (ValuePageRead.Result.Failed) read(Optional.empty(), 1_000).join();
 
@@ -96,7 +108,7 @@ class ValuePageReadTest {
 
     private CompletableFuture<ValuePageRead.Result> read(Optional<Key> after, int limit) {
         CompletableFuture<ValuePageRead.Result> result = new CompletableFuture<>();
-        MemoryLease memory = TestMemory.account(memoryBytes).newLease();
+        MemoryLease memory = account.newLease();
         ValuePageRead.start(
                 store, store, new KeyFinder.Query(new byte[0], after, limit, 0), "", memory, result::complete);
         return result;

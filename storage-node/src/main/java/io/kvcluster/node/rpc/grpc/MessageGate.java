@@ -249,8 +249,11 @@ final class MessageGate {
         int before = input.readableBytes();
         stallTimer = services.loop().schedule(RpcLimits.UPLOAD_STALL.toNanos(), () -> {
             Duration rest = left.minus(RpcLimits.UPLOAD_STALL);
+            // A delivered message waits for its session, and not for the client.
             if (!rest.isPositive()
-                    || (input.readableBytes() == before && queueOf(gated).size() > 0)) {
+                    || (state == State.RECEIVING
+                            && input.readableBytes() == before
+                            && queueOf(gated).size() > 0)) {
                 refuseOverloaded(gated);
             } else {
                 watchForStall(gated, rest);

@@ -36,18 +36,23 @@ public final class MemoryAccount {
      * the largest record can be processed on the smallest heap.
      */
     public boolean tryReserve(long bytes, Priority priority) {
-        boolean reserved = take(bytes, priority);
+        return tryExtend(0, bytes, priority);
+    }
+
+    /** Like {@link #tryReserve}, for work of bounded size that holds some bytes already. They do not keep it from running alone. */
+    public boolean tryExtend(long heldBytes, long bytes, Priority priority) {
+        boolean reserved = take(heldBytes, bytes, priority);
         if (!reserved) {
             countRefusal();
         }
         return reserved;
     }
 
-    boolean take(long bytes, Priority priority) {
+    boolean take(long heldBytes, long bytes, Priority priority) {
         long before;
         do {
             before = used.get();
-            if (!fits(before, bytes, priority)) {
+            if (!fits(before - heldBytes, heldBytes + bytes, priority)) {
                 shortages.increment();
                 return false;
             }

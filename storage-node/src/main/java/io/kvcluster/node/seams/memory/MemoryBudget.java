@@ -65,6 +65,7 @@ public final class MemoryBudget {
                 });
     }
 
+    @SuppressWarnings("EnumOrdinal") // The list was built from the same enum.
     public MemoryAccount account(MemoryUse use) {
         return accounts.get(use.ordinal());
     }
@@ -90,7 +91,7 @@ public final class MemoryBudget {
         return Math.clamp(free, 0, account(MemoryUse.RECORD_CACHE).max());
     }
 
-    /** @param shrink runs on any thread when the caches exceed {@link #cacheLimit}; must not block */
+    /** The task runs on any thread when the caches exceed {@link #cacheLimit}. It must not block. */
     public void registerCache(Runnable shrink) {
         caches.add(shrink);
     }

@@ -27,14 +27,18 @@ public final class MemoryLease implements AutoCloseable {
         return account.tryReserve(bytes, priority) && keep(bytes);
     }
 
-    /** Grows to at least this size. As in {@link MemoryAccount#tryReserve}, the account's only lease may have any size. */
+    /** See {@link MemoryAccount#tryExtend}. */
+    public boolean tryExtend(long bytes) {
+        return tryExtend(bytes, Priority.forSize(bytes() + bytes));
+    }
+
+    /** Extends the lease to at least this size. */
     public boolean tryGrowTo(long total, Priority priority) {
-        long missing = total - bytes();
-        if (missing > 0 && account.used() == bytes()) {
-            charge(missing);
-            return true;
-        }
-        return missing <= 0 || tryAdd(missing, priority);
+        return total <= bytes() || tryExtend(total - bytes(), priority);
+    }
+
+    private boolean tryExtend(long bytes, Priority priority) {
+        return account.tryExtend(bytes(), bytes, priority) && keep(bytes);
     }
 
     /** See {@link MemoryAccount#charge}. Has no effect after {@link #close}. */

@@ -92,7 +92,7 @@ public final class MemoryQueue {
     /** Returns null instead of waiting. Work with normal priority continues an operation that has passed the window already. */
     public @Nullable MemoryLease tryAcquire(long bytes, Priority priority) {
         long windowBytes = priority == Priority.NORMAL ? 0 : bytes;
-        if ((windowBytes > 0 && running.get() >= budget.window().bytes()) || !account.take(bytes, priority)) {
+        if ((windowBytes > 0 && running.get() >= budget.window().bytes()) || !account.take(0, bytes, priority)) {
             return null;
         }
         running.addAndGet(windowBytes);

@@ -78,6 +78,17 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void workThatGrowsAboveTheLimitAlsoRunsAlone() {
+        MemoryLease first = account.newLease();
+        MemoryLease second = account.newLease();
+        first.charge(4 * MIB);
+        second.charge(MIB);
+
+        assertThat(second.tryExtend(20 * MIB)).isFalse();
+        assertThat(first.tryExtend(20 * MIB)).isTrue();
+    }
+
+    @Test
     void cachesAreToldToShrinkWhenOthersNeedTheirMemory() {
         budget.registerCache(() -> events.add("shrink to " + budget.cacheLimit() / MIB));
         budget.account(MemoryUse.RECORD_CACHE).charge(50 * MIB);
