@@ -5,10 +5,13 @@ import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.kvcluster.proto.kv.PutRequest;
+import io.kvcluster.proto.kv.Reason;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -23,7 +26,7 @@ import java.util.function.LongSupplier;
  * one. A process that has just started is slow and would otherwise delay all requests.
  */
 final class Node {
-    private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int SLOW_START_RESPONSES = 64;
     private static final long UNREACHABLE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -88,9 +91,44 @@ final class Node {
         Consumer<UnaryCall.CallResult<R>> checked = result -> deliver(result, generation, callback);
         NodeChannel lane = nextChannel();
         Session session = lane.session(this);
-        if (session == null || !session.offer(request, timeoutNanos, traceparent, checked)) {
+        if (request instanceof PutRequest put && put.getSerializedSize() > Session.MAX_REQUEST_BYTES) {
+            upload(
+                    lane.uploads(),
+                    put.getSerializedSize(),
+                    timeoutNanos,
+                    checked,
+                    (leftNanos, done) ->
+                            UnaryCall.send(this, lane.channel(), method, request, leftNanos, traceparent, done));
+        } else if (session == null || !session.offer(request, timeoutNanos, traceparent, checked)) {
             UnaryCall.send(this, lane.channel(), method, request, timeoutNanos, traceparent, checked);
         }
+    }
+
+    /** Waits for at most half of the timeout, because a put that is sent later would probably have an unknown outcome. */
+    private <R> void upload(
+            UploadWindow window,
+            int bytes,
+            long timeoutNanos,
+            Consumer<UnaryCall.CallResult<R>> callback,
+            BiConsumer<Long, Consumer<UnaryCall.CallResult<R>>> send) {
+        long deadlineNanos = nanoTime.getAsLong() + timeoutNanos;
+        var _ = window.enter(bytes, timeoutNanos / 2).thenAccept(admitted -> {
+            if (admitted) {
+                send.accept(deadlineNanos - nanoTime.getAsLong(), result -> {
+                    window.leave(bytes);
+                    callback.accept(result);
+                });
+            } else {
+                callback.accept(new UnaryCall.CallResult.Failed<>(backlogFailure(), this));
+            }
+        });
+    }
+
+    /** The failure of a request that was never sent, because it waited behind earlier ones. */
+    CallFailure backlogFailure() {
+        String message =
+                this + " has not finished this client's earlier requests; send fewer at once, or raise the timeout";
+        return new CallFailure(Reason.OVERLOADED.name(), message, true, true, false);
     }
 
     /** Returns the generation of credentials that is certain to be in effect on all channels. */

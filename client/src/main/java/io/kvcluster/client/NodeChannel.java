@@ -19,6 +19,7 @@ final class NodeChannel {
     private final LongSupplier nanoTime;
     private final AtomicReference<@Nullable Session> session = new AtomicReference<>();
     private final AtomicInteger pendingResets = new AtomicInteger();
+    private final UploadWindow uploads = new UploadWindow();
     private volatile long nextSessionNanos;
 
     NodeChannel(Connection connection, LongSupplier nanoTime) {
@@ -29,6 +30,10 @@ final class NodeChannel {
 
     ManagedChannel channel() {
         return connection.channel();
+    }
+
+    UploadWindow uploads() {
+        return uploads;
     }
 
     /** Returns the open session, or null if the request must use a unary call. Starts a session if there is none. */

@@ -1,6 +1,7 @@
 package io.kvcluster.client;
 
 import io.grpc.MethodDescriptor;
+import io.kvcluster.proto.kv.Reason;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Locale;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetryingCall<Q, R, O> {
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(10);
+    private static final Duration INITIAL_OVERLOAD_BACKOFF = Duration.ofMillis(100);
     private static final Duration MAX_BACKOFF = Duration.ofMillis(500);
     private static final long MIN_READ_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MIN_WRITE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -144,7 +146,10 @@ final class RetryingCall<Q, R, O> {
             node.recordServed();
         }
         boolean safe = kind == Kind.READ || failure.nothingApplied();
-        long backoffNanos = engine.backoffNanos(INITIAL_BACKOFF, MAX_BACKOFF, attempts);
+        // Once a second node is overloaded too, quick retries would only add load.
+        boolean overloaded = attempts > 1 && failure.reason().equals(Reason.OVERLOADED.name());
+        long backoffNanos =
+                engine.backoffNanos(overloaded ? INITIAL_OVERLOAD_BACKOFF : INITIAL_BACKOFF, MAX_BACKOFF, attempts);
         boolean hasTime = deadlineNanos - engine.nanoTime() - backoffNanos > minRemainingNanos();
         boolean retryable =
                 target.hasAlternatives() ? engine.nodes().mayRetry(failure, node, tried) : failure.retryable();
@@ -161,7 +166,8 @@ final class RetryingCall<Q, R, O> {
             tried = Set.of(node); // A node that was tried earlier may have become the leader since.
             redirects++;
         }
-        boolean immediately = redirected ? redirects <= MAX_IMMEDIATE_REDIRECTS : canTryAnotherNode && attempts <= 2;
+        boolean immediately =
+                redirected ? redirects <= MAX_IMMEDIATE_REDIRECTS : canTryAnotherNode && attempts <= 2 && !overloaded;
         scheduleRetry(immediately ? 0 : backoffNanos, failure);
     }
 

@@ -15,7 +15,7 @@ import io.kvcluster.proto.kv.SessionAnswers;
 import io.kvcluster.proto.kv.SessionRequest;
 import io.kvcluster.proto.kv.SessionRequests;
 import java.util.Iterator;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,7 +33,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     /** With one further request, a message stays below the 64 KiB that a node receives without waiting for memory. */
     private static final int MESSAGE_BYTES = 24 << 10;
     /** Larger requests use a unary call, so that they wait for the node's memory without delaying the session. */
-    private static final int MAX_REQUEST_BYTES = 33 << 10;
+    static final int MAX_REQUEST_BYTES = 33 << 10;
 
     private static final long EXPIRE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -48,13 +48,14 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     private final Node node;
     private final EventLoop eventLoop;
     private final LongSupplier nanoTime;
-    private final ConcurrentLinkedQueue<PendingRequest> queue = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedDeque<PendingRequest> queue = new ConcurrentLinkedDeque<>();
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
     private volatile State state = State.OPENING;
 
     // Confined to the event loop.
     private final PendingRequests pending = new PendingRequests();
     private final ClientCall<SessionRequests, SessionAnswers> call;
+    private long lastResponseNanos;
     private boolean expiryScheduled;
     private boolean accessEnded;
 
@@ -63,6 +64,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         this.node = node;
         this.eventLoop = eventLoop;
         this.nanoTime = nanoTime;
+        this.lastResponseNanos = nanoTime.getAsLong();
         this.call = channel.channel().newCall(KvServiceGrpc.getSessionMethod(), CallOptions.DEFAULT);
     }
 
@@ -127,7 +129,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
             wrapped.setTraceparent(traceparent);
         }
         node.onRequestStarted();
-        queue.add(new PendingRequest(wrapped, expected, nanoTime.getAsLong() + timeoutNanos, untyped(callback)));
+        queue.add(new PendingRequest(wrapped, expected, nanoTime.getAsLong(), timeoutNanos, untyped(callback)));
         scheduleFlush();
         return true;
     }
@@ -176,10 +178,12 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         SessionRequests.Builder message = SessionRequests.newBuilder();
         long now = nanoTime.getAsLong();
         for (int bytes = 0; bytes < MESSAGE_BYTES; ) {
-            PendingRequest next = queue.poll();
-            if (next == null) {
+            PendingRequest oldest = queue.peek();
+            if (oldest == null) {
                 break;
             }
+            // Under overload, first-in order would send every request just before its deadline, and none would succeed.
+            PendingRequest next = oldest.isLate(now) ? queue.removeLast() : queue.removeFirst();
             long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(next.deadline - now));
             SessionRequest request = next.request
                     .setId(pending.add(next))
@@ -214,7 +218,8 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
                     () -> {
                         expiryScheduled = false;
                         expire(nanoTime.getAsLong());
-                        if (!pending.isEmpty() || !queue.isEmpty()) {
+                        // While a flush waits for the stream, new requests do not wake the event loop.
+if (!pending.isEmpty() || flushScheduled.get()) {
                             scheduleExpiry();
                         }
                     },
@@ -229,7 +234,9 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
             PendingRequest next = all.next();
             if (next.deadline - now <= 0) {
                 all.remove();
-                next.fail(timeoutFailure(false), node);
+                next.fail(
+                        now - lastResponseNanos < Node.SILENCE_NANOS ? node.backlogFailure() : timeoutFailure(false),
+                        node);
             }
         }
     }
@@ -258,6 +265,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     @Override
     public void onMessage(SessionAnswers message) {
+        lastResponseNanos = nanoTime.getAsLong();
         for (SessionAnswer response : message.getAnswersList()) {
             PendingRequest waiting = pending.remove(response.getId());
             if (waiting != null) {

@@ -15,7 +15,7 @@ class PendingRequestsTest {
     private final PendingRequests table = new PendingRequests();
 
     private static PendingRequest pendingRequest(long deadline) {
-        return new PendingRequest(SessionRequest.newBuilder(), SessionAnswer.OutcomeCase.GOT, deadline, _ -> {});
+        return new PendingRequest(SessionRequest.newBuilder(), SessionAnswer.OutcomeCase.GOT, 0, deadline, _ -> {});
     }
 
     @Test

@@ -398,6 +398,11 @@ public final class Cluster {
         return connect(clientConfig().withCredentials(credentials));
     }
 
+    public KvClient connectWithMaxInFlight(int operations) {
+        KvClientConfig config = clientConfig().withMaxInFlight(operations);
+        return connect(requiredCredentials().map(config::withCredentials).orElse(config));
+    }
+
     private KvClientConfig clientConfig() {
         return KvClientConfig.of(seeds().toArray(Address[]::new));
     }

@@ -55,7 +55,7 @@ final class OverloadBench {
             Cluster cluster = production.create(
                     "saturated", production.spec(Production.MEMORY).withOptimizingCompiler());
             try (CrashWatch watch = new CrashWatch(cluster);
-                    KvClient client = cluster.connect()) {
+                    KvClient client = cluster.connectWithMaxInFlight(2 * Pace.MAX_IN_FLIGHT)) {
                 System.out.println(Machine.describe() + """
 
                         | bytes | generator | peak before, after, op/s | successes at 4x, op/s | of the higher peak | put p50, p99 before, ms | 10 s after | outcomes at 4x |

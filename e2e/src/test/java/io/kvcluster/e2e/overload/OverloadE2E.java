@@ -60,6 +60,9 @@ final class OverloadE2E {
             try (CrashWatch watch = new CrashWatch(cluster)) {
                 progress("loading the keys");
                 all.forEach(keys -> keys.writeAll(cluster));
+                for (Protocol protocol : PROTOCOLS) {
+                    new Phase(LEVELS.getFirst(), protocol).warmUp(cluster);
+                }
                 overload(cluster, watch, MEMORY.getFirst());
                 for (String memory : MEMORY.subList(1, MEMORY.size())) {
                     progress("changing the memory to " + memory);

@@ -62,6 +62,21 @@ record Phase(Level level, Protocol protocol) {
         return outcomes;
     }
 
+    /**
+     * Sends requests one at a time, so that this JVM compiles its client code. Hundreds of callers would starve the compiler, and the
+     * JDK's TLS is then too slow to read a large response.
+     */
+    void warmUp(Cluster cluster) throws Exception {
+        Keys large = largeKeys(level);
+        try (Load load = new Load(new Outcomes())) {
+            Protocol.Caller caller = protocol.connect(cluster, level, load).getFirst();
+            for (int i = 0; i < CALLERS; i++) {
+                int index = large.any();
+                var _ = caller.call(i % 4 == 0, large.key(index), large.value(index));
+            }
+        }
+    }
+
     /** An open loop with the default timeout, so that a stall fails every operation that was due during it. */
     private void startSmallClient(KvClient client, Load load) {
         Keys keys = smallKeys(level);

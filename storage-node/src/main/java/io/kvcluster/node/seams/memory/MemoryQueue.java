@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * smaller work overtakes larger work by up to a second.
  */
 public final class MemoryQueue {
-    private static final int MAX_WAITERS = 1_024;
+    /** Fewer than a session may have pending. It must keep reading, or its further requests would time out before they start. */
+    private static final int MAX_WAITERS = 512;
+
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_OVERTAKE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long OVERTAKE_NANOS_PER_BYTE = 500;
