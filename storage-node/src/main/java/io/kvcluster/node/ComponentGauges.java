@@ -132,7 +132,7 @@ record ComponentGauges(
                 "grpc", clients.overloadRejections(),
                 "http", http.overloadRejections(),
                 "loop", operations.overloads(),
-                "peer", core.peers().counters().requestsNotSent.sum());
+                "peer", core.peers().counters().requestsRejected.sum());
     }
 
     @Override

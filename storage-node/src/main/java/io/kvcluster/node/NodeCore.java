@@ -271,7 +271,7 @@ public final class NodeCore {
                 hlc,
                 new TimestampSuffix(keeper::current, self.storeId()),
                 listeners.replicas());
-        return Replicas.of(settings.store().partitions(), loops, shared);
+        return Replicas.of(settings.store().partitions(), loops, environment.memory(), shared);
     }
 
     private RaftGroups newGroups(NodeContext node) {

@@ -8,8 +8,8 @@ public final class PeerCounters {
     public final LongAdder framesReceived = new LongAdder();
     public final LongAdder messagesSent = new LongAdder();
     public final LongAdder messagesReceived = new LongAdder();
-    /** Requests that were not sent, because there was no link or the queue was full. */
-    public final LongAdder requestsNotSent = new LongAdder();
+    /** Requests that were not sent, because a queue or its memory was full. */
+    public final LongAdder requestsRejected = new LongAdder();
 
     public final LongAdder requestsTimedOut = new LongAdder();
     public final LongAdder requestsLost = new LongAdder();

@@ -69,7 +69,8 @@ final class PendingRequests {
             long deadlineNanos,
             PeerResponseListener listener) {
         long remainingNanos = deadlineNanos - clock.nanos();
-        if (used == limit || session.isClosed() || remainingNanos <= 0) {
+        if (session.isClosed() || remainingNanos <= 0) { failNotSent(listener); return; }
+if (used == limit) { counters.requestsRejected.increment();
             failNotSent(listener);
             return;
         }
@@ -80,8 +81,7 @@ final class PendingRequests {
         session.adaptToPeerProtocol(request);
         OutgoingMessage message = new OutgoingMessage(request.build());
         if (message.bytes > maxBytes || !session.offerRequest(message)) {
-            releaseSlot(slot);
-            failNotSent(listener);
+            releaseSlot(slot); counters.requestsRejected.increment(); failNotSent(listener);
             return;
         }
         PendingRequest pending = new PendingRequest(this, id, session, message, listener, deadlineNanos);
@@ -94,7 +94,7 @@ final class PendingRequests {
      * its caller.
      */
     void failNotSent(PeerResponseListener listener) {
-        counters.requestsNotSent.increment();
+        
         loop.post(() -> listener.onFailure(PeerFailure.NOT_SENT));
     }
 
@@ -143,7 +143,7 @@ final class PendingRequests {
         affected.sort(Comparator.comparingLong(pending -> pending.id));
         for (PendingRequest pending : affected) {
             if (remove(pending.id) != null) {
-                (pending.message.sent ? counters.requestsLost : counters.requestsNotSent).increment();
+                if (pending.message.sent) { counters.requestsLost.increment(); }
                 pending.listener.onFailure(pending.message.sent ? PeerFailure.LOST : PeerFailure.NOT_SENT);
             }
         }

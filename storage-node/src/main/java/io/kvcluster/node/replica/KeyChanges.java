@@ -1,5 +1,7 @@
 package io.kvcluster.node.replica;
 
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
@@ -38,6 +40,7 @@ final class KeyChanges {
     private final PartitionTree tree;
     private final ChangeNotifier notifier;
     private final LostDots lostDots;
+private final MemoryLease failedWritesMemory;
 
     private final BiConsumer<RecordMeta, RecordMeta> replaced;
     private final Map<Key, PendingKey> pending = new HashMap<>();
@@ -55,8 +58,7 @@ final class KeyChanges {
     KeyChanges(
             ReplicaStorage copy,
             TimestampSource timestamps,
-            LostDots lostDots,
-            BiConsumer<RecordMeta, RecordMeta> replaced) {
+            LostDots lostDots, MemoryAccount failedWritesAccount, BiConsumer<RecordMeta, RecordMeta> replaced) {
         this.replaced = replaced;
         this.partition = copy.partition();
         this.store = copy.store();
@@ -65,6 +67,7 @@ final class KeyChanges {
         this.notifier = copy.notifier();
         this.timestamps = timestamps;
         this.lostDots = lostDots;
+this.failedWritesMemory = failedWritesAccount.newLease();
     }
 
     /**
@@ -225,9 +228,10 @@ final class KeyChanges {
         if (state.last == ticket) {
             pending.remove(key);
             if (refusal == null) {
-                failedWrites.remove(key);
+                release(failedWrites.remove(key));
             } else if (state.hasFailedWrite || failedWrites.containsKey(key)) {
-                failedWrites.put(key, new FailedWrite(state.newest, oldestNew(state.durable, state.newest.meta())));
+                failedWritesMemory.charge(state.newest.meta().valueBytes());
+release(failedWrites.put(key, new FailedWrite(state.newest, oldestNew(state.durable, state.newest.meta()))));
             }
         }
         if (refusal == null) {
@@ -244,7 +248,11 @@ final class KeyChanges {
         ticket.complete(refusal);
     }
 
-    /** The lowest timestamp among the siblings that are not in {@code before}. */
+    private void release(@Nullable FailedWrite failed) {
+if (failed != null) { failedWritesMemory.charge(-failed.record().meta().valueBytes()); }
+}
+
+/** The lowest timestamp among the siblings that are not in {@code before}. */
     private static long oldestNew(@Nullable RecordMeta before, RecordMeta after) {
         long oldest = Long.MAX_VALUE;
         for (SiblingMeta sibling : after.siblings()) {
@@ -332,5 +340,6 @@ final class KeyChanges {
     /** Called when the partition is emptied. Repair restores any such version that another replica has. */
     void clearFailedWrites() {
         failedWrites.clear();
+failedWritesMemory.resize(0);
     }
 }

@@ -1,5 +1,6 @@
 package io.kvcluster.node.replica;
 
+import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.version.Actor;
@@ -39,13 +40,13 @@ public final class PartitionReplica {
             MergeRules merging,
             TimestampSource timestamps,
             ReplicaEvents events,
-            LargeReads largeReads) {
+            LargeReads largeReads, MemoryAccount failedWrites) {
         this.gate = new PartitionGate(storage.partition(), gate, storage.store());
         this.merging = merging;
         this.timestamps = timestamps;
         this.records = storage.records();
         this.lostDots = new LostDots(actor);
-        this.changes = new KeyChanges(storage, timestamps, lostDots, (before, after) -> {
+        this.changes = new KeyChanges(storage, timestamps, lostDots, failedWrites, (before, after) -> {
             if (OwnershipRules.discardsLaterWrite(before, after, actor.storeId())) {
                 events.discardedByOwner();
             }

@@ -1,5 +1,7 @@
 package io.kvcluster.node.replica;
 
+import io.kvcluster.node.seams.memory.MemoryBudget;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.version.Actor;
@@ -33,7 +35,7 @@ public final class Replicas {
     private Replicas() {}
 
     /** Returns the replicas by partition. Partition p belongs to loop p mod the number of loops. */
-    public static List<PartitionReplica> of(int partitions, List<Loop> loops, Shared shared) {
+    public static List<PartitionReplica> of(int partitions, List<Loop> loops, MemoryBudget memory, Shared shared) {
         List<TimestampSource> timestamps = new ArrayList<>();
         for (Loop loop : loops) {
             timestamps.add(new ReservedTimestamps(
@@ -51,7 +53,7 @@ public final class Replicas {
                     new MergeRules(shared.policies(), ofLoop, shared.events()),
                     ofLoop,
                     shared.events(),
-                    largeReads.get(loop)));
+                    largeReads.get(loop), memory.account(MemoryUse.FAILED_WRITES)));
         }
         return List.copyOf(replicas);
     }

@@ -282,7 +282,7 @@ class PeerNetworkTest {
                 asked.stream().filter(one -> one.outcomes.contains("NOT_SENT")).count();
         // 16 single-message frames fill the link's window, and 10 messages are queued.
         assertThat(refused).isEqualTo(60 - 26);
-        assertThat(a.peerNetwork.counters().requestsNotSent.sum()).isEqualTo(refused);
+        assertThat(a.peerNetwork.counters().requestsRejected.sum()).isEqualTo(refused);
         assertThat(a.peerNetwork.queuedMessages()).isEqualTo(10);
         cluster.world.runForMillis(1_100);
         assertThat(asked.stream().filter(one -> one.outcomes.equals(List.of("TIMEOUT"))))
@@ -295,6 +295,17 @@ class PeerNetworkTest {
     }
 
     @Test
+void anUnreachablePeerDoesNotCountAsOverload() {
+cluster.start("a", "b").awaitLinked();
+cluster.network.partition("a", "b");
+cluster.world.runForMillis(30_000);
+OutcomeRecorder asked = cluster.get("a").request("b", "k");
+cluster.world.runForMillis(50);
+assertThat(asked.outcomes).containsExactly("NOT_SENT");
+assertThat(cluster.get("a").peerNetwork.counters().requestsRejected.sum()).isZero();
+}
+
+@Test
     void anOversizedMessageFailsAsNotSent() {
         cluster.start("a", "b").awaitLinked();
         OutcomeRecorder asked = cluster.get("a").request("b", "k".repeat(Limits.PEER_MESSAGE_BYTES));

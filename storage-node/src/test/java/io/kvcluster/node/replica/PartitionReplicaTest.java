@@ -1,5 +1,10 @@
 package io.kvcluster.node.replica;
 
+import io.kvcluster.node.seams.memory.TestMemory;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryBudget;
+import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.seams.SystemEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Expiry;
@@ -109,7 +114,8 @@ class PartitionReplicaTest {
     private final SteppedLoop loop = new SteppedLoop();
     private final MemoryRecordStore store = new MemoryRecordStore(loop, 0);
     private final List<Integer> discards = new ArrayList<>();
-    private int reused;
+    private final MemoryAccount failedWrites = TestMemory.ofHeap(1 << 30).account(MemoryUse.FAILED_WRITES);
+private int reused;
     private int belowWatermark;
     private long lastTimestamp = 1_000;
     private long nowHlc;
@@ -184,7 +190,7 @@ class PartitionReplicaTest {
                 new MergeRules(() -> policy, stamps, events),
                 stamps,
                 events,
-                new LargeReads());
+                new LargeReads(), failedWrites);
     }
 
     private static Ring ring(long epoch) {
@@ -513,6 +519,20 @@ class PartitionReplicaTest {
     }
 
     @Test
+void failedAppendCountsAgainstTheBudgetUntilTheKeyIsWritten() {
+store.delayedRefusal = Optional.of(Refusal.DISK_FULL);
+for (String value : List.of("first value", "second")) {
+put(value, Context.EMPTY);
+loop.runAll();
+assertThat(failedWrites.used()).isEqualTo(value.length());
+}
+store.delayedRefusal = Optional.empty();
+put("kept", Context.EMPTY);
+loop.runAll();
+assertThat(failedWrites.used()).isZero();
+}
+
+@Test
     void refusesClientWritesAfterTooManyFailedAppends() {
         store.delayedRefusal = Optional.of(Refusal.DISK_FULL);
         for (int i = 0; i < KeyChanges.MAX_FAILED_WRITES; i++) {
