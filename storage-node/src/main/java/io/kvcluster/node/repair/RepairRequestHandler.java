@@ -121,15 +121,20 @@ final class RepairRequestHandler {
             return;
         }
         long lag = setup.config().coverLag().toMillis() << Hlc.COUNTER_BITS;
-        replica.promise(
-                replica.now() - lag,
-                covered -> request.respond(PeerMessage.newBuilder()
-                        .setExchangeAnswer(statusResponse(partition)
-                                .setLacksEntries(lacksEntries(partition))
-                                .setCovered(covered)
-                                .setLeaves(replica.tree().leaves())
-                                .setKeys(replica.keys())
-                                .setRoot(replica.tree().root()))));
+        replica.promise(replica.now() - lag, covered -> {
+            if (!replica.isTreeReady()) {
+                partition.schedule().releaseReservation(from);
+                request.reject(PeerStatus.PEER_CANNOT_SAY);
+                return;
+            }
+            request.respond(PeerMessage.newBuilder()
+                    .setExchangeAnswer(statusResponse(partition)
+                            .setLacksEntries(lacksEntries(partition))
+                            .setCovered(covered)
+                            .setLeaves(replica.tree().leaves())
+                            .setKeys(replica.keys())
+                            .setRoot(replica.tree().root())));
+        });
     }
 
     private boolean lacksEntries(PartitionRepair partition) {

@@ -185,7 +185,7 @@ final class RepairSession {
             return;
         }
         pause(response.getPauseMillis());
-        if (failIfRingChanged()) {
+        if (failIfRingChanged() || failIfTreeDiscarded()) {
             return;
         }
         opening = false;
@@ -259,7 +259,7 @@ final class RepairSession {
     /** Lists the local keys in the range of the peer's page, one slice per loop task. */
     private void listLocalPage(
             Optional<Key> from, Optional<Key> end, List<Entry> localEntries, List<KeyDigest> peerEntries) {
-        if (ended) {
+        if (ended || failIfTreeDiscarded()) {
             return;
         }
         if (!(replica.list(from, differingNodes, config.sliceRows(), Integer.MAX_VALUE, collectedUpTo())
@@ -363,6 +363,15 @@ final class RepairSession {
             fail("the ring changed during the session");
         }
         return changed;
+    }
+
+    /** Call before using the tree after a wait. A replica discards it when it leaves the partition or rebuilds its index. */
+    boolean failIfTreeDiscarded() {
+        boolean discarded = !replica.isTreeReady();
+        if (discarded) {
+            fail("the local Merkle tree was discarded during the session");
+        }
+        return discarded;
     }
 
     /**

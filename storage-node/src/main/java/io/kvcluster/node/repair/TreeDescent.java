@@ -73,6 +73,9 @@ final class TreeDescent {
         session.sendRequest(PeerMessage.newBuilder().setTreeRequest(request), message -> {
             TreeAnswer response = message.getTreeAnswer();
             session.pause(response.getPauseMillis());
+            if (session.failIfTreeDiscarded()) {
+                return;
+            }
             if (!compare(level, requested, response, differingChildren)) {
                 session.fail("the peer returned the wrong number of tree nodes");
                 return;

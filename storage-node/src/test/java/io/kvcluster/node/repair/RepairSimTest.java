@@ -19,6 +19,7 @@ import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.Store;
 import io.kvcluster.node.storage.hints.HintBounds;
 import io.kvcluster.node.storage.log.SpacePriority;
+import io.kvcluster.proto.peer.PeerMessage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs complete nodes in virtual time. Repair delivers the writes that a replica missed and transfers little else. */
 @Tag("slow")
@@ -71,6 +74,30 @@ class RepairSimTest {
         assertThat(cluster.counts.bytes - bytesBefore).isLessThanOrEqualTo(missed * 3 / 2);
         assertThat(cluster.counts.keysRepaired - keysBefore).isEqualTo(200);
         assertThat(cluster.counts.sessions).containsKey(SessionOutcome.REPAIRED);
+    }
+
+    /** A replica discards its tree when it leaves the partition or rebuilds its index, which can happen after any message. */
+    @ParameterizedTest
+    @CsvSource({"EXCHANGE_ANSWER, 1", "TREE_ANSWER, 1", "TREE_ANSWER, 2", "BUCKET_ANSWER, 1"})
+    void repairSurvivesATreeThatIsDiscardedDuringTheSession(PeerMessage.BodyCase response, int occurrence) {
+        RepairCluster cluster = new RepairCluster(2, 3);
+        cluster.hints = NO_HINTS;
+        cluster.start();
+        Machine away = cluster.machine(2);
+        away.kill();
+        cluster.load(cluster.machine(0), "key-", 0, 1_000, 16);
+        int[] seen = new int[1];
+        cluster.network.watch((_, _, to, frame) -> frame.getMessagesList().stream()
+                .filter(message -> message.getBodyCase() == response && ++seen[0] % occurrence == 0 && seen[0] <= 8)
+                .forEach(_ -> cluster.machines.stream()
+                        .filter(machine -> machine.name.equals(to))
+                        .forEach(machine -> machine.core()
+                                .replicas()
+                                .forEach(replica -> replica.repair().resetTree()))));
+        away.boot();
+        cluster.runUntilReplicasEqual(120_000);
+        assertThat(seen[0]).isGreaterThanOrEqualTo(occurrence);
+        assertThat(away.keys()).isEqualTo(1_000);
     }
 
     /** The sessions that follow the timeout find equal replicas, because the coordinator's disk is still busy. */
