@@ -462,7 +462,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         relieveMemory();
         withGroup(partition, () -> {
             Hosted hosted = groups.get(partition);
-            if (hosted == null || stopped) {
+            if (hosted == null || stopped || shutdown.isFinished()) {
                 callback.refused(LeaderRefusal.NOT_THE_LEADER);
             } else if (hosted.replica().isLeader()) {
                 then.accept(hosted);

@@ -21,6 +21,7 @@ final class ShutdownTransfer {
 
     private long deadlineNanos;
     private boolean requestSinceLastTick;
+    private boolean finished;
 
     ShutdownTransfer(Clock clock, Supplier<Stream<RaftReplica>> groups) {
         this.clock = clock;
@@ -39,6 +40,11 @@ final class ShutdownTransfer {
         requestSinceLastTick = true;
     }
 
+    /** Whether the links may close at any moment, so that a new proposal could not be decided. */
+    boolean isFinished() {
+        return finished;
+    }
+
     void tick(int ticks) {
         Runnable waiting = done;
         if (waiting == null) {
@@ -48,6 +54,7 @@ final class ShutdownTransfer {
         requestSinceLastTick = false;
         if (!busy || clock.nanos() >= deadlineNanos) {
             done = null;
+            finished = true;
             waiting.run();
         } else if (ticks % RETRY_TICKS == 0) {
             groups.get().forEach(RaftReplica::transferLeadership);

@@ -1,0 +1,36 @@
+package io.kvcluster.node.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.NodeCore;
+import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Outcome;
+import org.junit.jupiter.api.Test;
+
+class GracefulShutdownTest {
+    /** One loop can finish its transfer long before the others, and the first replica is offered the leadership at any time. */
+    @Test
+    void aNodeThatRegainsLeadershipWhileStoppingLeavesNoWriteUnknown() {
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
+        strong.runForMillis(30_000);
+        strong.put(strong.key, "before");
+        SimMachine stopping = strong.leader();
+        NodeCore core = StrongScript.core(stopping);
+        core.groups().transferLeadership(() -> {});
+        strong.runForMillis(3_000);
+        SimMachine other = strong.leader();
+        assertThat(other).isNotSameAs(stopping);
+        for (int second = 0; second < 30; second++) {
+            strong.runForMillis(1_000);
+            var _ = strong.script.put(
+                    other, strong.keys(1).getFirst(), "keeps the group active", ConsistencyLevel.STRONG);
+        }
+        assertThat(strong.leader()).isSameAs(stopping);
+
+        core.peers().beginGracefulShutdown(core::stopServing);
+        assertThat(strong.script.put(other, strong.key, "during", ConsistencyLevel.STRONG))
+                .isNotInstanceOf(Outcome.Unknown.class);
+        strong.runForMillis(5_000);
+        StrongScript.applied(strong.script.put(other, strong.key, "after", ConsistencyLevel.STRONG));
+    }
+}
