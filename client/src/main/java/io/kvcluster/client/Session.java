@@ -219,7 +219,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
                         expiryScheduled = false;
                         expire(nanoTime.getAsLong());
                         // While a flush waits for the stream, new requests do not wake the event loop.
-if (!pending.isEmpty() || flushScheduled.get()) {
+                        if (!pending.isEmpty() || flushScheduled.get()) {
                             scheduleExpiry();
                         }
                     },

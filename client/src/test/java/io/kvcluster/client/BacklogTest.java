@@ -45,9 +45,17 @@ class BacklogTest {
     @BeforeEach
     void start() throws IOException {
         String name = InProcessServerBuilder.generateName();
-        server = InProcessServerBuilder.forName(name).directExecutor().addService(service).build().start();
-        channel = InProcessChannelBuilder.forName(name).directExecutor().disableRetry().build();
-        node = new Node(Address.parse("slow", 1), List.of(new Connection(channel, null)), CredentialChanges.NONE, nanos::get);
+        server = InProcessServerBuilder.forName(name)
+                .directExecutor()
+                .addService(service)
+                .build()
+                .start();
+        channel = InProcessChannelBuilder.forName(name)
+                .directExecutor()
+                .disableRetry()
+                .build();
+        node = new Node(
+                Address.parse("slow", 1), List.of(new Connection(channel, null)), CredentialChanges.NONE, nanos::get);
     }
 
     @AfterEach
@@ -78,7 +86,9 @@ class BacklogTest {
     @Test
     void closingFailsAllWaitingPuts() {
         fillWindow();
-        var waiting = Stream.generate(() -> put("waiting", HALF_WINDOW, TIMEOUT)).limit(5_000).toList();
+        var waiting = Stream.generate(() -> put("waiting", HALF_WINDOW, TIMEOUT))
+                .limit(5_000)
+                .toList();
         node.close();
         waiting.forEach(put -> assertUnsent(put, "NODE_UNREACHABLE"));
     }
@@ -119,7 +129,8 @@ class BacklogTest {
     }
 
     private Session openSession() {
-        Session session = new Session(new NodeChannel(new Connection(channel, loop), nanos::get), node, loop, nanos::get);
+        Session session =
+                new Session(new NodeChannel(new Connection(channel, loop), nanos::get), node, loop, nanos::get);
         session.start();
         await().atMost(PATIENCE).until(session::isOpen);
         return session;
@@ -127,7 +138,8 @@ class BacklogTest {
 
     private static CompletableFuture<CallFailure> offer(Session session, String key) {
         CompletableFuture<CallFailure> failure = new CompletableFuture<>();
-        assertThat(session.offer(request(key, ByteString.EMPTY), TIMEOUT.toNanos(), "", completing(failure))).isTrue();
+        assertThat(session.offer(request(key, ByteString.EMPTY), TIMEOUT.toNanos(), "", completing(failure)))
+                .isTrue();
         return failure;
     }
 
@@ -145,7 +157,10 @@ class BacklogTest {
     }
 
     private static PutRequest request(String key, ByteString value) {
-        return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(value).build();
+        return PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(value)
+                .build();
     }
 
     private static Consumer<UnaryCall.CallResult<WriteResponse>> completing(CompletableFuture<CallFailure> failure) {
@@ -188,7 +203,9 @@ class BacklogTest {
             return new StreamObserver<>() {
                 @Override
                 public void onNext(SessionRequests message) {
-                    message.getRequestsList().forEach(request -> keys.add(request.getPut().getKey().toStringUtf8()));
+                    message.getRequestsList()
+                            .forEach(request ->
+                                    keys.add(request.getPut().getKey().toStringUtf8()));
                 }
 
                 @Override

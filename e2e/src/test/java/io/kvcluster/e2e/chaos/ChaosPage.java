@@ -40,7 +40,8 @@ final class ChaosPage {
             ### Configuration
 
             The pods of the main run have a 512Mi memory limit, require TLS and tokens, and archive to S3. By default, the zones' members have 1, 3 and 8 event
-            loops. Two groups of clients, at `quorum` and `strong`, write incompressible values from 0 bytes to 1 MiB, and every read verifies every byte.
+            loops. With fewer than four cores, they have 1, 2 and 3, and the clients offer 35% of the load.
+            Two groups of clients, at `quorum` and `strong`, write incompressible values from 0 bytes to 1 MiB, and every read verifies every byte.
 
             A pod may restart once for each time that the suite killed its process or its machine. Any further restart is a violation, and so is an OOM kill or
             an `OutOfMemoryError` in a node's log.

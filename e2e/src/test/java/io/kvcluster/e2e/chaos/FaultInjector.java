@@ -12,6 +12,7 @@ import io.kvcluster.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,7 +80,9 @@ final class FaultInjector {
     }
 
     private Optional<FaultKind> lastPossible(Ring ring) {
+        // A zone can be cut only while the cluster scales up, so it must not wait for its turn.
         return round.reversed().stream()
+                .sorted(Comparator.comparing(kind -> kind != FaultKind.ZONE_CUT))
                 .filter(kind -> !victims(kind, ring).isEmpty())
                 .findFirst();
     }

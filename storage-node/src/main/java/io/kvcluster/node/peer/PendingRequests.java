@@ -69,8 +69,12 @@ final class PendingRequests {
             long deadlineNanos,
             PeerResponseListener listener) {
         long remainingNanos = deadlineNanos - clock.nanos();
-        if (session.isClosed() || remainingNanos <= 0) { failNotSent(listener); return; }
-if (used == limit) { counters.requestsRejected.increment();
+        if (session.isClosed() || remainingNanos <= 0) {
+            failNotSent(listener);
+            return;
+        }
+        if (used == limit) {
+            counters.requestsRejected.increment();
             failNotSent(listener);
             return;
         }
@@ -81,7 +85,9 @@ if (used == limit) { counters.requestsRejected.increment();
         session.adaptToPeerProtocol(request);
         OutgoingMessage message = new OutgoingMessage(request.build());
         if (message.bytes > maxBytes || !session.offerRequest(message)) {
-            releaseSlot(slot); counters.requestsRejected.increment(); failNotSent(listener);
+            releaseSlot(slot);
+            counters.requestsRejected.increment();
+            failNotSent(listener);
             return;
         }
         PendingRequest pending = new PendingRequest(this, id, session, message, listener, deadlineNanos);
@@ -94,7 +100,7 @@ if (used == limit) { counters.requestsRejected.increment();
      * its caller.
      */
     void failNotSent(PeerResponseListener listener) {
-        
+
         loop.post(() -> listener.onFailure(PeerFailure.NOT_SENT));
     }
 
@@ -143,7 +149,9 @@ if (used == limit) { counters.requestsRejected.increment();
         affected.sort(Comparator.comparingLong(pending -> pending.id));
         for (PendingRequest pending : affected) {
             if (remove(pending.id) != null) {
-                if (pending.message.sent) { counters.requestsLost.increment(); }
+                if (pending.message.sent) {
+                    counters.requestsLost.increment();
+                }
                 pending.listener.onFailure(pending.message.sent ? PeerFailure.LOST : PeerFailure.NOT_SENT);
             }
         }

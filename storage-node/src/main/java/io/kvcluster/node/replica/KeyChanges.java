@@ -1,11 +1,11 @@
 package io.kvcluster.node.replica;
 
-import io.kvcluster.node.seams.memory.MemoryAccount;
-import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.Change.Decision;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.RecordStore.Lookup;
@@ -40,7 +40,7 @@ final class KeyChanges {
     private final PartitionTree tree;
     private final ChangeNotifier notifier;
     private final LostDots lostDots;
-private final MemoryLease failedWritesMemory;
+    private final MemoryLease failedWritesMemory;
 
     private final BiConsumer<RecordMeta, RecordMeta> replaced;
     private final Map<Key, PendingKey> pending = new HashMap<>();
@@ -58,7 +58,9 @@ private final MemoryLease failedWritesMemory;
     KeyChanges(
             ReplicaStorage copy,
             TimestampSource timestamps,
-            LostDots lostDots, MemoryAccount failedWritesAccount, BiConsumer<RecordMeta, RecordMeta> replaced) {
+            LostDots lostDots,
+            MemoryAccount failedWritesAccount,
+            BiConsumer<RecordMeta, RecordMeta> replaced) {
         this.replaced = replaced;
         this.partition = copy.partition();
         this.store = copy.store();
@@ -67,7 +69,7 @@ private final MemoryLease failedWritesMemory;
         this.notifier = copy.notifier();
         this.timestamps = timestamps;
         this.lostDots = lostDots;
-this.failedWritesMemory = failedWritesAccount.newLease();
+        this.failedWritesMemory = failedWritesAccount.newLease();
     }
 
     /**
@@ -231,7 +233,8 @@ this.failedWritesMemory = failedWritesAccount.newLease();
                 release(failedWrites.remove(key));
             } else if (state.hasFailedWrite || failedWrites.containsKey(key)) {
                 failedWritesMemory.charge(state.newest.meta().valueBytes());
-release(failedWrites.put(key, new FailedWrite(state.newest, oldestNew(state.durable, state.newest.meta()))));
+                release(failedWrites.put(
+                        key, new FailedWrite(state.newest, oldestNew(state.durable, state.newest.meta()))));
             }
         }
         if (refusal == null) {
@@ -249,10 +252,12 @@ release(failedWrites.put(key, new FailedWrite(state.newest, oldestNew(state.dura
     }
 
     private void release(@Nullable FailedWrite failed) {
-if (failed != null) { failedWritesMemory.charge(-failed.record().meta().valueBytes()); }
-}
+        if (failed != null) {
+            failedWritesMemory.charge(-failed.record().meta().valueBytes());
+        }
+    }
 
-/** The lowest timestamp among the siblings that are not in {@code before}. */
+    /** The lowest timestamp among the siblings that are not in {@code before}. */
     private static long oldestNew(@Nullable RecordMeta before, RecordMeta after) {
         long oldest = Long.MAX_VALUE;
         for (SiblingMeta sibling : after.siblings()) {
@@ -340,6 +345,6 @@ if (failed != null) { failedWritesMemory.charge(-failed.record().meta().valueByt
     /** Called when the partition is emptied. Repair restores any such version that another replica has. */
     void clearFailedWrites() {
         failedWrites.clear();
-failedWritesMemory.resize(0);
+        failedWritesMemory.resize(0);
     }
 }

@@ -1,8 +1,8 @@
 package io.kvcluster.node.replica;
 
-import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.KeyOwnership;
@@ -40,7 +40,8 @@ public final class PartitionReplica {
             MergeRules merging,
             TimestampSource timestamps,
             ReplicaEvents events,
-            LargeReads largeReads, MemoryAccount failedWrites) {
+            LargeReads largeReads,
+            MemoryAccount failedWrites) {
         this.gate = new PartitionGate(storage.partition(), gate, storage.store());
         this.merging = merging;
         this.timestamps = timestamps;

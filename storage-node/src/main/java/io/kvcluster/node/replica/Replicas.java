@@ -1,8 +1,8 @@
 package io.kvcluster.node.replica;
 
+import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.MemoryUse;
-import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.ConflictPolicy;
@@ -53,7 +53,8 @@ public final class Replicas {
                     new MergeRules(shared.policies(), ofLoop, shared.events()),
                     ofLoop,
                     shared.events(),
-                    largeReads.get(loop), memory.account(MemoryUse.FAILED_WRITES)));
+                    largeReads.get(loop),
+                    memory.account(MemoryUse.FAILED_WRITES)));
         }
         return List.copyOf(replicas);
     }

@@ -220,7 +220,8 @@ final class SimulatedCluster {
             List<PartitionReplica> replicas = Replicas.of(
                     PARTITIONS,
                     List.of(loop),
-                    TestMemory.ofHeap(1 << 30), new Replicas.Shared(
+                    TestMemory.ofHeap(1 << 30),
+                    new Replicas.Shared(
                             actor,
                             store,
                             new StoreEventRouter(PARTITIONS, StoreListener.NONE),

@@ -295,17 +295,18 @@ class PeerNetworkTest {
     }
 
     @Test
-void anUnreachablePeerDoesNotCountAsOverload() {
-cluster.start("a", "b").awaitLinked();
-cluster.network.partition("a", "b");
-cluster.world.runForMillis(30_000);
-OutcomeRecorder asked = cluster.get("a").request("b", "k");
-cluster.world.runForMillis(50);
-assertThat(asked.outcomes).containsExactly("NOT_SENT");
-assertThat(cluster.get("a").peerNetwork.counters().requestsRejected.sum()).isZero();
-}
+    void anUnreachablePeerDoesNotCountAsOverload() {
+        cluster.start("a", "b").awaitLinked();
+        cluster.network.partition("a", "b");
+        cluster.world.runForMillis(30_000);
+        OutcomeRecorder asked = cluster.get("a").request("b", "k");
+        cluster.world.runForMillis(50);
+        assertThat(asked.outcomes).containsExactly("NOT_SENT");
+        assertThat(cluster.get("a").peerNetwork.counters().requestsRejected.sum())
+                .isZero();
+    }
 
-@Test
+    @Test
     void anOversizedMessageFailsAsNotSent() {
         cluster.start("a", "b").awaitLinked();
         OutcomeRecorder asked = cluster.get("a").request("b", "k".repeat(Limits.PEER_MESSAGE_BYTES));

@@ -1,16 +1,14 @@
 package io.kvcluster.node.replica;
 
-import io.kvcluster.node.seams.memory.TestMemory;
-import io.kvcluster.node.seams.memory.MemoryAccount;
-import io.kvcluster.node.seams.memory.MemoryBudget;
-import io.kvcluster.node.seams.memory.MemoryUse;
-import io.kvcluster.node.seams.SystemEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.node.storage.MemoryRecordStore;
 import io.kvcluster.node.storage.StoreListener;
 import io.kvcluster.node.version.Actor;
@@ -115,7 +113,7 @@ class PartitionReplicaTest {
     private final MemoryRecordStore store = new MemoryRecordStore(loop, 0);
     private final List<Integer> discards = new ArrayList<>();
     private final MemoryAccount failedWrites = TestMemory.ofHeap(1 << 30).account(MemoryUse.FAILED_WRITES);
-private int reused;
+    private int reused;
     private int belowWatermark;
     private long lastTimestamp = 1_000;
     private long nowHlc;
@@ -190,7 +188,8 @@ private int reused;
                 new MergeRules(() -> policy, stamps, events),
                 stamps,
                 events,
-                new LargeReads(), failedWrites);
+                new LargeReads(),
+                failedWrites);
     }
 
     private static Ring ring(long epoch) {
@@ -519,20 +518,20 @@ private int reused;
     }
 
     @Test
-void failedAppendCountsAgainstTheBudgetUntilTheKeyIsWritten() {
-store.delayedRefusal = Optional.of(Refusal.DISK_FULL);
-for (String value : List.of("first value", "second")) {
-put(value, Context.EMPTY);
-loop.runAll();
-assertThat(failedWrites.used()).isEqualTo(value.length());
-}
-store.delayedRefusal = Optional.empty();
-put("kept", Context.EMPTY);
-loop.runAll();
-assertThat(failedWrites.used()).isZero();
-}
+    void failedAppendCountsAgainstTheBudgetUntilTheKeyIsWritten() {
+        store.delayedRefusal = Optional.of(Refusal.DISK_FULL);
+        for (String value : List.of("first value", "second")) {
+            put(value, Context.EMPTY);
+            loop.runAll();
+            assertThat(failedWrites.used()).isEqualTo(value.length());
+        }
+        store.delayedRefusal = Optional.empty();
+        put("kept", Context.EMPTY);
+        loop.runAll();
+        assertThat(failedWrites.used()).isZero();
+    }
 
-@Test
+    @Test
     void refusesClientWritesAfterTooManyFailedAppends() {
         store.delayedRefusal = Optional.of(Refusal.DISK_FULL);
         for (int i = 0; i < KeyChanges.MAX_FAILED_WRITES; i++) {

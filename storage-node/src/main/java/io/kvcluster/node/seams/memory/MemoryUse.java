@@ -11,8 +11,8 @@ public enum MemoryUse {
     RAFT(4, 17, Priority.NORMAL),
     HINTS(1, 15, Priority.LOW),
     REPAIR(1, 8, Priority.LOW),
-/** Versions that were replicated while the local disk filled up. They cannot be dropped, so the other components get less. */
-FAILED_WRITES(0, 100, Priority.HIGH),
+    /** Versions that were replicated while the local disk filled up. They cannot be dropped, so the other components get less. */
+    FAILED_WRITES(0, 100, Priority.HIGH),
     JOURNAL(1, 10, Priority.LOW),
     /** Cursors, reported keys, timers and waiting polls. */
     FEEDS(3, 30, Priority.NORMAL),
