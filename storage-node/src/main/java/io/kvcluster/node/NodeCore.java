@@ -469,7 +469,7 @@ public final class NodeCore {
      */
     public void prepareShutdown(Runnable done) {
         watches.close();
-        groups.transferLeadership(() -> peers.beginGracefulShutdown(done));
+        groups.prepareShutdown(() -> peers.beginGracefulShutdown(done));
     }
 
     /** Refuses new client commands and closes the peer connections. Thread-safe. */

@@ -59,6 +59,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     private Set<String> fullDisks = Set.of();
     private long shrunkNanos;
     private int ticks;
+    private boolean leaving;
     private boolean stopped;
 
     private record Hosted(RaftReplica replica, LeaderExecutor operations, ReleaseScanner releases) {}
@@ -90,6 +91,14 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     /** See {@link ShutdownTransfer#start}. */
     void transferLeadership(Runnable done) {
         shutdown.start(done);
+    }
+
+    /** See {@link RaftGroups#prepareShutdown}. */
+    void prepareShutdown(Runnable done) {
+        transferLeadership(() -> {
+            leaving = true;
+            done.run();
+        });
     }
 
     void stop() {
@@ -462,7 +471,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         relieveMemory();
         withGroup(partition, () -> {
             Hosted hosted = groups.get(partition);
-            if (hosted == null || stopped || shutdown.isFinished()) {
+            if (hosted == null || stopped || leaving) {
                 callback.refused(LeaderRefusal.NOT_THE_LEADER);
             } else if (hosted.replica().isLeader()) {
                 then.accept(hosted);

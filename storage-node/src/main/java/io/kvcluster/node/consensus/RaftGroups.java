@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -159,10 +160,22 @@ public final class RaftGroups implements GroupLeaders {
      * @param done runs on completion or timeout
      */
     public void transferLeadership(Runnable done) {
+        onEveryLoop(LoopRaftGroups::transferLeadership, done);
+    }
+
+    /**
+     * Transfers the leaderships, and then refuses operations even if one returns, because the links may close before a new
+     * proposal is decided. Thread-safe.
+     */
+    public void prepareShutdown(Runnable done) {
+        onEveryLoop(LoopRaftGroups::prepareShutdown, done);
+    }
+
+    private void onEveryLoop(BiConsumer<LoopRaftGroups, Runnable> step, Runnable done) {
         AtomicInteger busy = new AtomicInteger(loops.size());
         for (LoopRaftGroups loop : loops) {
             loop.loop()
-                    .post(() -> loop.transferLeadership(() -> {
+                    .post(() -> step.accept(loop, () -> {
                         if (busy.decrementAndGet() == 0) {
                             done.run();
                         }

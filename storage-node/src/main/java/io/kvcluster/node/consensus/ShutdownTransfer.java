@@ -21,7 +21,6 @@ final class ShutdownTransfer {
 
     private long deadlineNanos;
     private boolean requestSinceLastTick;
-    private boolean finished;
 
     ShutdownTransfer(Clock clock, Supplier<Stream<RaftReplica>> groups) {
         this.clock = clock;
@@ -40,11 +39,6 @@ final class ShutdownTransfer {
         requestSinceLastTick = true;
     }
 
-    /** Whether the links may close at any moment, so that a new proposal could not be decided. */
-    boolean isFinished() {
-        return finished;
-    }
-
     void tick(int ticks) {
         Runnable waiting = done;
         if (waiting == null) {
@@ -54,7 +48,6 @@ final class ShutdownTransfer {
         requestSinceLastTick = false;
         if (!busy || clock.nanos() >= deadlineNanos) {
             done = null;
-            finished = true;
             waiting.run();
         } else if (ticks % RETRY_TICKS == 0) {
             groups.get().forEach(RaftReplica::transferLeadership);

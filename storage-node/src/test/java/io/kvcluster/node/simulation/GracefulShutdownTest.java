@@ -16,7 +16,7 @@ class GracefulShutdownTest {
         strong.put(strong.key, "before");
         SimMachine stopping = strong.leader();
         NodeCore core = StrongScript.core(stopping);
-        core.groups().transferLeadership(() -> {});
+        core.groups().prepareShutdown(() -> {});
         strong.runForMillis(3_000);
         SimMachine other = strong.leader();
         assertThat(other).isNotSameAs(stopping);
