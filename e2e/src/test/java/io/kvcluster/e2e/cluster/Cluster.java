@@ -386,7 +386,7 @@ public final class Cluster {
 
     /** Returns a connected client whose seeds are the current nodes. It is the admin user if the cluster requires authentication. */
     public KvClient connect() {
-        return requiredCredentials().map(this::connect).orElseGet(() -> connect(clientConfig()));
+        return connectWithRequiredCredentials(clientConfig());
     }
 
     public KvClient connect(Credentials credentials) {
@@ -399,7 +399,10 @@ public final class Cluster {
     }
 
     public KvClient connectWithMaxInFlight(int operations) {
-        KvClientConfig config = clientConfig().withMaxInFlight(operations);
+        return connectWithRequiredCredentials(clientConfig().withMaxInFlight(operations));
+    }
+
+    private KvClient connectWithRequiredCredentials(KvClientConfig config) {
         return connect(requiredCredentials().map(config::withCredentials).orElse(config));
     }
 

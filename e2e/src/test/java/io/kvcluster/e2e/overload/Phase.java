@@ -62,10 +62,7 @@ record Phase(Level level, Protocol protocol) {
         return outcomes;
     }
 
-    /**
-     * Sends requests one at a time, so that this JVM compiles its client code. Hundreds of callers would starve the compiler, and the
-     * JDK's TLS is then too slow to read a large response.
-     */
+    /** Sends requests one at a time, so that this JVM compiles its client code before the callers compete for the CPU. */
     void warmUp(Cluster cluster) throws Exception {
         Keys large = largeKeys(level);
         try (Load load = new Load(new Outcomes())) {

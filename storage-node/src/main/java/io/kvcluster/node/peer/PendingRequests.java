@@ -100,7 +100,6 @@ final class PendingRequests {
      * its caller.
      */
     void failNotSent(PeerResponseListener listener) {
-
         loop.post(() -> listener.onFailure(PeerFailure.NOT_SENT));
     }
 

@@ -220,7 +220,7 @@ final class SimulatedCluster {
             List<PartitionReplica> replicas = Replicas.of(
                     PARTITIONS,
                     List.of(loop),
-                    TestMemory.ofHeap(1 << 30),
+                    TestMemory.ample(),
                     new Replicas.Shared(
                             actor,
                             store,

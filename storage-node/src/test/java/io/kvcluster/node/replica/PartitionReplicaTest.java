@@ -112,7 +112,7 @@ class PartitionReplicaTest {
     private final SteppedLoop loop = new SteppedLoop();
     private final MemoryRecordStore store = new MemoryRecordStore(loop, 0);
     private final List<Integer> discards = new ArrayList<>();
-    private final MemoryAccount failedWrites = TestMemory.ofHeap(1 << 30).account(MemoryUse.FAILED_WRITES);
+    private final MemoryAccount failedWrites = TestMemory.ample().account(MemoryUse.FAILED_WRITES);
     private int reused;
     private int belowWatermark;
     private long lastTimestamp = 1_000;
