@@ -62,7 +62,7 @@ record Phase(Level level, Protocol protocol) {
         return outcomes;
     }
 
-    /** Sends requests one at a time, so that this JVM compiles its client code before the callers compete for the CPU. */
+    /** Sends requests one at a time, so that code is compiled and Raft groups exist before the callers compete for the CPU. */
     void warmUp(Cluster cluster) throws Exception {
         Keys large = largeKeys(level);
         try (Load load = new Load(new Outcomes())) {

@@ -3,7 +3,6 @@ package io.kvcluster.e2e.overload;
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import com.google.rpc.ErrorInfo;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -12,12 +11,10 @@ import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.e2e.cluster.Cluster;
-import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.proto.kv.Consistency;
 import io.kvcluster.proto.kv.GetRequest;
 import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.PutRequest;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +25,7 @@ enum Protocol {
     GRPC,
     HTTP;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** Thread-safe. */
     interface Caller {
@@ -42,7 +39,7 @@ enum Protocol {
                 .map(node -> switch (this) {
                     case JAVA -> javaClient(load.own(cluster.connect()), level);
                     case GRPC -> stub(load.channel(node), Consistency.valueOf(level.name()));
-                    case HTTP -> http(node, "consistency=" + level.label());
+                    case HTTP -> new HttpsCaller(node, level);
                 })
                 .toList();
     }
@@ -91,25 +88,9 @@ enum Protocol {
     }
 
     /** Names a transport error. Numbers are left out, so that equal causes are counted together. */
-    private static String summary(Throwable error) {
+    static String summary(Throwable error) {
         String message =
                 Objects.requireNonNullElse(error.getMessage(), error.getClass().getSimpleName());
         return Ascii.truncate(message.replaceAll("-?[0-9][0-9.]*", "N").replace('\n', ' '), 60, "...");
-    }
-
-    private static Caller http(NodeClient node, String parameters) {
-        return (put, key, value) -> {
-            try {
-                NodeClient.Response response = put
-                        ? node.putBytes(key.toStringUtf8(), value.toByteArray(), parameters)
-                        : node.getBytes(key.toStringUtf8(), parameters);
-                if (response.status() != 200) {
-                    return response.reason();
-                }
-                return put ? Outcomes.OK : Outcomes.ofValue(UnsafeByteOperations.unsafeWrap(response.body()), value);
-            } catch (UncheckedIOException e) {
-                return summary(e.getCause());
-            }
-        };
     }
 }
