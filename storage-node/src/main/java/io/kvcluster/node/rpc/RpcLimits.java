@@ -37,7 +37,7 @@ public record RpcLimits(int requests, MemoryBudget memory, ClientConnections con
     /** A larger request waits for memory before it is received. */
     public static final int SMALL_REQUEST_BYTES = 16 * 1024;
 
-    /** An upload that makes no progress for this long loses its memory, if other requests are waiting for it. */
+    /** An upload that makes no progress for this long loses its memory, if other requests need it. */
     public static final Duration UPLOAD_STALL = Duration.ofSeconds(5);
 
     /** The heap that one operation of a batch takes besides its key and value. */

@@ -24,6 +24,7 @@ import io.kvcluster.node.wire.RequestRules;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -247,13 +248,12 @@ final class MessageGate {
 
     private void watchForStall(GatedCall<?, ?> gated, Duration left) {
         int before = input.readableBytes();
+        BooleanSupplier needed = queueOf(gated).watchDemand();
         stallTimer = services.loop().schedule(RpcLimits.UPLOAD_STALL.toNanos(), () -> {
             Duration rest = left.minus(RpcLimits.UPLOAD_STALL);
             // A delivered message waits for its session, and not for the client.
             if (!rest.isPositive()
-                    || (state == State.RECEIVING
-                            && input.readableBytes() == before
-                            && queueOf(gated).size() > 0)) {
+                    || (state == State.RECEIVING && input.readableBytes() == before && needed.getAsBoolean())) {
                 refuseOverloaded(gated);
             } else {
                 watchForStall(gated, rest);

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /** A request body that is still arriving. Reads block the request's thread, for at most the body timeout in total. */
 final class BodyStream extends InputStream {
@@ -82,10 +83,11 @@ final class BodyStream extends InputStream {
     private <T> T await(CompletableFuture<T> next) throws InterruptedException, ExecutionException, TimeoutException {
         long stallNanos = RpcLimits.UPLOAD_STALL.toNanos();
         while (deadlineNanos - clock.nanos() > stallNanos) {
+            BooleanSupplier needed = uploads.watchDemand();
             try {
                 return next.get(stallNanos, TimeUnit.NANOSECONDS);
             } catch (TimeoutException stalled) {
-                if (uploads.size() > 0) {
+                if (needed.getAsBoolean()) {
                     throw new InvalidRequest(
                                     Reason.OVERLOADED,
                                     "",

@@ -147,7 +147,14 @@ final class HttpBody {
             }
             length += read;
             if (length > limit) {
-                throw tooLarge.apply(length);
+                InvalidRequest error = tooLarge.apply(length).error();
+                throw new InvalidRequest(
+                                error.reason(),
+                                error.field(),
+                                error.value(),
+                                error.limit(),
+                                error.message() + "; any further chunks were not counted")
+                        .toException();
             }
         }
     }

@@ -6,6 +6,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +104,12 @@ public final class MemoryQueue {
 
     void leaveWindow(long bytes) {
         running.addAndGet(-bytes);
+    }
+
+    /** Returns a check that is true while work is waiting, or once any has been refused since this call. */
+    public BooleanSupplier watchDemand() {
+        long refusals = account.refusals();
+        return () -> size > 0 || account.refusals() != refusals;
     }
 
     public int size() {

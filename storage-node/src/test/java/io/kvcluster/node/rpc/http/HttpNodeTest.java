@@ -274,9 +274,11 @@ class HttpNodeTest {
             await().until(() ->
                     limits.memory().account(MemoryUse.LARGE_REQUESTS).used() > 0);
 
-            await().atMost(Duration.ofMinutes(1)).until(() -> putBytes(20_000).status() == 200);
+            // This request gives up before the upload counts as stalled.
+            putBytes(20_000);
 
             assertThat(stalled.response().json().get("reason").textValue()).isEqualTo("OVERLOADED");
+            assertThat(putBytes(20_000).status()).isEqualTo(200);
         }
     }
 
