@@ -63,12 +63,20 @@ public final class Forwarder implements AutoCloseable {
     }
 
     private void accept() {
+        boolean warned = false;
         while (!listener.isClosed()) {
             try {
                 Socket client = listener.accept();
                 if (connectionPermits.tryAcquire()) {
                     Thread.ofVirtual().name("forward").start(() -> serve(client));
                 } else {
+                    if (!warned) {
+                        warned = true;
+                        LOG.warn(
+                                "port {} forwards at most {} connections; for more, connect to a pod's IP address",
+                                port(),
+                                MAX_CONNECTIONS);
+                    }
                     client.close();
                 }
             } catch (IOException e) {
