@@ -61,7 +61,7 @@ final class OverloadE2E {
                 progress("loading the keys");
                 all.forEach(keys -> keys.writeAll(cluster));
                 for (Protocol protocol : PROTOCOLS) {
-                    new Phase(LEVELS.getLast(), protocol).warmUp(cluster);
+                    new Phase(LEVELS.getFirst(), protocol).warmUp(cluster);
                 }
                 overload(cluster, watch, MEMORY.getFirst());
                 for (String memory : MEMORY.subList(1, MEMORY.size())) {

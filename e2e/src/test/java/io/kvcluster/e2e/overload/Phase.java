@@ -50,8 +50,7 @@ record Phase(Level level, Protocol protocol) {
             startPrefixReads(lister, stored, load);
             for (int i = 0; i < CALLERS; i++) {
                 Protocol.Caller caller = callers.get(i % callers.size());
-                load.repeat(() -> {
-                    boolean put = ThreadLocalRandom.current().nextBoolean();
+                load.repeatOnVirtualThread(() -> { boolean put = ThreadLocalRandom.current().nextBoolean();
                     int index = large.any();
                     load.complete(
                             put ? LARGE_PUTS : LARGE_GETS, caller.call(put, large.key(index), large.value(index)));
@@ -62,7 +61,7 @@ record Phase(Level level, Protocol protocol) {
         return outcomes;
     }
 
-    /** Sends requests one at a time, so that code is compiled and Raft groups exist before the callers compete for the CPU. */
+    /** Sends requests one at a time, so that this JVM compiles its client code before the callers compete for the CPU. */
     void warmUp(Cluster cluster) throws Exception {
         Keys large = largeKeys(level);
         try (Load load = new Load(new Outcomes())) {
