@@ -24,10 +24,11 @@ final class HttpsCaller implements Protocol.Caller {
     private static final int TIMEOUT_MILLIS = (int) Protocol.TIMEOUT.toMillis();
 
     static {
-// By default, only five connections per node are kept open between requests.
-System.setProperty("http.maxConnections", "1024"); }
+        // By default, only five connections per node are kept open between requests.
+        System.setProperty("http.maxConnections", "1024");
+    }
 
-private final NodeClient node;
+    private final NodeClient node;
     private final Level level;
     private final SSLSocketFactory sockets;
     private final String authorization;

@@ -13,6 +13,9 @@ import java.time.Duration;
 final class LivenessProbes {
     static final String CLIENT = "liveness probe";
 
+    /** That of the readiness probe, which is stricter. */
+    private static final int TIMEOUT_MILLIS = 2_000;
+
     private LivenessProbes() {}
 
     static void start(Cluster cluster, Load load) {
@@ -23,18 +26,18 @@ final class LivenessProbes {
                     .http()
                     .resolve(probe.getHttpGet().getPath());
             load.repeat(() -> {
-                load.count(CLIENT, send(uri, probe.getTimeoutSeconds() * 1_000));
+                load.count(CLIENT, send(uri));
                 load.pause(Duration.ofSeconds(1));
             });
         }
     }
 
     /** Uses a new connection, as a kubelet does, and socket timeouts, which a pause of this JVM cannot trigger. */
-    private static String send(URI uri, int timeoutMillis) {
+    private static String send(URI uri) {
         try {
             HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-            connection.setConnectTimeout(timeoutMillis);
-            connection.setReadTimeout(timeoutMillis);
+            connection.setConnectTimeout(TIMEOUT_MILLIS);
+            connection.setReadTimeout(TIMEOUT_MILLIS);
             try {
                 return connection.getResponseCode() == 200 ? Outcomes.OK : "HTTP " + connection.getResponseCode();
             } finally {

@@ -17,7 +17,7 @@ final class Load implements AutoCloseable {
 
     private final Outcomes outcomes;
     private final ExecutorService threads = Executors.newCachedThreadPool();
-private final ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
     private final List<Future<?>> running = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> connections = new CopyOnWriteArrayList<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -30,12 +30,17 @@ private final ExecutorService virtualThreads = Executors.newVirtualThreadPerTask
         void run() throws Exception;
     }
 
-    void repeat(Step step) { repeat(threads, step); }
+    void repeat(Step step) {
+        repeat(threads, step);
+    }
 
-/** For hundreds of callers. As platform threads, they would take nearly all CPU time from nodes on the same machine. */
-void repeatOnVirtualThread(Step step) { repeat(virtualThreads, step); }
+    /** For hundreds of callers. As platform threads, they would take nearly all CPU time from nodes on the same machine. */
+    void repeatOnVirtualThread(Step step) {
+        repeat(virtualThreads, step);
+    }
 
-private void repeat(ExecutorService executor, Step step) { running.add(executor.submit(() -> {
+    private void repeat(ExecutorService executor, Step step) {
+        running.add(executor.submit(() -> {
             while (isRunning()) {
                 step.run();
             }
@@ -86,7 +91,8 @@ private void repeat(ExecutorService executor, Step step) { running.add(executor.
                 client.get(2, TimeUnit.MINUTES);
             }
         } finally {
-            threads.shutdownNow(); virtualThreads.shutdownNow();
+            threads.shutdownNow();
+            virtualThreads.shutdownNow();
             for (AutoCloseable connection : connections.reversed()) {
                 connection.close();
             }

@@ -50,7 +50,8 @@ record Phase(Level level, Protocol protocol) {
             startPrefixReads(lister, stored, load);
             for (int i = 0; i < CALLERS; i++) {
                 Protocol.Caller caller = callers.get(i % callers.size());
-                load.repeatOnVirtualThread(() -> { boolean put = ThreadLocalRandom.current().nextBoolean();
+                load.repeatOnVirtualThread(() -> {
+                    boolean put = ThreadLocalRandom.current().nextBoolean();
                     int index = large.any();
                     load.complete(
                             put ? LARGE_PUTS : LARGE_GETS, caller.call(put, large.key(index), large.value(index)));

@@ -52,7 +52,7 @@ final class OperatorRelease {
         command.addAll(image("image", installation.operatorImage()));
         command.addAll(image("nodeImage", installation.nodeImage()));
         // With the chart's request, a restart on a saturated machine takes most of the time between two kills.
-        command.addAll(List.of("--set", "resources.requests.cpu=500m"));
+        command.addAll(List.of("--set", "resources.requests.cpu=200m"));
         installation.values().forEach(value -> command.addAll(List.of("--set", value)));
         command.addAll(List.of("--set", "watchNamespaces={" + namespace + "}", "--set", "replicas=" + REPLICAS));
         Target.FAST_START_ENV.forEach(

@@ -225,9 +225,10 @@ public final class NodeStatefulSet {
                 .withContainerPort(Ports.LEADER_HTTP)
                 .withProtocol("TCP")
                 .endPort()
-                .withStartupProbe(probe("/health/live", 1, 120))
-                .withLivenessProbe(probe("/health/live", 10, 6))
-                .withReadinessProbe(probe("/health/ready", 1, 2))
+                .withStartupProbe(probe("/health/live", 1, 2, 120))
+                // A node that lacks CPU time responds late, and a restart would make it need more.
+                .withLivenessProbe(probe("/health/live", 10, 10, 6))
+                .withReadinessProbe(probe("/health/ready", 1, 2, 2))
                 .withNewLifecycle()
                 .withNewPreStop()
                 .withNewSleep(PRE_STOP_SECONDS)
@@ -297,14 +298,14 @@ public final class NodeStatefulSet {
         };
     }
 
-    private static Probe probe(String path, int periodSeconds, int failures) {
+    private static Probe probe(String path, int periodSeconds, int timeoutSeconds, int failures) {
         return new ProbeBuilder()
                 .withNewHttpGet()
                 .withPath(path)
                 .withPort(new IntOrString("http"))
                 .endHttpGet()
                 .withPeriodSeconds(periodSeconds)
-                .withTimeoutSeconds(2)
+                .withTimeoutSeconds(timeoutSeconds)
                 .withFailureThreshold(failures)
                 .build();
     }
