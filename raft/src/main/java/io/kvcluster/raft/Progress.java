@@ -95,7 +95,10 @@ final class Progress {
                 : inFlight.size() < config.maxInFlightAppends() && inFlightBytes < config.maxInFlightBytes();
     }
 
-    void sent(Message.Append append, int bytes, long now) {
+    /** Whether the member may be silent only because its heartbeats wait behind large entries. */
+boolean isCongested(RaftConfig config, long now) { return inFlightBytes > config.maxAppendBytes() / 16 && !respondedWithin(1, now); }
+
+void sent(Message.Append append, int bytes, long now) {
         if (!append.entries().isEmpty()) {
             nextIndex = append.last() + 1;
             inFlight.add(new Sent(append.previous().index(), append.last(), bytes, now));

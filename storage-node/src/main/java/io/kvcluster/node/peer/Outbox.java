@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Otherwise a backlog of large values would delay small requests and heartbeats until
  * they time out. Large Raft appends take turns with the other large messages.
  *
- * <p><b>Must</b>: the messages of one Raft group keep their order, and so do writes of the same record (ADR 27).
+ * <p><b>Must</b>: the appends of one Raft group keep their order, and so do writes of the same record (ADR 27).
  */
 final class Outbox {
     private final int maxMessages;
@@ -109,7 +109,7 @@ final class Outbox {
         message.sequence = arrivals++;
         if (message.group == OutgoingMessage.NO_GROUP) {
             (message.large ? large : small).add(message);
-        } else if (message.large || (!delayedGroups.isEmpty() && delayedGroups.contains(message.group))) {
+        } else if (message.large || (!delayedGroups.isEmpty() && delayedGroups.contains(message.group) && message.continuesLog())) {
             delayedGroups.add(message.group);
             largeRaft.add(message);
         } else {

@@ -1,5 +1,8 @@
 package io.kvcluster.node.peer;
 
+import io.kvcluster.proto.raft.GroupAppend;
+import io.kvcluster.proto.raft.GroupMessage;
+import io.kvcluster.proto.raft.GroupPlace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -56,18 +59,26 @@ class OutboxTest {
     }
 
     @Test
-    void theMessagesOfOneRaftGroupKeepTheirOrder() {
+    void theAppendsOfOneRaftGroupKeepTheirOrder() {
         raft(1, 7, ByteString.EMPTY);
         raft(2, 7, LARGE);
         raft(3, 7, LARGE);
-        raft(4, 7, ByteString.EMPTY);
+        raft(4, 7, heartbeatAfter(2));
         raft(5, 8, ByteString.EMPTY);
 
         assertThat(rest()).containsSubsequence(1L, 2L, 3L, 4L).containsSubsequence(5L, 3L);
         assertThat(outbox.depth()).isZero();
     }
 
-    private void write(long id, ByteString record) {
+    @Test void leadershipChecksAndVotesOvertakeTheLargeAppendsOfTheirGroup() {
+raft(1, 7, LARGE); raft(2, 7, LARGE); raft(3, 7, heartbeatAfter(0));
+raft(4, 7, GroupMessage.newBuilder().setVote(GroupPlace.newBuilder().setIndex(2)).build().toByteString());
+
+assertThat(rest()).containsSubsequence(3L, 4L, 2L); }
+
+private static ByteString heartbeatAfter(long index) { return GroupMessage.newBuilder().setAppend(GroupAppend.newBuilder().setPrevious(GroupPlace.newBuilder().setIndex(index))).build().toByteString(); }
+
+private void write(long id, ByteString record) {
         outbox.add(new OutgoingMessage(PeerMessage.newBuilder()
                 .setId(id)
                 .setWriteRequest(WriteRequest.newBuilder().setRecord(record))
