@@ -132,7 +132,10 @@ final class Leader implements Role {
         if (!hasQuorum || (state.disk.isStalled(state.now, DISK_TIMEOUTS * timeout) && isReplaceable())) {
             return new Follower(state, null);
         }
-        followers.values().forEach(progress -> progress.retry(timeout, state.now)); if (state.now % state.config.heartbeatTicks() == 0) { checkCongestedFollowers(); }
+        followers.values().forEach(progress -> progress.retry(timeout, state.now));
+        if (state.now % state.config.heartbeatTicks() == 0) {
+            checkCongestedFollowers();
+        }
         if (reads.isLate(state.now)) {
             confirmers = followers.keySet();
         } else if (!areConfirmersResponding()) {
@@ -149,9 +152,15 @@ final class Leader implements Role {
     }
 
     /** Unlike a heartbeat, a leadership check names no log position, so the transport can send it ahead of entries. */
-private void checkCongestedFollowers() { followers.forEach((member, progress) -> { if (progress.isCongested(state.config, state.now)) { sendLeadershipCheck(member, progress); } }); }
+    private void checkCongestedFollowers() {
+        followers.forEach((member, progress) -> {
+            if (progress.isCongested(state.config, state.now)) {
+                sendLeadershipCheck(member, progress);
+            }
+        });
+    }
 
-/** Stepping down helps only if the other members can elect a leader and commit without this one. */
+    /** Stepping down helps only if the other members can elect a leader and commit without this one. */
     private boolean isReplaceable() {
         Predicate<String> other = member -> !member.equals(state.self)
                 && progress(member).respondedWithin(state.config.electionTimeoutTicks(), state.now);
@@ -373,9 +382,14 @@ private void checkCongestedFollowers() { followers.forEach((member, progress) ->
                 sendAppend(member, progress, List.of());
             }
         } else if (progress.sentRound() < reads.latest() && confirmers.contains(member)) {
-            sendLeadershipCheck(member, progress); } }
+            sendLeadershipCheck(member, progress);
+        }
+    }
 
-private void sendLeadershipCheck(String member, Progress progress) { progress.recordConfirmSent(reads.latest()); state.send(member, new Message.ConfirmLeader(state.term(), reads.latest(), minMatchIndex())); }
+    private void sendLeadershipCheck(String member, Progress progress) {
+        progress.recordConfirmSent(reads.latest());
+        state.send(member, new Message.ConfirmLeader(state.term(), reads.latest(), minMatchIndex()));
+    }
 
     private boolean isHeartbeatDue(Progress progress) {
         return progress.isHeartbeatDue(state.commitIndex(), state.config.heartbeatTicks(), state.now);

@@ -96,9 +96,11 @@ final class Progress {
     }
 
     /** Whether the member may be silent only because its heartbeats wait behind large entries. */
-boolean isCongested(RaftConfig config, long now) { return inFlightBytes > config.maxAppendBytes() / 16 && !respondedWithin(1, now); }
+    boolean isCongested(RaftConfig config, long now) {
+        return inFlightBytes > config.maxAppendBytes() / 16 && !respondedWithin(1, now);
+    }
 
-void sent(Message.Append append, int bytes, long now) {
+    void sent(Message.Append append, int bytes, long now) {
         if (!append.entries().isEmpty()) {
             nextIndex = append.last() + 1;
             inFlight.add(new Sent(append.previous().index(), append.last(), bytes, now));

@@ -48,7 +48,7 @@ final class Transcript {
             case "deliver" -> deliver(words.length == 1 ? List.copyOf(replicas.keySet()) : List.of(rest(words, 1)));
             case "lose" -> lose(List.of(rest(words, 1)));
             case "lose-appends" -> inFlight.removeIf(letter -> letter.message() instanceof Message.Append);
-case "settle" -> settle();
+            case "settle" -> settle();
             default -> replicaCommand(words[0], words[1], rest(words, 2));
         }
     }

@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -37,11 +37,17 @@ class TranscriptTest {
         }
     }
 
-@Test void aLeaderStaysInOfficeWhileALargeEntryBlocksItsAppends() {
-List<String> script = new ArrayList<>(List.of("> replicas a b c", "> a needs-a-leader", "> settle", "> a proposes 100", "> a writes"));
-for (int tick = 0; tick < 30; tick++) { script.addAll(List.of("> a ticks 1", "> b ticks 1", "> c ticks 1", "> lose-appends", "> deliver")); }
-script.addAll(List.of("> a ticks 3", "> settle"));
+    @Test
+    void aLeaderStaysInOfficeWhileALargeEntryBlocksItsAppends() {
+        List<String> script = new ArrayList<>(
+                List.of("> replicas a b c", "> a needs-a-leader", "> settle", "> a proposes 100", "> a writes"));
+        for (int tick = 0; tick < 30; tick++) {
+            script.addAll(List.of("> a ticks 1", "> b ticks 1", "> c ticks 1", "> lose-appends", "> deliver"));
+        }
+        script.addAll(List.of("> a ticks 3", "> settle"));
 
-assertThat(Transcript.run(script)).noneMatch(line -> line.contains("knows no leader in term 1.1")).contains("  a term 1.1, leader a, log up to 2@1.1, committed 2");
-}
+        assertThat(Transcript.run(script))
+                .noneMatch(line -> line.contains("knows no leader in term 1.1"))
+                .contains("  a term 1.1, leader a, log up to 2@1.1, committed 2");
+    }
 }

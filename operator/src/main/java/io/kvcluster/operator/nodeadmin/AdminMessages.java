@@ -88,7 +88,8 @@ final class AdminMessages {
                 Set.copyOf(health.getIncompleteList()),
                 Set.copyOf(health.getSuspectList()),
                 Set.copyOf(health.getStalledList()),
-                health.getUsesRaft()));
+                health.getUsesRaft(),
+                health.getCatchingUp()));
     }
 
     private static Optional<List<GroupReport>> groups(NodeStatus status) {

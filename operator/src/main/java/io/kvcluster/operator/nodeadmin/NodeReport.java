@@ -201,13 +201,15 @@ public record NodeReport(
      * @param suspect the replica may lack records, and serves no reads until anti-entropy repair has completed
      * @param stalled the node leads the Raft group but cannot commit
      * @param usesRaft the node takes part in at least one Raft group
+     * @param catchingUp the node has just started, and one of its Raft replicas still lacks committed entries
      */
     public record PartitionHealth(
             Set<Integer> leaderless,
             Set<Integer> incomplete,
             Set<Integer> suspect,
             Set<Integer> stalled,
-            boolean usesRaft) {
+            boolean usesRaft,
+            boolean catchingUp) {
         public PartitionHealth {
             leaderless = Set.copyOf(leaderless);
             incomplete = Set.copyOf(incomplete);

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.kvcluster.operator.nodeadmin.Liveness;
+import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
@@ -216,7 +217,9 @@ public final class Rollout {
             boolean behind = !isOutdated(pod.get())
                     && member(name)
                             .filter(member -> !observation.hasLostStore(member)
-                                    && !(pod.get().isReady() && observation.isCaughtUp(member)))
+                                    && !(pod.get().isReady()
+                                            && observation.isCaughtUp(member)
+                                            && !lacksRaftEntries(member)))
                             .isPresent();
             if (behind) {
                 return Optional.of(
@@ -224,11 +227,19 @@ public final class Rollout {
                                 Check.PREVIOUS_POD_CATCHING_UP,
                                 "Pod/" + name,
                                 "pods restart one at a time, and " + name
-                                        + " is not yet serving, reachable by its peers and Ready",
+                                        + " is not yet serving, reachable by its peers, caught up and Ready",
                                 "wait for the pod to become Ready; if its new template is broken, correct the spec, which takes effect immediately"));
             }
         }
         return Optional.empty();
+    }
+
+    private boolean lacksRaftEntries(Member member) {
+        return observation
+                .report(member)
+                .flatMap(NodeReport::health)
+                .filter(NodeReport.PartitionHealth::catchingUp)
+                .isPresent();
     }
 
     private Decision firstAllowed(List<PodView> outdated) {

@@ -384,8 +384,8 @@ class LinkLifeCycleTest {
     @Test
     void aForcedRecoveryKeepsTheLinkAndSaysThatNothingIsResent() {
         ClusterSimulator cluster = linkedSecondary("", "")
-                .modifyReports((_, report) -> report.health =
-                        Optional.of(new NodeReport.PartitionHealth(Set.of(), Set.of(), Set.of(), Set.of(), false)))
+                .modifyReports((_, report) -> report.health = Optional.of(
+                        new NodeReport.PartitionHealth(Set.of(), Set.of(), Set.of(), Set.of(), false, false)))
                 .wipeVolume("demo-1")
                 .wipeVolume("demo-2")
                 .run();

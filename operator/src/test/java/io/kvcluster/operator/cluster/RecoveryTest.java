@@ -179,8 +179,8 @@ class RecoveryTest {
     void aGroupThatLostEntriesIsRecoveredWithoutExcludingAMember() {
         ClusterSimulator stage = ClusterSimulator.settled(THREE).modifyReports(reporting((pod, told) -> {
             Set<Integer> stuck = told.epoch == 1 ? Set.of(3, 4, 9) : Set.of();
-            told.health = Optional.of(
-                    new PartitionHealth(stuck, pod.equals("demo-0") ? Set.of() : stuck, Set.of(), Set.of(), true));
+            told.health = Optional.of(new PartitionHealth(
+                    stuck, pod.equals("demo-0") ? Set.of() : stuck, Set.of(), Set.of(), true, false));
         }));
         assertThat(blocker(stage.run(), "RecoveryAvailable").message())
                 .contains("exclude permanently: none.", "writes: 3 (3-4, 9).");
@@ -282,7 +282,7 @@ class RecoveryTest {
     private static BiConsumer<String, ReportBuilder> reporting(BiConsumer<String, ReportBuilder> more) {
         return (pod, told) -> {
             if (told.epoch > 0) {
-                told.health = Optional.of(new PartitionHealth(Set.of(), Set.of(), Set.of(), Set.of(), false));
+                told.health = Optional.of(new PartitionHealth(Set.of(), Set.of(), Set.of(), Set.of(), false, false));
             }
             more.accept(pod, told);
         };

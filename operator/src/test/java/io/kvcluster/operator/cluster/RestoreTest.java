@@ -227,8 +227,8 @@ class RestoreTest {
     @Test
     void dataThatIsLostAfterItsImportIsImportedAgain() {
         ClusterSimulator cluster = ClusterSimulator.justApplied(spec(S3, "replicas: 17, replicationFactor: 1"))
-                .modifyReports((_, report) -> report.health =
-                        Optional.of(new NodeReport.PartitionHealth(Set.of(), Set.of(), Set.of(), Set.of(), false)));
+                .modifyReports((_, report) -> report.health = Optional.of(
+                        new NodeReport.PartitionHealth(Set.of(), Set.of(), Set.of(), Set.of(), false, false)));
         cluster.runUntil(each -> each.executedSteps.stream().anyMatch(step -> step.startsWith("assign")));
         cluster.losePvc("demo-9").reconcileTimes(6);
         assertThat(cluster.ring().isLoading()).isTrue();

@@ -108,10 +108,11 @@ class GrpcNodeAdminTest {
                         .addIncomplete(2)
                         .addSuspect(3)
                         .addStalled(4)
+                        .setCatchingUp(true)
                         .setUsesRaft(true)));
         await().until(() -> changes.get() == 2);
         assertThat(state().report().orElseThrow().health())
-                .contains(new NodeReport.PartitionHealth(Set.of(1), Set.of(2), Set.of(3), Set.of(4), true));
+                .contains(new NodeReport.PartitionHealth(Set.of(1), Set.of(2), Set.of(3), Set.of(4), true, true));
     }
 
     @Test

@@ -37,6 +37,24 @@ class RolloutTest {
     }
 
     @Test
+    void theNextPodWaitsUntilThePreviousOneHasItsRaftEntries() {
+        String time = "2026-03-01T13:00:00+01:00";
+        FakeKubernetes world = withRestartRequest(FakeKubernetes.settled(OLD), time);
+        restartedAt(world, "demo-0", time);
+        Set<Integer> none = Set.of();
+
+        world.edit(
+                "demo-0",
+                report -> report.health = Optional.of(new PartitionHealth(none, none, none, none, true, true)));
+        assertThat(blockedBy(world).name()).isEqualTo("PreviousPodCatchingUp");
+
+        world.edit(
+                "demo-0",
+                report -> report.health = Optional.of(new PartitionHealth(none, none, none, none, true, false)));
+        assertThat(restarted(world)).isEqualTo("demo-1");
+    }
+
+    @Test
     void nothingToDoWhenNoPodIsOutdated() {
         assertThat(Rollout.next(FakeKubernetes.settled(OLD).observe())).isInstanceOf(Rollout.UpToDate.class);
     }
@@ -371,7 +389,7 @@ class RolloutTest {
 
     private static Optional<PartitionHealth> health(
             Set<Integer> leaderless, Set<Integer> incomplete, Set<Integer> suspect) {
-        return Optional.of(new PartitionHealth(leaderless, incomplete, suspect, Set.of(), true));
+        return Optional.of(new PartitionHealth(leaderless, incomplete, suspect, Set.of(), true, false));
     }
 
     private static String restarted(FakeKubernetes world) {

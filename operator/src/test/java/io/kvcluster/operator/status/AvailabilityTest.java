@@ -51,7 +51,7 @@ class AvailabilityTest {
 
     @Test
     void groupsDoNotMatterWhileRaftIsNotInUse() {
-        report(A, new PartitionHealth(THIRD, NONE, NONE, NONE, false));
+        report(A, new PartitionHealth(THIRD, NONE, NONE, NONE, false, false));
         assertThat(condition("Available").getStatus()).isEqualTo("True");
     }
 
@@ -82,7 +82,7 @@ class AvailabilityTest {
     @Test
     void noRecoveryIsRequestedWhileAVoterIsDownOrSuspect() {
         loseRaftData();
-        report(C, new PartitionHealth(THIRD, THIRD, THIRD, NONE, true));
+        report(C, new PartitionHealth(THIRD, THIRD, THIRD, NONE, true, false));
         assertUnavailable("NoLeader", "under repair: demo-2");
         loseRaftData();
         world.dead(A);
@@ -171,7 +171,7 @@ class AvailabilityTest {
     @Test
     void aLeaderThatCannotCommitIsUnavailableUnlessItWasSucceeded() {
         leads(A, 1, THIRD);
-        report(A, new PartitionHealth(NONE, NONE, NONE, THIRD, true));
+        report(A, new PartitionHealth(NONE, NONE, NONE, THIRD, true, false));
         assertUnavailable("ReplicationStalled", "leaders: demo-0");
         assertThat(condition("Degraded").getReason()).isEqualTo("ReplicationStalled");
         leads(B, 2, THIRD);
@@ -181,7 +181,7 @@ class AvailabilityTest {
     @Test
     void aStalledLeaderThatIsCutOffOnlyDegradesUntilTheOthersFailToElect() {
         leads(A, 1, THIRD);
-        report(A, new PartitionHealth(NONE, NONE, NONE, THIRD, true));
+        report(A, new PartitionHealth(NONE, NONE, NONE, THIRD, true, false));
         world.unreachableFromPeers(A);
         assertDegraded("MembersDisconnected");
         reportLeaderless(THIRD, B, C);
@@ -190,10 +190,10 @@ class AvailabilityTest {
 
     @Test
     void suspectReplicasCountAgainstTheReadQuorumOfTheirPartition() {
-        report(A, new PartitionHealth(NONE, NONE, THIRD, NONE, false));
-        report(B, new PartitionHealth(NONE, NONE, Set.of(4), NONE, false));
+        report(A, new PartitionHealth(NONE, NONE, THIRD, NONE, false, false));
+        report(B, new PartitionHealth(NONE, NONE, Set.of(4), NONE, false, false));
         assertDegraded("ReplicasSuspect");
-        report(B, new PartitionHealth(NONE, NONE, THIRD, NONE, false));
+        report(B, new PartitionHealth(NONE, NONE, THIRD, NONE, false, false));
         assertUnavailable("ReplicasSuspect", "1 of 8 partitions (3)", "suspect replicas: demo-0, demo-1");
     }
 
@@ -267,7 +267,7 @@ class AvailabilityTest {
                 .setPhase(MovePhase.COPY)
                 .setCopyEpoch(2));
         String joiner = world.ring().target(3).getFirst().getName();
-        report(joiner, new PartitionHealth(NONE, THIRD, THIRD, NONE, true));
+        report(joiner, new PartitionHealth(NONE, THIRD, THIRD, NONE, true, false));
         assertThat(condition("Ready").getStatus())
                 .as("a replica that is being copied is expected to be suspect")
                 .isEqualTo("True");
@@ -354,7 +354,7 @@ class AvailabilityTest {
 
     private static FakeKubernetes cluster(String spec) {
         FakeKubernetes world = FakeKubernetes.settled("{partitions: 8, " + spec + "}");
-        PartitionHealth healthy = new PartitionHealth(NONE, NONE, NONE, NONE, false);
+        PartitionHealth healthy = new PartitionHealth(NONE, NONE, NONE, NONE, false, false);
         world.expectedPods().forEach(pod -> world.edit(pod, report -> report.health = Optional.of(healthy)));
         return world;
     }
@@ -390,12 +390,12 @@ class AvailabilityTest {
 
     private void loseRaftData() {
         reportLeaderless(THIRD, A);
-        report(B, new PartitionHealth(THIRD, THIRD, NONE, NONE, true));
-        report(C, new PartitionHealth(THIRD, THIRD, NONE, NONE, true));
+        report(B, new PartitionHealth(THIRD, THIRD, NONE, NONE, true, false));
+        report(C, new PartitionHealth(THIRD, THIRD, NONE, NONE, true, false));
     }
 
     private void reportLeaderless(Set<Integer> partitions, String... pods) {
-        Stream.of(pods).forEach(pod -> report(pod, new PartitionHealth(partitions, NONE, NONE, NONE, true)));
+        Stream.of(pods).forEach(pod -> report(pod, new PartitionHealth(partitions, NONE, NONE, NONE, true, false)));
     }
 
     private void report(String pod, PartitionHealth health) {

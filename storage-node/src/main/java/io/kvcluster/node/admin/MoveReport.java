@@ -98,6 +98,7 @@ public record MoveReport(Store store, RingKeeper keeper, NodeRepair repair, Raft
                         .filter(store::isSuspect)
                         .toList())
                 .setUsesRaft(groups.usesRaft())
+                .setCatchingUp(groups.catchingUp())
                 .build();
     }
 

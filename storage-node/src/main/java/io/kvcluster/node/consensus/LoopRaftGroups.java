@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,9 @@ final class LoopRaftGroups implements GroupRecovery.Host {
 
     private static final int TICKS_BETWEEN_REPORTS = 5;
     private static final long SHRINK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** A replica that cannot catch up must not block the rolling restart that may repair it. */
+    private static final long CATCH_UP_TICKS = 60_000 / GroupSettings.TICK_MILLIS;
 
     private final int loopIndex;
     private final RaftGroups.Setup setup;
@@ -58,7 +62,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     private volatile long memoryUsed;
     private Set<String> fullDisks = Set.of();
     private long shrunkNanos;
-    private int ticks;
+    private long ticks;
     private boolean leaving;
     private boolean stopped;
 
@@ -136,8 +140,14 @@ final class LoopRaftGroups implements GroupRecovery.Host {
                     partitions(RaftReplica::isLeaderless),
                     partitions(group -> !group.isComplete()),
                     partitions(RaftReplica::isStalled),
-                    !groups.isEmpty());
+                    !groups.isEmpty(),
+                    ticks < CATCH_UP_TICKS && isCatchingUp());
         }
+    }
+
+    private boolean isCatchingUp() {
+        return IntStream.range(0, setup.replicas().size()).anyMatch(recovery::isOpening)
+                || groups.values().stream().anyMatch(hosted -> !hosted.replica().hasCaughtUp());
     }
 
     private List<Integer> partitions(Predicate<RaftReplica> selected) {

@@ -91,10 +91,16 @@ public final class RaftGroups implements GroupLeaders {
      * @param leaderless without a known leader for several seconds
      * @param incomplete this replica lost data, and no leader has restored it yet
      * @param stalled led here, and unable to commit for several seconds
+     * @param catchingUp the node has just started, and a replica still lacks committed entries
      * @param usesRaft this node takes part in at least one group
      */
-    public record Health(List<Integer> leaderless, List<Integer> incomplete, List<Integer> stalled, boolean usesRaft) {
-        static final Health GOOD = new Health(List.of(), List.of(), List.of(), false);
+    public record Health(
+            List<Integer> leaderless,
+            List<Integer> incomplete,
+            List<Integer> stalled,
+            boolean usesRaft,
+            boolean catchingUp) {
+        static final Health GOOD = new Health(List.of(), List.of(), List.of(), false, false);
 
         public Health {
             leaderless = List.copyOf(leaderless);
@@ -261,7 +267,8 @@ public final class RaftGroups implements GroupLeaders {
                 sorted(all, Health::leaderless),
                 sorted(all, Health::incomplete),
                 sorted(all, Health::stalled),
-                all.stream().anyMatch(Health::usesRaft));
+                all.stream().anyMatch(Health::usesRaft),
+                all.stream().anyMatch(Health::catchingUp));
     }
 
     private static List<Integer> sorted(List<Health> all, Function<Health, List<Integer>> partitions) {

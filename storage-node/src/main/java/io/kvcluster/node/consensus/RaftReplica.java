@@ -75,6 +75,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     /** This replica declined entries for lack of space since the last maintenance. */
     private boolean declined;
 
+    private boolean caughtUp;
     private int leaderlessTicks;
     private int stalledTicks;
     private long appliedAtLastTick;
@@ -275,7 +276,10 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         Message decoded = RaftCodec.decode(message, (after, sent) -> entries.decodeAll(after, sent, newEntries));
         if (decoded instanceof Message.Append append) {
             Message accepted = trimToCapacity(append, newEntries);
-            run(() -> step(new Event.Received(from, accepted), append.previous().index() + 1, newEntries));
+            run(() -> {
+                step(new Event.Received(from, accepted), append.previous().index() + 1, newEntries);
+                caughtUp |= append.commit() > 0 && core.commitIndex() >= append.commit();
+            });
         } else if (decoded != null) {
             if (decoded instanceof Message.PreVote) {
                 checkLeaderLink(); // the sender may have noticed the leader's failure first
@@ -518,6 +522,11 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     boolean lacksVoters() {
         return leaderlessTicks > context.settings().raft().electionTimeoutTicks()
                 && !members.canElect(context.peers()::isUp);
+    }
+
+    /** Whether this replica leads, or has reached a leader's commit index since it was opened. */
+    boolean hasCaughtUp() {
+        return caughtUp || isLeader();
     }
 
     boolean isLeaderless() {

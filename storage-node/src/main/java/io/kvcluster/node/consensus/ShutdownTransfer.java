@@ -39,7 +39,7 @@ final class ShutdownTransfer {
         requestSinceLastTick = true;
     }
 
-    void tick(int ticks) {
+    void tick(long ticks) {
         Runnable waiting = done;
         if (waiting == null) {
             return;

@@ -109,7 +109,8 @@ final class Outbox {
         message.sequence = arrivals++;
         if (message.group == OutgoingMessage.NO_GROUP) {
             (message.large ? large : small).add(message);
-        } else if (message.large || (!delayedGroups.isEmpty() && delayedGroups.contains(message.group) && message.continuesLog())) {
+        } else if (message.large
+                || (!delayedGroups.isEmpty() && delayedGroups.contains(message.group) && message.continuesLog())) {
             delayedGroups.add(message.group);
             largeRaft.add(message);
         } else {

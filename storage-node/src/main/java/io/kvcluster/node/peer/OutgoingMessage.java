@@ -1,11 +1,11 @@
 package io.kvcluster.node.peer;
 
-import io.kvcluster.proto.raft.GroupAppend;
-import io.kvcluster.proto.raft.GroupMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.Objects;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.proto.raft.GroupAppend;
+import io.kvcluster.proto.raft.GroupMessage;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A message in a link's send queue. */
@@ -42,12 +42,18 @@ final class OutgoingMessage {
     }
 
     /** Whether this Raft message continues the log, so that it would be rejected ahead of its group's earlier appends. */
-boolean continuesLog() {
-try { GroupAppend append = GroupMessage.parseFrom(Objects.requireNonNull(message).getGroupMessage()).getAppend();
-return append.getPrevious().getIndex() > 0 || append.getEntriesCount() > 0;
-} catch (InvalidProtocolBufferException e) { throw new IllegalStateException("this node encoded a malformed Raft message", e); } }
+    boolean continuesLog() {
+        try {
+            GroupAppend append = GroupMessage.parseFrom(
+                            Objects.requireNonNull(message).getGroupMessage())
+                    .getAppend();
+            return append.getPrevious().getIndex() > 0 || append.getEntriesCount() > 0;
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("this node encoded a malformed Raft message", e);
+        }
+    }
 
-/** The heap of the message, with its objects and those that wait for its response. */
+    /** The heap of the message, with its objects and those that wait for its response. */
     long memoryBytes() {
         return HEAP_OVERHEAD_BYTES + bytes;
     }

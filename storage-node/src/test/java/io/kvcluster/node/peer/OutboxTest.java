@@ -1,14 +1,14 @@
 package io.kvcluster.node.peer;
 
-import io.kvcluster.proto.raft.GroupAppend;
-import io.kvcluster.proto.raft.GroupMessage;
-import io.kvcluster.proto.raft.GroupPlace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.WriteRequest;
+import io.kvcluster.proto.raft.GroupAppend;
+import io.kvcluster.proto.raft.GroupMessage;
+import io.kvcluster.proto.raft.GroupPlace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -70,15 +70,31 @@ class OutboxTest {
         assertThat(outbox.depth()).isZero();
     }
 
-    @Test void leadershipChecksAndVotesOvertakeTheLargeAppendsOfTheirGroup() {
-raft(1, 7, LARGE); raft(2, 7, LARGE); raft(3, 7, heartbeatAfter(0));
-raft(4, 7, GroupMessage.newBuilder().setVote(GroupPlace.newBuilder().setIndex(2)).build().toByteString());
+    @Test
+    void leadershipChecksAndVotesOvertakeTheLargeAppendsOfTheirGroup() {
+        raft(1, 7, LARGE);
+        raft(2, 7, LARGE);
+        raft(3, 7, heartbeatAfter(0));
+        raft(
+                4,
+                7,
+                GroupMessage.newBuilder()
+                        .setVote(GroupPlace.newBuilder().setIndex(2))
+                        .build()
+                        .toByteString());
 
-assertThat(rest()).containsSubsequence(3L, 4L, 2L); }
+        assertThat(rest()).containsSubsequence(3L, 4L, 2L);
+    }
 
-private static ByteString heartbeatAfter(long index) { return GroupMessage.newBuilder().setAppend(GroupAppend.newBuilder().setPrevious(GroupPlace.newBuilder().setIndex(index))).build().toByteString(); }
+    private static ByteString heartbeatAfter(long index) {
+        return GroupMessage.newBuilder()
+                .setAppend(GroupAppend.newBuilder()
+                        .setPrevious(GroupPlace.newBuilder().setIndex(index)))
+                .build()
+                .toByteString();
+    }
 
-private void write(long id, ByteString record) {
+    private void write(long id, ByteString record) {
         outbox.add(new OutgoingMessage(PeerMessage.newBuilder()
                 .setId(id)
                 .setWriteRequest(WriteRequest.newBuilder().setRecord(record))

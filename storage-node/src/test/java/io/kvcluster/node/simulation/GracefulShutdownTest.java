@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.NodeCore;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class GracefulShutdownTest {
@@ -32,5 +33,40 @@ class GracefulShutdownTest {
                 .isNotInstanceOf(Outcome.Unknown.class);
         strong.runForMillis(5_000);
         StrongScript.applied(strong.script.put(other, strong.key, "after", ConsistencyLevel.STRONG));
+    }
+
+    @Test
+    void aRestartedNodeReportsThatItCatchesUpUntilItHasTheMissedEntries() {
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
+        strong.put(strong.key, "before");
+        SimMachine restarted = strong.followers().getFirst();
+        strong.takeDown(restarted);
+        strong.put(strong.key, "missed");
+        List<SimMachine> others = strong.replicas().stream()
+                .filter(machine -> !machine.equals(restarted))
+                .toList();
+        others.forEach(SimMachine::takeOffline);
+
+        restarted.bringOnline();
+        strong.runForMillis(10_000);
+        assertThat(restarted.health().getCatchingUp()).isTrue();
+
+        others.forEach(SimMachine::bringOnline);
+        strong.runForMillis(10_000);
+        assertThat(strong.replicas()).noneMatch(machine -> machine.health().getCatchingUp());
+    }
+
+    @Test
+    void aNodeThatCannotCatchUpStopsReportingItAfterAMinute() {
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
+        strong.put(strong.key, "before");
+        SimMachine alone = strong.leader();
+        strong.replicas().forEach(strong::takeDown);
+
+        alone.bringOnline();
+        strong.runForMillis(50_000);
+        assertThat(alone.health().getCatchingUp()).isTrue();
+        strong.runForMillis(20_000);
+        assertThat(alone.health().getCatchingUp()).isFalse();
     }
 }
