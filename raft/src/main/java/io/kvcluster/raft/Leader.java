@@ -154,7 +154,7 @@ final class Leader implements Role {
     /** Unlike a heartbeat, a leadership check names no log position, so the transport can send it ahead of entries. */
     private void checkCongestedFollowers() {
         followers.forEach((member, progress) -> {
-            if (progress.isCongested(state.config, state.now)) {
+            if (progress.isCongested(state.now)) {
                 sendLeadershipCheck(member, progress);
             }
         });

@@ -8,6 +8,9 @@ final class Progress {
     private static final int MAX_RETRIES = 5;
     private static final int LARGE_BYTES = 256 << 10;
 
+    /** The transport may delay messages of about this size in favour of smaller ones. */
+    private static final int CONGESTION_BYTES = 60 << 10;
+
     private record Sent(long previous, long last, int bytes, long at) {}
 
     /** The last index that is known to be durable on the member. */
@@ -96,8 +99,8 @@ final class Progress {
     }
 
     /** Whether the member may be silent only because its heartbeats wait behind large entries. */
-    boolean isCongested(RaftConfig config, long now) {
-        return inFlightBytes > config.maxAppendBytes() / 16 && !respondedWithin(1, now);
+    boolean isCongested(long now) {
+        return inFlightBytes > CONGESTION_BYTES && !respondedWithin(1, now);
     }
 
     void sent(Message.Append append, int bytes, long now) {

@@ -40,8 +40,8 @@ class TranscriptTest {
     @Test
     void aLeaderStaysInOfficeWhileALargeEntryBlocksItsAppends() {
         List<String> script = new ArrayList<>(
-                List.of("> replicas a b c", "> a needs-a-leader", "> settle", "> a proposes 100", "> a writes"));
-        for (int tick = 0; tick < 30; tick++) {
+                List.of("> replicas a b c", "> a needs-a-leader", "> settle", "> a proposes 1000000", "> a writes"));
+        for (int tick = 0; tick < 40; tick++) {
             script.addAll(List.of("> a ticks 1", "> b ticks 1", "> c ticks 1", "> lose-appends", "> deliver"));
         }
         script.addAll(List.of("> a ticks 3", "> settle"));
