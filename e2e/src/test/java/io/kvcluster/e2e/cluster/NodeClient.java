@@ -226,7 +226,8 @@ public record NodeClient(String name, PodAddress address, Optional<Credentials> 
                 .build();
     }
 
-    private static String kv(String key, String parameters) {
+    /** Returns the path and query of a request for this key. */
+    public static String kv(String key, String parameters) {
         String encoded = URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20");
         return "/kv/" + encoded + (parameters.isEmpty() ? "" : "?" + parameters);
     }

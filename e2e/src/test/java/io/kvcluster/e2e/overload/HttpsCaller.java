@@ -10,9 +10,11 @@ import io.kvcluster.security.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -71,16 +73,25 @@ final class HttpsCaller implements Protocol.Caller {
     }
 
     private HttpsURLConnection request(ByteString key) throws IOException {
-        String path = "/kv/" + URLEncoder.encode(key.toStringUtf8(), StandardCharsets.UTF_8) + "?consistency="
-                + level.label();
+        String path = NodeClient.kv(key.toStringUtf8(), "consistency=" + level.label());
         var request = (HttpsURLConnection)
                 node.address().https().resolve(path).toURL().openConnection();
         request.setSSLSocketFactory(sockets);
-        // The certificate must come from the cluster's CA, but does not name the pod's address.
-        request.setHostnameVerifier((host, _) -> host.equals(node.address().host()));
+        request.setHostnameVerifier((_, session) -> hasServerName(session));
         request.setConnectTimeout(TIMEOUT_MILLIS);
         request.setReadTimeout(TIMEOUT_MILLIS);
         request.setRequestProperty("Authorization", authorization);
         return request;
+    }
+
+    /** The certificate names the cluster, not the pod's address. */
+    private boolean hasServerName(SSLSession session) {
+        String name = node.credentials().orElseThrow().serverName();
+        try {
+            return ((X509Certificate) session.getPeerCertificates()[0])
+                    .getSubjectAlternativeNames().stream().anyMatch(entry -> name.equals(entry.get(1)));
+        } catch (SSLPeerUnverifiedException | CertificateParsingException _) {
+            return false;
+        }
     }
 }
