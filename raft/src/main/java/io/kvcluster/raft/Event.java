@@ -8,6 +8,12 @@ public sealed interface Event {
     /** One tick has elapsed. All timeouts in {@link RaftConfig} count ticks. */
     record Tick() implements Event {}
 
+    /**
+     * Messages between the members are delayed, so the election timeout is this many times longer until the next such event.
+     * Heartbeats keep their interval. Timeouts affect only liveness, so the members need not agree on the factor.
+     */
+    record Congestion(int timeoutFactor) implements Event {}
+
     record Received(String from, Message message) implements Event {}
 
     /** The connection to the peer broke, so recent messages may be lost. */

@@ -113,8 +113,8 @@ final class Leader implements Role {
     /** Starts a leadership transfer. Proposals are refused until it succeeds or an election timeout passes. */
     void transferTo(String peer) {
         // Without enough voters the election could not finish, and this leader would be gone too.
-        boolean electable = state.members.canElect(member -> member.equals(state.self)
-                || progress(member).respondedWithin(state.config.electionTimeoutTicks(), state.now));
+        boolean electable = state.members.canElect(
+                member -> member.equals(state.self) || progress(member).respondedWithin(electionTimeout(), state.now));
         if (electable && followers.containsKey(peer) && state.members.isVoter(peer)) {
             transferee = peer;
             transferStartedAt = state.now;
@@ -126,7 +126,7 @@ final class Leader implements Role {
 
     @Override
     public Role tick() {
-        int timeout = state.config.electionTimeoutTicks();
+        int timeout = electionTimeout();
         boolean hasQuorum = state.isConfirmQuorum(
                 member -> member.equals(state.self) || progress(member).respondedWithin(timeout, state.now));
         if (!hasQuorum || (state.disk.isStalled(state.now, DISK_TIMEOUTS * timeout) && isReplaceable())) {
@@ -141,7 +141,7 @@ final class Leader implements Role {
         } else if (!areConfirmersResponding()) {
             confirmers = smallestConfirmQuorum();
         }
-        if (transferee != null && state.now - transferStartedAt > timeout) {
+        if (transferee != null && state.now - transferStartedAt > state.config.electionTimeoutTicks()) {
             transferee = null;
             nextTransferAt = state.now + state.config.preferredLeaderDelayTicks();
         }
@@ -162,8 +162,8 @@ final class Leader implements Role {
 
     /** Stepping down helps only if the other members can elect a leader and commit without this one. */
     private boolean isReplaceable() {
-        Predicate<String> other = member -> !member.equals(state.self)
-                && progress(member).respondedWithin(state.config.electionTimeoutTicks(), state.now);
+        Predicate<String> other =
+                member -> !member.equals(state.self) && progress(member).respondedWithin(electionTimeout(), state.now);
         return state.members.canElect(other) && state.members.canCommit(other);
     }
 
@@ -199,8 +199,12 @@ final class Leader implements Role {
 
     private int preferredLeaderDelay() {
         return state.term().election() == 1
-                ? state.config.electionTimeoutTicks()
-                : state.config.preferredLeaderDelayTicks();
+                ? electionTimeout()
+                : state.timeoutFactor * state.config.preferredLeaderDelayTicks();
+    }
+
+    private int electionTimeout() {
+        return state.timeoutFactor * state.config.electionTimeoutTicks();
     }
 
     /** The confirmers are kept while they respond, because choosing them costs more than the rest of a tick. */
@@ -229,7 +233,7 @@ final class Leader implements Role {
     @Override
     public long minResponsiveMatchIndex() {
         return followers.values().stream()
-                .filter(progress -> progress.respondedWithin(state.config.electionTimeoutTicks(), state.now))
+                .filter(progress -> progress.respondedWithin(electionTimeout(), state.now))
                 .mapToLong(Progress::matchIndex)
                 .min()
                 .orElse(Long.MAX_VALUE);

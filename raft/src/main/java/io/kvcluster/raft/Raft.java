@@ -33,8 +33,12 @@ public final class Raft {
         switch (event) {
             case Event.Tick _ -> {
                 state.now++;
-                become(role.tick());
+                // The other roles use ticks only for their election timeouts.
+                if (role instanceof Leader || state.now % state.timeoutFactor == 0) {
+                    become(role.tick());
+                }
             }
+            case Event.Congestion(int factor) -> state.timeoutFactor = factor;
             case Event.Received(String from, Message message) -> receive(from, message);
             case Event.LinkLost(String peer) -> role.linkLost(peer);
             case Event.Propose(List<Integer> sizes) -> propose(sizes);

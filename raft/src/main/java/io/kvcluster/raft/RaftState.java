@@ -18,6 +18,7 @@ final class RaftState {
 
     RaftMembers members;
     long now;
+    int timeoutFactor = 1;
     Set<String> fullDisks = Set.of();
     private Term term;
     private @Nullable String votedFor;

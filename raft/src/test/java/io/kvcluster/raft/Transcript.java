@@ -79,6 +79,7 @@ final class Transcript {
                     step(name, new Event.Tick());
                 }
             }
+            case "congested" -> step(name, new Event.Congestion(Integer.parseInt(words[0])));
             case "writes" -> write(name);
             case "proposes" ->
                 step(

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -49,5 +50,26 @@ class TranscriptTest {
         assertThat(Transcript.run(script))
                 .noneMatch(line -> line.contains("knows no leader in term 1.1"))
                 .contains("  a term 1.1, leader a, log up to 2@1.1, committed 2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "4, true"})
+    void aGroupWithSlowMessagesCommitsOnlyWithLongerTimeouts(int factor, boolean commits) {
+        List<String> script = new ArrayList<>(List.of("> replicas a b c"));
+        Stream.of("a", "b", "c").forEach(name -> script.add("> " + name + " congested " + factor));
+        script.add("> a needs-a-leader");
+        for (int round = 0; round < 12; round++) {
+            script.addAll(List.of(
+                    "> deliver",
+                    "> a ticks 13",
+                    "> b ticks 13",
+                    "> c ticks 13",
+                    "> a writes",
+                    "> b writes",
+                    "> c writes"));
+        }
+
+        assertThat(Transcript.run(script).stream().anyMatch(line -> line.contains("applies up to")))
+                .isEqualTo(commits);
     }
 }

@@ -228,7 +228,7 @@ public final class Rollout {
                                 "Pod/" + name,
                                 "pods restart one at a time, and " + name
                                         + " is not yet serving, reachable by its peers, caught up and Ready",
-                                "wait for the pod to become Ready; if its new template is broken, correct the spec, which takes effect immediately"));
+                                "wait for the pod; if its new template is broken, correct the spec, which takes effect immediately"));
             }
         }
         return Optional.empty();

@@ -72,6 +72,10 @@ final class GroupRecovery {
         return unread.contains(partition);
     }
 
+    boolean isOpeningAny() {
+        return !opening.isEmpty();
+    }
+
     boolean isOpening(int partition) {
         return opening.containsKey(partition);
     }

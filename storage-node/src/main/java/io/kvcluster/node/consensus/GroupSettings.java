@@ -2,6 +2,7 @@ package io.kvcluster.node.consensus;
 
 import io.kvcluster.raft.Event;
 import io.kvcluster.raft.RaftConfig;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Timeouts and memory limits of the Raft groups.
@@ -21,6 +22,11 @@ public record GroupSettings(
         long memoryBytes) {
     static final long TICK_MILLIS = 50;
 
+    /** An election takes several round trips and disk writes, and the measured delay does not include the core loops. */
+    private static final int DELAYS_PER_ELECTION_TIMEOUT = 10;
+
+    private static final int MAX_TIMEOUT_FACTOR = 4;
+
     /**
      * Only the host compacts the log, once the records are stored. All followers notice a leader's exit at the same
      * moment, so the election stagger is wide enough to avoid a split vote, which would cost another half second.
@@ -36,6 +42,12 @@ public record GroupSettings(
             return Event.LeftBehind.ANY;
         }
         return bytes > retainedBytesForUnreachable ? Event.LeftBehind.UNRESPONSIVE : Event.LeftBehind.NONE;
+    }
+
+    /** The factor for the election timeout while messages are delayed by this much. */
+    int timeoutFactorAt(long delayNanos) {
+        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(raft.electionTimeoutTicks() * TICK_MILLIS);
+        return Math.clamp(Math.ceilDiv(DELAYS_PER_ELECTION_TIMEOUT * delayNanos, timeoutNanos), 1, MAX_TIMEOUT_FACTOR);
     }
 
     public GroupSettings withRetention(int few, int bytes, int most) {

@@ -25,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,6 +134,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
             groups.values().forEach(hosted -> hosted.replica().maintain());
         }
         if (ticks % TICKS_BETWEEN_REPORTS == 0) {
+            groups.values().forEach(hosted -> hosted.replica().adaptElectionTimeout());
             memoryUsed = context.memory().used();
             health = new RaftGroups.Health(
                     partitions(RaftReplica::isLeaderless),
@@ -146,7 +146,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     }
 
     private boolean isCatchingUp() {
-        return IntStream.range(0, setup.replicas().size()).anyMatch(recovery::isOpening)
+        return recovery.isOpeningAny()
                 || groups.values().stream().anyMatch(hosted -> !hosted.replica().hasCaughtUp());
     }
 

@@ -33,6 +33,10 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     private static final long STORE_WAIT_NANOS = 1_000_000_000;
 
     private static final long POLL_NANOS = 2_000_000;
+
+/** Delays come in bursts, so a longer election timeout outlasts them by this much. */
+private static final long CONGESTION_HOLD_NANOS = 5_000_000_000L;
+
     private static final int MIN_ENTRIES_PER_COMPACTION = 8;
 
     /** A group without a leader, or without commits, is reported after this time. A failover takes less. */
@@ -76,6 +80,8 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     private boolean declined;
 
     private boolean caughtUp;
+    private int timeoutFactor = 1;
+private long timeoutFactorNeededNanos;
     private int leaderlessTicks;
     private int stalledTicks;
     private long appliedAtLastTick;
@@ -179,6 +185,21 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         appliedAtLastTick = applied;
         if (isLeader()) {
             context.events().lagMeasured(partition, core.lag());
+        }
+    }
+
+    /** Lengthens the election timeout while a member is slow. An election would add to the load, and might time out itself. */
+    void adaptElectionTimeout() {
+        long delayNanos = members.all().stream()
+                .mapToLong(context.peers()::queueingDelayNanos)
+                .max()
+                .orElse(0);
+        int factor = context.settings().timeoutFactorAt(delayNanos);
+        long now = context.clock().nanos();
+if (factor < timeoutFactor && now - timeoutFactorNeededNanos < CONGESTION_HOLD_NANOS) { return; }
+timeoutFactorNeededNanos = now; if (factor != timeoutFactor) {
+            timeoutFactor = factor;
+            run(() -> step(new Event.Congestion(factor)));
         }
     }
 

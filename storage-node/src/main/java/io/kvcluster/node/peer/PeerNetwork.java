@@ -167,6 +167,12 @@ public final class PeerNetwork implements Peers {
     }
 
     @Override
+    public long queueingDelayNanos(String storeId) {
+        Peer peer = peers.find(storeId);
+        return peer == null || !peer.up || peer.foreground.established == null ? 0 : peer.roundTrip.queueingNanos();
+    }
+
+    @Override
     public String address(String storeId) {
         Peer peer = peers.find(storeId);
         LinkSession session = peer == null ? null : peer.foreground.established;

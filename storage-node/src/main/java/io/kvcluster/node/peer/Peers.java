@@ -75,6 +75,11 @@ public interface Peers {
         return 0;
     }
 
+    /** Returns how much longer than {@link #roundTripNanos} the slower recent round trips took, or 0 for an unreachable store. Thread-safe. */
+    default long queueingDelayNanos(String storeId) {
+        return 0;
+    }
+
     /** Returns the store's current address, or an empty string if it is not linked. Thread-safe. */
     default String address(String storeId) {
         return "";

@@ -24,6 +24,7 @@ final class RoundTrip {
     private final long[] samples = new long[WINDOW];
     private int nextSample;
     private volatile long estimateNanos;
+    private volatile long queueingNanos;
 
     /** The send time of the peer's latest heartbeat, on the peer's clock; 0 for none. */
     private long peerSentNanos;
@@ -31,13 +32,14 @@ final class RoundTrip {
     private long receivedNanos;
     private long lastEchoNanos;
 
-    RoundTrip() {
-        Arrays.fill(samples, Long.MAX_VALUE);
-    }
-
     /** Returns 0 before the first sample. Thread-safe. */
     long nanos() {
         return estimateNanos;
+    }
+
+    /** See {@link Peers#queueingDelayNanos}. Thread-safe. */
+    long queueingNanos() {
+        return queueingNanos;
     }
 
     /** A new link may lead to a new process, whose monotonic clock is unrelated to the previous one. */
@@ -89,6 +91,10 @@ final class RoundTrip {
         }
         samples[nextSample] = sampleNanos;
         nextSample = (nextSample + 1) % WINDOW;
-        estimateNanos = Arrays.stream(samples).min().orElseThrow();
+        long[] sorted =
+                Arrays.stream(samples).filter(sample -> sample > 0).sorted().toArray();
+        estimateNanos = sorted[0];
+        // The longest sample is ignored, because a single pause does not predict further delays.
+        queueingNanos = sorted[Math.max(0, sorted.length - 2)] - sorted[0];
     }
 }

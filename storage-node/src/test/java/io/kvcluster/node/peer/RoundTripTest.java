@@ -31,6 +31,20 @@ class RoundTripTest {
     }
 
     @Test
+    void onlyARecentRiseCountsAsQueueingDelay() {
+        cluster.start("a", "b").awaitLinked();
+        setRoundTrip(50);
+        assertThat(queueingMillis()).isLessThan(10);
+
+        cluster.network.roundTrip("a", "b", 400 * MILLIS);
+        cluster.world.runForMillis(2_500);
+        assertThat(queueingMillis()).isBetween(340L, 360L);
+
+        setRoundTrip(400);
+        assertThat(queueingMillis()).isLessThan(10);
+    }
+
+    @Test
     void slowResponsesDoNotCount() {
         cluster.start("a", "b").awaitLinked();
         cluster.get("b").responseDelayMillis = 700;
@@ -57,6 +71,7 @@ class RoundTripTest {
             cluster.world.runForMillis(50);
             assertRoundTrip("a", "b", 50);
             assertRoundTrip("b", "a", 50);
+            assertThat(queueingMillis()).isLessThan(10);
         }
     }
 
@@ -105,5 +120,9 @@ class RoundTripTest {
     private void assertRoundTrip(String from, String to, long millis) {
         assertThat(cluster.get(from).peerNetwork.roundTripNanos(storeIdOf(to)))
                 .isBetween(millis * MILLIS + 1, (millis + 3) * MILLIS);
+    }
+
+    private long queueingMillis() {
+        return cluster.get("a").peerNetwork.queueingDelayNanos(storeIdOf("b")) / MILLIS;
     }
 }

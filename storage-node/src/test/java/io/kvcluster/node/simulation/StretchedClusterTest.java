@@ -150,21 +150,34 @@ class StretchedClusterTest {
 
         cluster.list(WatchScript.PREFIX).awaitSynced();
 
-        assertThat(cluster.replicas.stream()
-                        .mapToLong(each ->
-                                StrongScript.core(each).groups().report().electionsWon())
-                        .sum())
-                .isEqualTo(1);
+        assertThat(electionsWon()).isEqualTo(1);
+    }
+
+    @Test
+    void aLeaderStaysInOfficeWhileDelaysVaryByMoreThanTheElectionTimeout() { SimMachine leader = cluster.electLeader();
+
+        for (int millis : List.of(0, 200, 300, 1_400, 0, 1_400, 0, 0)) {
+            setRoundTrip(cluster.replicas, millis);
+            cluster.runForMillis(1_000);
+        }
+
+        assertThat(electionsWon()).isEqualTo(1);
+
+cluster.runForMillis(10_000);
+cluster.script.othersThan(leader).forEach(other -> cluster.slow(leader, other, 5_000));
+cluster.runForMillis(1_000);
+assertThat(electionsWon()).as("a later failover has the normal timeout").isEqualTo(2);
+    }
+
+    private long electionsWon() {
+        return cluster.replicas.stream()
+                .mapToLong(each -> StrongScript.core(each).groups().report().electionsWon())
+                .sum();
     }
 
     /** Puts each of the machines into a region of its own, waits for the measurements, and resets {@link #queried}. */
     private void moveAway(List<SimMachine> machines, int roundTripMillis) {
-        for (SimMachine far : machines) {
-            for (SimMachine other : cluster.script.othersThan(far)) {
-                cluster.script.cluster.network.roundTrip(far.name, other.name, roundTripMillis * MILLIS);
-            }
-        }
-        cluster.script.cluster.network.window(1_024);
+        setRoundTrip(machines, roundTripMillis);
         cluster.runForMillis(2_000);
         queried.clear();
         cluster.script.cluster.network.watch((_, _, to, frame) -> frame.getMessagesList().stream()
@@ -172,6 +185,15 @@ class StretchedClusterTest {
                         || message.hasVersionQuestion()
                         || message.getWriteRequest().getOfRead())
                 .forEach(_ -> queried.add(to)));
+    }
+
+    private void setRoundTrip(List<SimMachine> machines, int millis) {
+        for (SimMachine far : machines) {
+            for (SimMachine other : cluster.script.othersThan(far)) {
+                cluster.script.cluster.network.roundTrip(far.name, other.name, millis * MILLIS);
+            }
+        }
+        cluster.script.cluster.network.window(1_024);
     }
 
     private void put(SimMachine coordinator, String value) {
