@@ -123,7 +123,9 @@ final class NodePool implements AutoCloseable {
             }
             for (Member replica : ring.replicas(partition)) {
                 Node node = known.nodesByStore().get(replica.getStoreId());
-                if (node != null && node.isHealthy() && !tried.contains(node)) {
+                // A lost store's address leads to its replacement, which is busy healing and would only forward the
+                // request.
+                if (node != null && !replica.getDiskGone() && node.isHealthy() && !tried.contains(node)) {
                     return node;
                 }
             }

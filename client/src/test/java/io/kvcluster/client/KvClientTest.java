@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.kvcluster.proto.kv.Reason;
+import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,6 +80,23 @@ class KvClientTest {
         assertThat(IntStream.range(0, 3).map(i -> cluster.node(i).puts() - before[i]))
                 .containsExactly(expected[0], expected[1], expected[2]);
         assertThat(expected).doesNotContain(0);
+    }
+
+    @Test
+    void keysAvoidTheAddressOfALostStore() {
+        try (FakeCluster healing = FakeCluster.inProcess(4, 3)) {
+            FakeNode lost = healing.primaryOf("key");
+            healing.editRing(table -> table.getMembersBuilder(lost.index)
+                    .setState(MemberState.REPLACED)
+                    .setDiskGone(true));
+            try (KvClient fresh = healing.client()) {
+                assertThat(fresh.awaitConnected(Duration.ofSeconds(10))).isTrue();
+
+                assertThat(fresh.put(bytes("key"), bytes("v"), QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
+
+                assertThat(lost.puts()).isZero();
+            }
+        }
     }
 
     @Test

@@ -34,8 +34,8 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
 
     private static final long POLL_NANOS = 2_000_000;
 
-/** Delays come in bursts, so a longer election timeout outlasts them by this much. */
-private static final long CONGESTION_HOLD_NANOS = 5_000_000_000L;
+    /** Delays come in bursts, so a longer election timeout outlasts them by this much. */
+    private static final long CONGESTION_HOLD_NANOS = 5_000_000_000L;
 
     private static final int MIN_ENTRIES_PER_COMPACTION = 8;
 
@@ -81,7 +81,7 @@ private static final long CONGESTION_HOLD_NANOS = 5_000_000_000L;
 
     private boolean caughtUp;
     private int timeoutFactor = 1;
-private long timeoutFactorNeededNanos;
+    private long timeoutFactorNeededNanos;
     private int leaderlessTicks;
     private int stalledTicks;
     private long appliedAtLastTick;
@@ -196,8 +196,11 @@ private long timeoutFactorNeededNanos;
                 .orElse(0);
         int factor = context.settings().timeoutFactorAt(delayNanos);
         long now = context.clock().nanos();
-if (factor < timeoutFactor && now - timeoutFactorNeededNanos < CONGESTION_HOLD_NANOS) { return; }
-timeoutFactorNeededNanos = now; if (factor != timeoutFactor) {
+        if (factor < timeoutFactor && now - timeoutFactorNeededNanos < CONGESTION_HOLD_NANOS) {
+            return;
+        }
+        timeoutFactorNeededNanos = now;
+        if (factor != timeoutFactor) {
             timeoutFactor = factor;
             run(() -> step(new Event.Congestion(factor)));
         }

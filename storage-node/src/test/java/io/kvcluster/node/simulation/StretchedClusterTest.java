@@ -154,7 +154,8 @@ class StretchedClusterTest {
     }
 
     @Test
-    void aLeaderStaysInOfficeWhileDelaysVaryByMoreThanTheElectionTimeout() { SimMachine leader = cluster.electLeader();
+    void aLeaderStaysInOfficeWhileDelaysVaryByMoreThanTheElectionTimeout() {
+        SimMachine leader = cluster.electLeader();
 
         for (int millis : List.of(0, 200, 300, 1_400, 0, 1_400, 0, 0)) {
             setRoundTrip(cluster.replicas, millis);
@@ -163,10 +164,10 @@ class StretchedClusterTest {
 
         assertThat(electionsWon()).isEqualTo(1);
 
-cluster.runForMillis(10_000);
-cluster.script.othersThan(leader).forEach(other -> cluster.slow(leader, other, 5_000));
-cluster.runForMillis(1_000);
-assertThat(electionsWon()).as("a later failover has the normal timeout").isEqualTo(2);
+        cluster.runForMillis(10_000);
+        cluster.script.othersThan(leader).forEach(other -> cluster.slow(leader, other, 5_000));
+        cluster.runForMillis(1_000);
+        assertThat(electionsWon()).as("a later failover has the normal timeout").isEqualTo(2);
     }
 
     private long electionsWon() {
