@@ -6,11 +6,11 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.client.Level;
 import io.kvcluster.e2e.cluster.ClientTls;
 import io.kvcluster.e2e.cluster.NodeClient;
+import io.kvcluster.security.Certificates;
 import io.kvcluster.security.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -88,9 +88,9 @@ final class HttpsCaller implements Protocol.Caller {
     private boolean hasServerName(SSLSession session) {
         String name = node.credentials().orElseThrow().serverName();
         try {
-            return ((X509Certificate) session.getPeerCertificates()[0])
-                    .getSubjectAlternativeNames().stream().anyMatch(entry -> name.equals(entry.get(1)));
-        } catch (SSLPeerUnverifiedException | CertificateParsingException _) {
+            return Certificates.dnsNames((X509Certificate) session.getPeerCertificates()[0])
+                    .contains(name);
+        } catch (SSLPeerUnverifiedException _) {
             return false;
         }
     }
