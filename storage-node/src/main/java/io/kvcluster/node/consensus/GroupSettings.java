@@ -22,7 +22,7 @@ public record GroupSettings(
         long memoryBytes) {
     static final long TICK_MILLIS = 50;
 
-    /** An election takes several round trips and disk writes, and the measured delay does not include the core loops. */
+    /** An election takes several round trips and disk writes. */
     private static final int DELAYS_PER_ELECTION_TIMEOUT = 10;
 
     private static final int MAX_TIMEOUT_FACTOR = 4;
