@@ -19,6 +19,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,7 +83,7 @@ class MemoryPressureIT {
         try (nodes) {
             for (int node = 0; node < channels.size(); node++) {
                 assertThat(Files.readAllLines(directory.resolve("node-" + node + ".log")).stream()
-                                .filter(line -> line.matches(".*OutOf\\w*MemoryError.*"))
+                                .filter(line -> line.matches(".*(OutOf\\w*MemoryError|LEAK:).*"))
                                 .limit(1))
                         .isEmpty();
             }
@@ -169,6 +170,38 @@ class MemoryPressureIT {
         assertThat(send(request(0, "/kv/a").PUT(HttpRequest.BodyPublishers.ofString(text)))
                         .body())
                 .contains("VALUE_TOO_LARGE");
+    }
+
+    /** The abandoned bytes are many times the node's direct memory. */
+    @Test
+    void abandonedRequestsReturnTheirBuffers() throws Exception {
+        start(1);
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("abandoned"))
+                .setValue(LARGE)
+                .build();
+        byte[] head =
+                ("PUT /kv/abandoned HTTP/1.1\r\nHost: node\r\nContent-Type: application/octet-stream\r\nContent-Length: "
+                                + LARGE.size() + "\r\n\r\n")
+                        .getBytes(StandardCharsets.US_ASCII);
+        int rounds = 40;
+        int callers = 32;
+        long completed = 0;
+        for (int round = 0; round < rounds; round++) {
+            completed += concurrently(
+                    callers,
+                    caller -> () -> kv(0).withDeadlineAfter(1 + 2L * caller, TimeUnit.MILLISECONDS)
+                                    .put(put)
+                                    .getVersion()
+                            != 0);
+            for (int i = 0; i < 10; i++) {
+                try (Socket socket = new Socket(nodes.address(0), 8080)) {
+                    socket.getOutputStream().write(head);
+                    LARGE.substring(1).writeTo(socket.getOutputStream());
+                }
+            }
+        }
+        assertThat(completed).as("calls that were not abandoned").isLessThan((long) rounds * callers);
     }
 
     @Test
