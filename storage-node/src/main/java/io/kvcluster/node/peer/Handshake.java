@@ -21,9 +21,10 @@ final class Handshake {
      * <li>8: forced recovery, and the disk-full flag in heartbeats
      *   <li>9: the change feed
      *   <li>10: linked clusters, read-only rings, and the echo in heartbeats
+     *   <li>11: emptied values
      * </ul>
      */
-    static final int PROTOCOL_MAX = 10;
+    static final int PROTOCOL_MAX = 11;
 
     /** First protocol with large messages. Older releases close the link when they receive one. */
     static final int PROTOCOL_LARGE_MESSAGES = 3;

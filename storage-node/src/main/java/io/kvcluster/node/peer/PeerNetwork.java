@@ -199,6 +199,11 @@ public final class PeerNetwork implements Peers {
     }
 
     @Override
+    public long majorityHlc() {
+        return links.clockMonitor().majorityHlc();
+    }
+
+    @Override
     public void reportMalformed(String storeId, MalformedMessageException cause) {
         counters.messagesMalformed.increment();
         Peer peer = peers.find(storeId);

@@ -34,6 +34,11 @@ public interface Peers {
         return null;
     }
 
+    /** Returns an HLC timestamp that a majority of the members has reached, or 0 if none is known or the node never had a peer. Thread-safe. */
+    default long majorityHlc() {
+        return 0;
+    }
+
     /**
      * Reports a malformed message from a store, which the caller treats as a rejection. Logged once per link.
      * Thread-safe.

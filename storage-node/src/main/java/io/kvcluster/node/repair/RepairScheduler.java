@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Schedules the repair work of one core loop: building Merkle trees, repair sessions, drains, tombstone collection,
- * restoring corrupt records and hint replay. It initiates one session and one collection at a time, and several
+ * emptying expired values, restoring corrupt records and hint replay.
+ * It initiates one session and one collection at a time, and several
  * sessions only for replicas that lack data. Checks for due work every {@link RepairConfig#tick}. Long tasks yield the
  * loop after each slice.
  */
@@ -37,6 +38,7 @@ final class RepairScheduler {
     private final List<PartitionRepair> partitions;
     private final RepairClient client;
     private final Scrubber scrubber;
+    private final ExpirySweep expirySweep;
     private final HintReplayScheduler hints;
     private final Runnable onDrainedEpochUpdated;
     /** Partitions that are draining, or waiting to retry a failed drain. */
@@ -78,6 +80,7 @@ final class RepairScheduler {
                 MIN_RECOVERY_SESSIONS_PER_NODE, setup.node().loops().size());
         this.client = new RepairClient(setup, events, loop);
         this.scrubber = new Scrubber(setup, events, loop);
+        this.expirySweep = new ExpirySweep(setup, loop, this.partitions);
         this.hints = new HintReplayScheduler(loopNumber, setup, events, client, markDirty);
         this.onDrainedEpochUpdated = onDrainedEpochUpdated;
     }
@@ -89,6 +92,7 @@ final class RepairScheduler {
     void stop() {
         stopped = true;
         scrubber.stop();
+        expirySweep.stop();
         cancelSessions();
     }
 
@@ -152,6 +156,7 @@ final class RepairScheduler {
         buildTrees();
         startSessions();
         collectTombstones();
+        expirySweep.tick();
         restoreCorruptRecord();
         hints.startNext(ring);
         publishReport(ring);

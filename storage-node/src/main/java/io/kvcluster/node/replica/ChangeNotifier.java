@@ -25,7 +25,7 @@ final class ChangeNotifier {
     /**
      * A record became durable, or its Raft entry was applied.
      *
-     * <p>Fences and the release of a tombstone are omitted. They change nothing that a client sees, and reading such a key
+     * <p>Fences, emptying and the release of a tombstone are omitted. They change nothing that a client sees, and reading such a key
      * could promote it again.
      *
      * @param before null if the key was absent
@@ -38,7 +38,11 @@ final class ChangeNotifier {
         List<SiblingMeta> previous = before == null ? List.of() : before.siblings();
         boolean staysDeleted =
                 (after.ownership() == KeyOwnership.RELEASED || after.siblings().isEmpty()) && !hasValue(previous);
-        if (!staysDeleted && !after.siblings().equals(previous)) {
+        boolean sameWrites = after.siblings().size() == previous.size();
+        for (int i = 0; sameWrites && i < previous.size(); i++) {
+            sameWrites = after.hasWrite(previous.get(i));
+        }
+        if (!staysDeleted && !sameWrites) {
             journal.changed(key, after);
         }
     }
@@ -59,7 +63,8 @@ final class ChangeNotifier {
         }
     }
 
+    /** An emptied value counts, because a watch may not have reported its expiry yet. */
     private static boolean hasValue(List<SiblingMeta> siblings) {
-        return siblings.stream().anyMatch(sibling -> !sibling.tombstone());
+        return siblings.stream().anyMatch(sibling -> !sibling.tombstone() || sibling.expiryMillis() != 0);
     }
 }

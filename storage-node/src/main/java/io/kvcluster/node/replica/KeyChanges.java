@@ -261,7 +261,7 @@ final class KeyChanges {
     private static long oldestNew(@Nullable RecordMeta before, RecordMeta after) {
         long oldest = Long.MAX_VALUE;
         for (SiblingMeta sibling : after.siblings()) {
-            if (before == null || !before.siblings().contains(sibling)) {
+            if (before == null || !before.hasWrite(sibling)) {
                 oldest = Math.min(oldest, sibling.dot().hlc());
             }
         }

@@ -28,6 +28,8 @@ final class PartitionTree {
 
     /** Keys with a version that has an expiry. */
     private long expiring;
+
+    private long firstExpiryMillis = Long.MAX_VALUE;
     /** Keys that are being promoted. */
     private final Set<Key> fenced = new LinkedHashSet<>();
 
@@ -70,7 +72,24 @@ final class PartitionTree {
             tombstones += Collectable.mayBecomeCollectable(meta) ? by : 0;
             releasable += Collectable.mayBeReleased(meta) ? by : 0;
             expiring += meta.firstExpiryFrom(1) != 0 ? by : 0;
+            if (by > 0) {
+                noteExpiry(ExpiredValues.firstExpiry(meta));
+            }
         }
+    }
+
+    /** No value that still has its bytes expires earlier. Valid once the tree is built, except during a scan of {@link ExpiredValues}. */
+    long firstExpiryMillis() {
+        return firstExpiryMillis;
+    }
+
+    void noteExpiry(long millis) {
+        firstExpiryMillis = Math.min(firstExpiryMillis, millis);
+    }
+
+    /** The caller must scan all keys and note their expiries again. */
+    void forgetExpiries() {
+        firstExpiryMillis = Long.MAX_VALUE;
     }
 
     List<Key> fenced() {

@@ -63,6 +63,7 @@ public final class RepairableReplica {
     private final ReplicaLifecycle lifecycle;
     private final KeyChanges changes;
     private final KeyScans scans;
+    private final ExpiredValues expiredValues;
     private final DurableReads reads;
     private final RepairWrites writes;
     private final RaftStateMachine stateMachine;
@@ -84,6 +85,7 @@ public final class RepairableReplica {
         this.lifecycle = lifecycle;
         this.changes = changes;
         this.scans = new KeyScans(storage, changes);
+        this.expiredValues = new ExpiredValues(storage, gate, timestamps, changes);
         this.reads = reads;
         this.writes = writes;
         this.stateMachine = stateMachine;
@@ -180,6 +182,10 @@ public final class RepairableReplica {
     /** Examines up to {@code rows} keys and removes the tombstones below the watermark. */
     public Collected collect(Optional<Key> after, int rows) {
         return scans.collect(after, rows);
+    }
+
+    public ExpiredValues expiredValues() {
+        return expiredValues;
     }
 
     // --- records

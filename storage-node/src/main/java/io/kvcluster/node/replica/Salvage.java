@@ -86,7 +86,7 @@ final class Salvage implements Change {
 
     private @Nullable Sibling copyOf(SiblingMeta damaged) {
         if (damaged.tombstone()) {
-            return Sibling.tombstone(damaged.dot()); // the index has all data of a tombstone
+            return Sibling.emptied(damaged); // the index has all data of a tombstone
         }
         for (Sibling sibling : found.siblings()) {
             if (sibling.dot().equals(damaged.dot())) {

@@ -27,7 +27,10 @@ record LastWriterWins() implements ConflictPolicy {
         Sibling other = right.siblings().getFirst();
         int ofOneDot = Sibling.compareWithSameDot(one, other);
         Sibling kept = ofOneDot >= 0 ? one : other;
-        return new Merged(new KeyRecord(left.ownership(), List.of(kept), context), 0, ofOneDot != 0);
+        return new Merged(
+                new KeyRecord(left.ownership(), List.of(kept), context),
+                0,
+                ofOneDot != 0 && !one.meta().differsOnlyByEmptying(other.meta()));
     }
 
     @Override
@@ -42,7 +45,7 @@ record LastWriterWins() implements ConflictPolicy {
                     new Merged(view(incoming), discarded(current, incoming.context()), false));
         }
         if (differ(current, offered)) {
-            // Two writes share a dot. The full merge picks the same one on every replica.
+            // Two writes share a dot, or one is emptied. The full merge picks the same one on every replica.
             return new MetaMerge.NeedsBoth();
         }
         // A record written under another policy may have older siblings. Drop them too, or the replicas would never

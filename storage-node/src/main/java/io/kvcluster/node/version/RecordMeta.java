@@ -51,6 +51,16 @@ public record RecordMeta(KeyOwnership ownership, List<SiblingMeta> siblings, Con
         return first;
     }
 
+    /** Whether a sibling is that write, emptied or not. */
+    public boolean hasWrite(SiblingMeta write) {
+        for (int i = 0; i < siblings.size(); i++) {
+            if (siblings.get(i).isSameWrite(write)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The total size of all values. */
     public long valueBytes() {
         long sum = 0;

@@ -54,6 +54,11 @@ public final class Sibling {
         return new Sibling(dot, NO_BYTES, true, 0);
     }
 
+    /** A tombstone with the sibling's dot and expiry. No clock makes it live, and it wins a merge with the full value. */
+    public static Sibling emptied(SiblingMeta sibling) {
+        return new Sibling(sibling.dot(), NO_BYTES, true, sibling.expiryMillis());
+    }
+
     public Dot dot() {
         return meta.dot();
     }
@@ -104,7 +109,7 @@ public final class Sibling {
     }
 
     /**
-     * Siblings with the same dot are equal unless a timestamp was reused. In that case this order makes every replica
+     * Siblings with the same dot are equal unless one is emptied or a timestamp was reused. Then this order makes every replica
      * keep the same one.
      */
     static int compareWithSameDot(Sibling left, Sibling right) {

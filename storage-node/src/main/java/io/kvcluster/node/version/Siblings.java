@@ -31,7 +31,7 @@ record Siblings() implements ConflictPolicy {
             if (twin != null) {
                 int order = Sibling.compareWithSameDot(mine, twin);
                 kept.put(mine.dot(), order >= 0 ? mine : twin);
-                dotReused |= order != 0;
+                dotReused |= order != 0 && !mine.meta().differsOnlyByEmptying(twin.meta());
             } else if (!right.context().covers(mine.dot())) {
                 kept.put(mine.dot(), mine);
             }
@@ -59,7 +59,7 @@ record Siblings() implements ConflictPolicy {
         for (SiblingMeta mine : current.siblings()) {
             SiblingMeta twin = find(offered, mine.dot());
             if (twin != null && !twin.equals(mine)) {
-                // Two writes share a dot. The full merge picks the same one on every replica.
+                // Two writes share a dot, or one is emptied. The full merge picks the same one on every replica.
                 return new MetaMerge.NeedsBoth();
             }
             currentHasMore |= twin == null && !offered.context().covers(mine.dot());

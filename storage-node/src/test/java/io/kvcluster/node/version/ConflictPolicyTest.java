@@ -35,6 +35,21 @@ class ConflictPolicyTest {
 
     @ParameterizedTest
     @EnumSource
+    void anEmptiedValueWinsOverItsFullCopyWithoutDotReuse(Named named) {
+        ConflictPolicy policy = named.policy();
+        Sibling value = Sibling.expiring(dot(5, A), new byte[3], 100);
+        KeyRecord full = written(policy, KeyRecord.EMPTY, value, Context.EMPTY);
+        KeyRecord emptied = written(policy, KeyRecord.EMPTY, Sibling.emptied(value.meta()), Context.EMPTY);
+        KeyRecord other =
+                written(policy, KeyRecord.EMPTY, Sibling.expiring(dot(5, A), new byte[3], 101), Context.EMPTY);
+
+        assertThat(List.of(policy.merge(full, emptied), policy.merge(emptied, full)))
+                .containsOnly(new ConflictPolicy.Merged(emptied, 0, false));
+        assertThat(policy.merge(emptied, other).dotReused()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void theFirstWriteOfAKeyIsItsRecord(Named named) {
         assertThat(written(named.policy(), KeyRecord.EMPTY, value(5, A), Context.EMPTY))
                 .isEqualTo(new KeyRecord(KeyOwnership.LEADERLESS, List.of(value(5, A)), Context.of(dot(5, A))));

@@ -91,6 +91,7 @@ public final class ClockSkewMonitor {
     private volatile boolean compared = true;
 
     private volatile boolean hadPeers;
+    private volatile long majorityHlc;
     private long firstPeersNanos;
     private long correctionMillis;
     private long lastAgreementNanos;
@@ -105,6 +106,11 @@ public final class ClockSkewMonitor {
     /** Returns the result of the latest comparison. Thread-safe. */
     public ClockReport report() {
         return report;
+    }
+
+    /** See {@link io.kvcluster.node.peer.Peers#majorityHlc}. */
+    public long majorityHlc() {
+        return majorityHlc;
     }
 
     /** Records the wall-clock time from a peer's heartbeat. */
@@ -199,6 +205,7 @@ public final class ClockSkewMonitor {
         timestamps.sort(Comparator.reverseOrder());
         if (timestamps.size() > members / 2) {
             hlc.recordAgreed(timestamps.get(members / 2));
+            majorityHlc = hadPeers ? timestamps.get(members / 2) : 0;
         }
         long medianHlc = timestamps.get((timestamps.size() - 1) / 2);
         if (hlc.accepts(medianHlc)) {
