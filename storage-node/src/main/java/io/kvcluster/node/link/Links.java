@@ -4,6 +4,7 @@ import io.kvcluster.node.coordinator.SynchronousLink;
 import io.kvcluster.node.feed.LinkFeed;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.proto.link.ClusterDescription;
+import io.kvcluster.proto.link.HandshakeRequest;
 import io.kvcluster.proto.link.ImportRequest;
 import io.kvcluster.proto.link.ImportResponse;
 import io.kvcluster.proto.link.LinkStatus;
@@ -83,7 +84,7 @@ public final class Links implements ReplicationEndpoint {
     }
 
     @Override
-    public ClusterDescription describe() {
+    public ClusterDescription describe(HandshakeRequest request) {
         ClusterDescription.Builder description = ClusterDescription.newBuilder().setClockMillis(services.millis());
         Ring ring = services.ring();
         if (ring == null) {
@@ -206,6 +207,7 @@ public final class Links implements ReplicationEndpoint {
                                     : state.verdict().message())
                     .setRemoteCluster(state.remote().getCluster())
                     .setRemoteLoading(state.remote().getLoading())
+                    .addAllRemoteTrustedCas(state.remote().getTrustedCasList())
                     .setSentBytes(calls.sentBytes())
                     .setReceivedBytes(receiver.receivedBytes());
             if (state.verdict().offered()) {

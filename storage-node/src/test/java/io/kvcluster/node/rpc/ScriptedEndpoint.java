@@ -2,6 +2,7 @@ package io.kvcluster.node.rpc;
 
 import io.kvcluster.node.link.ReplicationEndpoint;
 import io.kvcluster.proto.link.ClusterDescription;
+import io.kvcluster.proto.link.HandshakeRequest;
 import io.kvcluster.proto.link.ImportRequest;
 import io.kvcluster.proto.link.ImportResponse;
 import java.util.Objects;
@@ -21,7 +22,7 @@ public final class ScriptedEndpoint implements ReplicationEndpoint {
     private volatile boolean completing;
 
     @Override
-    public ClusterDescription describe() {
+    public ClusterDescription describe(HandshakeRequest request) {
         return WEST;
     }
 

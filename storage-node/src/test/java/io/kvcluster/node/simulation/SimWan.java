@@ -5,6 +5,7 @@ import io.kvcluster.node.link.LinkSettings;
 import io.kvcluster.node.link.RemoteCluster;
 import io.kvcluster.node.link.RemoteCluster.Reply;
 import io.kvcluster.proto.link.ClusterDescription;
+import io.kvcluster.proto.link.HandshakeRequest;
 import io.kvcluster.proto.link.ImportRequest;
 import io.kvcluster.proto.link.ImportResponse;
 import java.time.Duration;
@@ -137,7 +138,7 @@ final class SimWan {
                         sender,
                         address,
                         timeoutNanos,
-                        (core, respond) -> respond.accept(core.links().describe()),
+                        (core, respond) -> respond.accept(core.links().describe(HandshakeRequest.getDefaultInstance())),
                         done);
             }
 

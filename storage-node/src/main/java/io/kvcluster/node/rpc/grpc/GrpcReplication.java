@@ -21,7 +21,7 @@ final class GrpcReplication extends ReplicationServiceGrpc.ReplicationServiceImp
 
     @Override
     public void handshake(HandshakeRequest request, StreamObserver<ClusterDescription> caller) {
-        caller.onNext(endpoint.describe());
+        caller.onNext(endpoint.describe(request));
         caller.onCompleted();
     }
 
