@@ -478,7 +478,7 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "annotate PersistentVolumeClaim/" + claim + " so that Argo CD does not prune it";
+            return "annotate PersistentVolumeClaim/" + claim + " with " + String.join(", ", annotations.keySet());
         }
     }
 

@@ -2,6 +2,7 @@ package io.kvcluster.operator.resources;
 
 import com.google.common.collect.ImmutableSortedMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The effect of a cluster's security state on its StatefulSets, Services and NetworkPolicy.
@@ -18,6 +19,12 @@ public record SecuritySetup(
         boolean https,
         boolean delaysFirstPods,
         Map<String, String> annotations) {
+    public static final String CLIENT_AUTH = "kvcluster.io/client-auth";
+    public static final String PEER_TLS = "kvcluster.io/peer-tls";
+
+    /** The annotations that record the modes. The PVCs get them too, because they outlive the cluster. */
+    public static final Set<String> MODES = Set.of(CLIENT_AUTH, PEER_TLS);
+
     public static final SecuritySetup NONE = new SecuritySetup(false, false, false, false, Map.of());
 
     public SecuritySetup {

@@ -2,6 +2,7 @@ package io.kvcluster.operator.security;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
+import io.kvcluster.operator.resources.SecuritySetup;
 import io.kvcluster.proto.security.SecuritySettings;
 import io.kvcluster.security.InvalidSecurityFileException;
 import io.kvcluster.security.Pem;
@@ -38,7 +39,7 @@ record NodeSecret(
         Map<String, String> notes = Objects.requireNonNullElse(item.metadata().getAnnotations(), Map.of());
         return new NodeSecret(
                 SecurityVolume.parse(item.data()),
-                Map.copyOf(Maps.filterKeys(notes, Policy.ANNOTATIONS::contains)),
+                Map.copyOf(Maps.filterKeys(notes, SecuritySetup.MODES::contains)),
                 Splitter.on(' ').omitEmptyStrings().splitToList(notes.getOrDefault(TLS_IMAGES, "")),
                 notes.getOrDefault(RENEWED_FOR, ""),
                 notes.getOrDefault(SERVER_NAME, ""),

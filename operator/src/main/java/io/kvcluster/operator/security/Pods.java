@@ -3,6 +3,7 @@ package io.kvcluster.operator.security;
 import com.google.common.base.Strings;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.kvcluster.operator.nodeadmin.NodeReport;
@@ -24,12 +25,13 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The StatefulSets and pods of a cluster, and the security state that each pod has reported. */
-record Pods(List<StatefulSet> statefulSets, List<PodView> views) {
+/** The StatefulSets, PVCs and pods of a cluster, and the security state that each pod has reported. */
+record Pods(List<StatefulSet> statefulSets, List<PersistentVolumeClaim> claims, List<PodView> views) {
     /** @param states by pod UID */
     static Pods of(ResourceReader resources, Map<String, WatchState> states) {
         return new Pods(
                 resources.all(StatefulSet.class),
+                resources.all(PersistentVolumeClaim.class),
                 resources.all(Pod.class).stream()
                         .filter(pod ->
                                 Labels.NODE.equals(pod.getMetadata().getLabels().get(Labels.COMPONENT)))

@@ -1,8 +1,12 @@
 package io.kvcluster.operator.security;
 
+import static io.kvcluster.operator.resources.SecuritySetup.CLIENT_AUTH;
+import static io.kvcluster.operator.resources.SecuritySetup.PEER_TLS;
+
 import com.google.common.collect.Comparators;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterSpec;
@@ -12,7 +16,6 @@ import io.kvcluster.crd.SecurityState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -25,9 +28,6 @@ import java.util.stream.Stream;
  * @param hasReferences whether the spec names an object that the nodes receive through the volume
  */
 record Policy(Security.ClientAuth clientAuth, Security.PeerTls ownPeerTls, boolean hasReferences) {
-    static final String CLIENT_AUTH = "kvcluster.io/client-auth";
-    static final String PEER_TLS = "kvcluster.io/peer-tls";
-    static final Set<String> ANNOTATIONS = Set.of(CLIENT_AUTH, PEER_TLS);
 
     /** @param spec empty to use only the recorded modes */
     static Policy of(
@@ -54,13 +54,24 @@ record Policy(Security.ClientAuth clientAuth, Security.PeerTls ownPeerTls, boole
         Security.PeerTls unrecorded = isNew || (defaults.peerTls() == Security.PeerTls.DISABLED && !pods.anyMounts())
                 ? defaults.peerTls()
                 : Security.PeerTls.AUTO;
+        Security.PeerTls peerTls = EnumText.highest(Security.PeerTls.class, PEER_TLS, records.stream())
+                .orElse(unrecorded);
         Optional<Security> security = spec.map(KvClusterSpec::security);
         return new Policy(
-                security.map(Security::clientAuth).orElse(Comparators.max(recorded, reported)),
-                security.map(Security::peerTls)
-                        .or(() -> EnumText.highest(Security.PeerTls.class, PEER_TLS, records.stream()))
-                        .orElse(unrecorded),
+                security.map(Security::clientAuth)
+                        .orElse(raisedByPvcs(Comparators.max(recorded, reported), CLIENT_AUTH, pods)),
+                security.map(Security::peerTls).orElse(raisedByPvcs(peerTls, PEER_TLS, pods)),
                 spec.filter(References::areNamedIn).isPresent());
+    }
+
+    /** Retained volumes keep the protection of their earlier cluster. No pod starts on a PVC that is being deleted. */
+    private static <E extends Enum<E>> E raisedByPvcs(E mode, String annotation, Pods pods) {
+        Stream<ObjectMeta> claims = pods.claims().stream()
+                .map(PersistentVolumeClaim::getMetadata)
+                .filter(claim -> claim.getDeletionTimestamp() == null);
+        return Comparators.max(
+                mode,
+                EnumText.highest(mode.getDeclaringClass(), annotation, claims).orElse(mode));
     }
 
     /** <b>Must</b>: clientAuth Required implies peerTls Required, because the peer port bypasses authorization. */

@@ -13,6 +13,7 @@ import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.PruneProtection;
+import io.kvcluster.operator.resources.SecuritySetup;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.math.BigDecimal;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,7 @@ public final class Pvcs {
     /** A PVC that lacks the cluster ID label. */
     public record Unlabelled(String claim, String clusterId) {}
 
-    /** A PVC that lacks these annotations of {@link PruneProtection}. */
+    /** A PVC that lacks these annotations of {@link PruneProtection} or {@link SecuritySetup#MODES}. */
     public record Unprotected(String claim, Map<String, String> annotations) {}
 
     /** A PVC that requests less than spec.storage.size. */
@@ -61,16 +63,23 @@ public final class Pvcs {
         return found;
     }
 
-    /** The PVC template of a StatefulSet is immutable, so StatefulSets of earlier releases keep creating such PVCs. */
+    /** The PVC template of a StatefulSet is immutable, so it cannot keep these annotations up to date. */
     public static List<Unprotected> unprotected(Observation observation) {
         return observation.claims().stream()
                 .filter(claim -> claim.getMetadata().getDeletionTimestamp() == null)
-                .map(claim -> new Unprotected(
-                        claim.getMetadata().getName(),
-                        PruneProtection.missingFrom(
-                                Objects.requireNonNullElse(claim.getMetadata().getAnnotations(), Map.of()))))
+                .map(claim -> unprotected(claim, observation.security()))
                 .filter(claim -> !claim.annotations().isEmpty())
                 .toList();
+    }
+
+    private static Unprotected unprotected(PersistentVolumeClaim claim, SecuritySetup security) {
+        Map<String, String> present =
+                Objects.requireNonNullElse(claim.getMetadata().getAnnotations(), Map.of());
+        Map<String, String> missing = new TreeMap<>(security.annotations());
+        missing.keySet().retainAll(SecuritySetup.MODES);
+        present.forEach(missing::remove);
+        missing.putAll(PruneProtection.missingFrom(present));
+        return new Unprotected(claim.getMetadata().getName(), missing);
     }
 
     public static List<TooSmall> tooSmall(Observation observation) {

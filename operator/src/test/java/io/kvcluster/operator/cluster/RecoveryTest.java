@@ -11,6 +11,7 @@ import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.ReportBuilder;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
+import io.kvcluster.operator.resources.SecuritySetup;
 import io.kvcluster.proto.ring.Member;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +92,20 @@ class RecoveryTest {
                 .contains("Surviving members: none.", "restart empty: 16 (0-15)");
 
         assertRebuilt(confirm(stage, "1"), 3);
+    }
+
+    @Test
+    void theNewVolumesRecordClientAuth() {
+        ClusterSimulator stage = settledOnCurrentRelease(THREE);
+        Map<String, String> modes = Map.of("kvcluster.io/client-auth", "Required");
+        stage.world.security(new SecuritySetup(true, false, true, false, modes));
+        stage.run().pods().forEach(stage::losePvc);
+
+        assertRebuilt(confirm(stage.run(), "1"), 3);
+        assertThat(stage.world.observe().claims())
+                .hasSize(3)
+                .allSatisfy(claim ->
+                        assertThat(claim.getMetadata().getAnnotations()).containsAllEntriesOf(modes));
     }
 
     @Test

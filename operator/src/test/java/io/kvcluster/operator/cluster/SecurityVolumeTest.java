@@ -67,6 +67,31 @@ class SecurityVolumeTest {
     }
 
     @Test
+    void everyPvcRecordsTheCurrentModesButNotTheStage() {
+        ClusterSimulator simulator = ClusterSimulator.settled(THREE);
+        for (String mode : List.of("Required", "Disabled")) {
+            simulator.world.security(new SecuritySetup(
+                    true,
+                    false,
+                    false,
+                    false,
+                    Map.of(
+                            "kvcluster.io/client-auth",
+                            mode,
+                            "kvcluster.io/peer-tls",
+                            mode,
+                            "kvcluster.io/peer-tls-stage",
+                            "Strict")));
+            assertThat(simulator.run().world.observe().claims())
+                    .hasSize(3)
+                    .allSatisfy(claim -> assertThat(claim.getMetadata().getAnnotations())
+                            .containsEntry("kvcluster.io/client-auth", mode)
+                            .containsEntry("kvcluster.io/peer-tls", mode)
+                            .doesNotContainKey("kvcluster.io/peer-tls-stage"));
+        }
+    }
+
+    @Test
     void noStatefulSetIsCreatedWhileTheSecretsAreAwaited() {
         FakeKubernetes world =
                 FakeKubernetes.justApplied(THREE).security(new SecuritySetup(false, false, false, true, Map.of()));

@@ -3,7 +3,9 @@ package io.kvcluster.operator.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import com.google.common.collect.Streams;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -86,6 +88,7 @@ final class SecuritySimulator implements ResourceReader {
     final FakeObjectStore store = new FakeObjectStore(cluster);
     final Map<String, Node> nodes = new TreeMap<>();
     final List<SecurityEvent> events = new ArrayList<>();
+    final List<PersistentVolumeClaim> claims = new ArrayList<>();
     SecurityDefaults defaults = SecurityDefaults.STANDARD;
     ServiceAccountKeys.Result signingKeys = new ServiceAccountKeys.Result(
             Optional.of(new ServiceAccountKeys.Keys("https://issuer", "{}")), Optional.empty());
@@ -282,7 +285,7 @@ final class SecuritySimulator implements ResourceReader {
 
     @Override
     public <T extends HasMetadata> List<T> all(Class<T> kind) {
-        return Stream.concat(statefulSet.stream(), nodes.values().stream().map(node -> node.pod))
+        return Streams.concat(statefulSet.stream(), nodes.values().stream().map(node -> node.pod), claims.stream())
                 .filter(kind::isInstance)
                 .map(kind::cast)
                 .toList();
