@@ -1,7 +1,9 @@
 package io.kvcluster.security;
 
+import com.google.common.hash.Hashing;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathValidator;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.PKIXParameters;
@@ -75,6 +77,15 @@ public final class Certificates {
             return names.size() == 1 && names.getFirst() instanceof String name ? Optional.of(name) : Optional.empty();
         } catch (InvalidNameException malformed) {
             return Optional.empty();
+        }
+    }
+
+    /** Returns the SHA-256 of the certificate, in lowercase hexadecimal. */
+    public static String fingerprint(X509Certificate certificate) {
+        try {
+            return Hashing.sha256().hashBytes(certificate.getEncoded()).toString();
+        } catch (CertificateEncodingException e) {
+            throw new IllegalArgumentException("cannot encode " + certificate.getSubjectX500Principal(), e);
         }
     }
 

@@ -1,8 +1,11 @@
 package io.kvcluster.operator.security;
 
 import io.kvcluster.crd.Security;
+import io.kvcluster.operator.observation.Check;
+import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.security.CertificateAuthority;
+import io.kvcluster.security.Certificates;
 import io.kvcluster.security.KeyedCertificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -14,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Creates the CA and rotates it. A step begins only when every pod has loaded the previous one. */
 final class CaPlan {
-    /** With less time left before the node certificate expires, a rotation no longer waits for clients. */
+    /** With less time left before the node certificate expires, a rotation no longer waits for clients or a link. */
     private static final Duration CLIENT_DEADLINE = Duration.ofDays(7);
 
     /** With less time left, it no longer waits for pods either, because the expiry would disconnect all of them. */
@@ -46,6 +49,61 @@ final class CaPlan {
         return rotation.trustedSince()
                 .map(since ->
                         since.plus(rotation.requested() ? defaults.caRotationClientWait() : Lifetimes.CLIENT_WAIT));
+    }
+
+    /** Returns the warnings of a rotation whose first step needs an administrator. */
+    Stream<Wait> warnings() {
+        return situation.ca().content().stream()
+                .filter(ca -> ca.isAt(Authorities.Step.TRUSTING_NEW_CA))
+                .flatMap(ca -> Stream.concat(lostWarning(ca).stream(), linkWarning(ca).stream()));
+    }
+
+    private Optional<Wait> lostWarning(Authorities ca) {
+        return ca.rotation()
+                .filter(rotation -> rotation.previousIssuer().isEmpty())
+                .map(rotation -> warning(
+                        "CaLost",
+                        "the CA's key was lost, so the node certificate is not renewed until the nodes switch to a new CA",
+                        copyTrustTo("every client")
+                                + clientWaitEnd(rotation, situation.defaults())
+                                        .map(end -> " before " + end)
+                                        .orElse("")
+                                + (rotation.requested()
+                                        ? ""
+                                        : ". Then shorten the wait with: "
+                                                + annotate(Security.RENEW_ANNOTATION, Security.RENEW_CA))));
+    }
+
+    private Optional<Wait> linkWarning(Authorities ca) {
+        return LinkTrust.obstacle(situation, ca)
+                .map(cause -> warning(
+                        "CaRotationHeld",
+                        "the CA rotation waits because " + cause + ". It continues regardless at "
+                                + latestExpiry(ca).minus(CLIENT_DEADLINE) + ", before the certificates expire",
+                        copyTrustTo("the Secret that spec.link.credentialsSecret of the linked cluster names")
+                                + ". To continue without that cluster's report, which breaks the link if it lacks the CA: "
+                                + annotate(
+                                        LinkTrust.CONFIRMATION,
+                                        Certificates.fingerprint(ca.current().certificate()))));
+    }
+
+    private Wait warning(String name, String message, String remedy) {
+        return new Wait(
+                Check.CHANGE_HELD,
+                name,
+                "Secret/" + Names.caSecret(situation.key().name()),
+                message,
+                remedy);
+    }
+
+    private String copyTrustTo(String receiver) {
+        return "copy ca.crt from ConfigMap/"
+                + Names.trustConfigMap(situation.key().name()) + " to " + receiver;
+    }
+
+    private String annotate(String annotation, String value) {
+        return "kubectl annotate --overwrite kvc " + situation.key().name() + " -n "
+                + situation.key().namespace() + " " + annotation + "=" + value;
     }
 
     private Write<Authorities> create() {
@@ -114,7 +172,7 @@ final class CaPlan {
                             new SecurityEvent(
                                     true,
                                     "CaRotationForced",
-                                    "step 2 of 3 begins early, because the old CA cannot provide a valid node certificate any longer. Pods and clients without the new CA cannot connect until they load it")));
+                                    "step 2 of 3 begins early, because the old CA cannot provide a valid node certificate any longer. Pods, clients and a linked cluster without the new CA cannot connect until they load it")));
         }
         if (situation.isRequested(Security.RENEW_CA)) {
             // In a later step, the annotation would start another rotation.
@@ -127,7 +185,8 @@ final class CaPlan {
                             true,
                             rotation.trustedSince()))));
         }
-        if (!trusted) {
+        // Handshakes reach only some pods of a linked cluster. The others load the CA during the wait for clients.
+        if (!trusted || LinkTrust.obstacle(situation, ca).isPresent()) {
             return Optional.empty();
         }
         Optional<Instant> end = clientWaitEnd(rotation, situation.defaults());

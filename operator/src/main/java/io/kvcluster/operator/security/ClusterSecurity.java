@@ -6,6 +6,7 @@ import io.kvcluster.crd.Security;
 import io.kvcluster.operator.nodeadmin.OperatorTls;
 import io.kvcluster.operator.nodeadmin.Route;
 import io.kvcluster.operator.observation.ResourceReader;
+import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClusterKey;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ final class ClusterSecurity {
                 || routes.values().stream().allMatch(route -> route.plaintext() == Route.Plaintext.ALWAYS);
         SecurityResult result =
                 SecurityResult.of(situation, inUse ? objects.obstacles() : List.of(), canConnect, events);
-        blocked = !result.waits().isEmpty();
+        blocked = !result.waits().stream().allMatch(Wait::isNonBlocking);
         return result;
     }
 

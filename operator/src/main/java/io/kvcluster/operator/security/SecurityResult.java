@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The security state of a cluster after a reconciliation.
@@ -64,7 +65,10 @@ public record SecurityResult(
                 findings.isEmpty()
                         ? "nodes use mutual TLS, and clients need TLS, credentials and a permission"
                         : findings.stream().map(Findings.Finding::message).collect(Collectors.joining(". ")),
-                waits(situation, obstacles, setup.delaysFirstPods(), canConnect),
+                Stream.concat(
+                                waits(situation, obstacles, setup.delaysFirstPods(), canConnect).stream(),
+                                new CaPlan(situation).warnings())
+                        .toList(),
                 List.copyOf(events),
                 expiries,
                 isOverdue(situation, expiries));

@@ -13,8 +13,11 @@ import java.util.function.Consumer;
 
 /** A replication endpoint whose imports complete when the test says so. */
 public final class ScriptedEndpoint implements ReplicationEndpoint {
-    public static final ClusterDescription WEST =
-            ClusterDescription.newBuilder().setCluster("west").setLoading(true).build();
+    public static final ClusterDescription WEST = ClusterDescription.newBuilder()
+            .setCluster("west")
+            .setLoading(true)
+            .addTrustedCas("none")
+            .build();
 
     public record Import(ImportRequest request, Consumer<ImportResponse> done) {}
 
@@ -23,7 +26,7 @@ public final class ScriptedEndpoint implements ReplicationEndpoint {
 
     @Override
     public ClusterDescription describe(HandshakeRequest request) {
-        return WEST;
+        return WEST.toBuilder().clearTrustedCas().build(); // The gRPC layer adds them.
     }
 
     @Override

@@ -87,7 +87,7 @@ public final class GrpcApiServer {
             throws IOException {
         GrpcApiServer started = new GrpcApiServer(eventLoops, backend, clock, limits, security);
         List<ServerServiceDefinition> linkServices =
-                replication.map(endpoint -> new GrpcReplication(endpoint).bindService()).stream()
+                replication.map(endpoint -> new GrpcReplication(endpoint, security.volume()).bindService()).stream()
                         .toList();
         started.listen(addresses.main(), backend, repairs, linkServices);
         if (addresses.leader().isPresent()) {

@@ -36,13 +36,18 @@ import io.kvcluster.proto.kv.SessionRequests;
 import io.kvcluster.proto.kv.WatchRequest;
 import io.kvcluster.proto.kv.WatchResponse;
 import io.kvcluster.proto.kv.WriteResponse;
+import io.kvcluster.proto.link.HandshakeRequest;
+import io.kvcluster.proto.link.ReplicationServiceGrpc;
 import io.kvcluster.proto.security.AccessRule;
 import io.kvcluster.proto.security.ClientAuthMode;
 import io.kvcluster.proto.security.Permission;
 import io.kvcluster.security.CertificateAuthority;
+import io.kvcluster.security.Certificates;
+import io.kvcluster.security.Credentials;
 import io.kvcluster.security.SecurityVolume;
 import io.kvcluster.security.TlsNames;
 import io.kvcluster.security.Token;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -84,6 +89,26 @@ class GrpcAccessTest {
     @AfterEach
     void stop() throws Exception {
         server.close();
+    }
+
+    @Test
+    void aHandshakeReportsTheCasOfTheCurrentLinkCredentials() {
+        SecurityVolume base = ProtectedServer.volume(ClientAuthMode.DISABLED);
+        server.security.adopt(base);
+        var link = ReplicationServiceGrpc.newBlockingStub(server.plaintext());
+        assertThat(link.handshake(HandshakeRequest.getDefaultInstance()).getTrustedCasList())
+                .containsExactly("none");
+
+        X509Certificate remoteCa = TestVolumes.newCa().certificate();
+        server.security.adopt(new SecurityVolume(
+                base.settings(),
+                base.node(),
+                base.trust(),
+                base.server(),
+                base.clientCas(),
+                Optional.of(new Credentials(List.of(remoteCa), TlsNames.NODE, Optional.of(TOKEN), Optional.empty()))));
+        assertThat(link.handshake(HandshakeRequest.getDefaultInstance()).getTrustedCasList())
+                .containsExactly(Certificates.fingerprint(remoteCa));
     }
 
     @Test
