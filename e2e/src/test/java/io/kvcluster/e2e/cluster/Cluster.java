@@ -24,6 +24,7 @@ import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.MemberStatus;
 import io.kvcluster.crd.Security;
+import io.kvcluster.crd.SecurityState;
 import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
@@ -380,7 +381,9 @@ public final class Cluster {
 
     private Optional<Credentials> requiredCredentials() {
         return find().map(cluster -> cluster.getSpec().security())
-                .filter(security -> security.clientAuth() == Security.ClientAuth.REQUIRED)
+                .map(Security::clientAuth)
+                .or(() -> status().map(KvClusterStatus::security).map(SecurityState::clientAuth))
+                .filter(mode -> mode == Security.ClientAuth.REQUIRED)
                 .flatMap(_ -> admin());
     }
 

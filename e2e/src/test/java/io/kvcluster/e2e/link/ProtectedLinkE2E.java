@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.crd.Security;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.Secrets;
@@ -13,9 +15,12 @@ import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.security.Credentials;
 import io.kvcluster.security.Token;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +31,7 @@ import org.junit.jupiter.api.Test;
 final class ProtectedLinkE2E {
     private static final String SECRET = "link-credentials";
     private static final String QUORUM = "consistency=quorum";
+    private static final Duration ROTATION_LIMIT = Duration.ofMinutes(12);
 
     private final Target target;
     private final Token token = Token.generate();
@@ -72,14 +78,70 @@ final class ProtectedLinkE2E {
                     .isEqualTo(200);
             assertThat(primary.get(cart, QUORUM).value()).isEqualTo("from west");
             leaks.assertNoLeak();
-            for (Cluster cluster : List.of(east, west)) {
-                cluster.target()
-                        .client()
-                        .secrets()
-                        .inNamespace(cluster.target().namespace())
-                        .withName(secretOf(cluster))
-                        .delete();
-            }
+            deleteCredentials(regions);
+        }
+    }
+
+    @Test
+    void aCaRotationWaitsForTheLinkedCluster() {
+        try (Regions regions = Regions.direct(target)) {
+            Cluster east = regions.east();
+            Cluster west = regions.west();
+            east.apply(Spec.of(target)
+                    .with("partitions", 8)
+                    .requiringAuthentication(List.of(rule("Replicate")))
+                    .with("link", link(regions, "Primary", west)));
+            west.apply(Spec.of(west.target())
+                    .with("partitions", 8)
+                    .requiringAuthentication(List.of(rule("Replicate")))
+                    .with("link", link(regions, "Secondary", east)));
+            writeCredentials(east, west);
+            writeCredentials(west, east);
+            regions.awaitInSync();
+            List<X509Certificate> oldCa = west.admin().orElseThrow().trust();
+
+            west.annotate(Security.RENEW_ANNOTATION, Security.RENEW_CA);
+            await("the rotation is held for longer than it waits for clients")
+                    .during(Target.CA_ROTATION_CLIENT_WAIT.multipliedBy(2))
+                    .atMost(ROTATION_LIMIT)
+                    .until(() -> west.status()
+                                    .map(KvClusterStatus::security)
+                                    .filter(state -> Objects.equals(state.updatedPods(), 3))
+                                    .isPresent()
+                            && west.condition("Warning")
+                                    .filter(warning -> warning.getMessage().contains("does not trust the new CA"))
+                                    .isPresent());
+            assertThat(east.nodes()
+                            .getFirst()
+                            .put("held", "value", "replication=sync")
+                            .status())
+                    .isEqualTo(200);
+
+            writeCredentials(east, west);
+            west.awaitStatus(
+                    "at the end of its CA rotation",
+                    ROTATION_LIMIT,
+                    status -> status.security().caRotation() == null);
+            assertThat(west.admin().orElseThrow().trust()).doesNotContainAnyElementsOf(oldCa);
+            assertThat(west.blockers()).isEmpty();
+            assertThat(east.nodes()
+                            .getFirst()
+                            .put("rotated", "value", "replication=sync")
+                            .status())
+                    .isEqualTo(200);
+            assertThat(west.nodes().getFirst().get("rotated", QUORUM).value()).isEqualTo("value");
+            deleteCredentials(regions);
+        }
+    }
+
+    private static void deleteCredentials(Regions regions) {
+        for (Cluster cluster : List.of(regions.east(), regions.west())) {
+            cluster.target()
+                    .client()
+                    .secrets()
+                    .inNamespace(cluster.target().namespace())
+                    .withName(secretOf(cluster))
+                    .delete();
         }
     }
 
