@@ -128,8 +128,8 @@ SIM_STILL = $(if $(RAFT),$(if $(filter 0,$(RAFT)),STILL,GROUPS),STILL$(comma)GRO
 SIM_MOVING = $(if $(RAFT),$(if $(filter 0,$(RAFT)),MOVING,MOVING_GROUPS),MOVING$(comma)MOVING_GROUPS)
 SIM_ONE = $(if $(filter-out 0,$(MOVES)),$(if $(filter-out 0,$(RAFT)),MOVING_GROUPS,MOVING),$(if $(filter-out 0,$(RAFT)),GROUPS,STILL))
 SIM_MANY = $(if $(MOVES),$(if $(filter 0,$(MOVES)),$(SIM_STILL),$(SIM_MOVING)),$(SIM_STILL)$(comma)$(SIM_MOVING))
-SIM_ALL = $(SIM_MANY)$(if $(MOVES)$(RAFT),,$(comma)MODES$(comma)RECOVERY$(comma)FEED$(comma)BACKUP$(comma)LINK$(comma)PROMOTION)
-SIM_NAMED = $(firstword $(foreach kind,PROMOTION LINK BACKUP FEED RECOVERY MODES,$(if $(filter-out 0,$($(kind))),$(kind))))
+SIM_ALL = $(SIM_MANY)$(if $(MOVES)$(RAFT),,$(comma)MODES$(comma)RECOVERY$(comma)FEED$(comma)BACKUP$(comma)LINK$(comma)PROMOTION$(comma)DISASTER)
+SIM_NAMED = $(firstword $(foreach kind,DISASTER PROMOTION LINK BACKUP FEED RECOVERY MODES,$(if $(filter-out 0,$($(kind))),$(kind))))
 SIM_KINDS = $(or $(SIM_NAMED),$(if $(filter command line,$(origin SEED)),$(SIM_ONE),$(SIM_ALL)))
 comma := ,
 SIM_CLASSPATH = storage-node/target/test-classes:storage-node/target/classes:$$(cat storage-node/target/sim.classpath)
@@ -141,6 +141,7 @@ sim: jdk ## Run deterministic cluster simulations
 #> MOVES=1|0 RAFT=1|0  only with or without ring changes, or Raft groups
 #> MODES=1 RECOVERY=1 FEED=1 BACKUP=1 LINK=1  only mode changes, forced recoveries, watches, backups, or linked clusters
 #> PROMOTION=1  only key promotions during leader changes
+#> DISASTER=1  only disasters of linked clusters with archives
 	@$(MVN) -q test-compile dependency:build-classpath -pl storage-node -am -Dmdep.outputFile=target/sim.classpath
 	@$(JAVA_HOME)/bin/java -Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.log=OFF \
 	  -cp "$(SIM_CLASSPATH)" io.kvcluster.node.simulation.SimRuns $(SIM_KINDS) $(if $(filter command line,$(origin SEED)),SEED $(SEED),SEEDS $(SEEDS) $(FIRST))

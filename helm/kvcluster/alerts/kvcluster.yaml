@@ -227,6 +227,14 @@ groups:
           summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} is behind with archiving"
           description: "Its newest recovery point is older than three times spec.backup.rpo, so a restore would lack recent writes. The Recoverable condition gives the cause and the remedy: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}."
           runbook_url: "docs/guides/troubleshooting.md#kvarchivelagging"
+      - alert: KvNotRecoverable
+        expr: kvcluster_operator_recoverable == 0 unless on (namespace, cluster) kvcluster_operator_stopped > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} has no current backup"
+          description: "The Recoverable condition has been False for 15 minutes. It gives the cause and the remedy: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}."
+          runbook_url: "docs/guides/troubleshooting.md#kvnotrecoverable"
       - alert: KvBackupFailed
         expr: kvcluster_last_backup_failed > 0
         for: 0m
@@ -251,6 +259,14 @@ groups:
           summary: "The link of cluster {{ $labels.namespace }}/{{ $labels.cluster }} is down"
           description: "For 5 minutes, at least one node has had no connection to the other cluster, or the link has been paused or refused. The Linked condition gives the cause: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}."
           runbook_url: "docs/guides/troubleshooting.md#kvlinkdown"
+      - alert: KvStandbyIncomplete
+        expr: (kvcluster_operator_linked == 0 and on (namespace, cluster) min by (namespace, cluster) (kvstore_link_up) > 0) unless on (namespace, cluster) kvcluster_operator_link_copying > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The link of cluster {{ $labels.namespace }}/{{ $labels.cluster }} is up, but one side may lack data"
+          description: "A failover could lose acknowledged writes. The Linked condition gives the cause: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}."
+          runbook_url: "docs/guides/troubleshooting.md#kvstandbyincomplete"
       - alert: KvLinkLagging
         # Needs only the nodes' metrics. The operator's metrics, if present, exclude the initial copy.
         expr: max by (namespace, cluster) (kvstore_link_lag_seconds) > 60 unless on (namespace, cluster) kvcluster_operator_link_copying > 0

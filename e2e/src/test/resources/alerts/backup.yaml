@@ -35,3 +35,15 @@ tests:
       - {eval_time: 4m, exp_samples: [], expr: *firing}
       - {eval_time: 60m, exp_samples: [{labels: '{alertname="KvBackupDamaged"}', value: 1}], expr: *firing}
       - {eval_time: 70m, exp_samples: [], expr: *firing}
+  - name: a running cluster alerts without a recovery point, and with a connected but incomplete standby
+    interval: 1m
+    input_series:
+      - {series: 'kvcluster_operator_recoverable{namespace="a", cluster="c"}', values: 0x20 1x10}
+      - {series: 'kvcluster_operator_linked{namespace="a", cluster="c"}', values: 0x10 1x20}
+      - {series: 'kvstore_link_up{namespace="a", cluster="c", pod="c-0"}', values: 1x30}
+      - {series: 'kvcluster_operator_recoverable{namespace="a", cluster="stopped"}', values: 0x30}
+      - {series: 'kvcluster_operator_stopped{namespace="a", cluster="stopped"}', values: 1x30}
+    promql_expr_test:
+      - {eval_time: 8m, exp_samples: [{labels: '{alertname="KvStandbyIncomplete"}', value: 1}], expr: *firing}
+      - {eval_time: 16m, exp_samples: [{labels: '{alertname="KvNotRecoverable"}', value: 1}], expr: *firing}
+      - {eval_time: 25m, exp_samples: [], expr: *firing}

@@ -3,6 +3,7 @@ package io.kvcluster.crd;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The recovery window and the latest backup.  */
@@ -25,20 +26,67 @@ public record BackupStatus(
 
         @JsonPropertyDescription(
                 "Time of the next scheduled backup, in RFC 3339 format. It is in the past while that backup cannot be created.")
-        @Nullable String nextScheduleTime) {
-    public static final BackupStatus EMPTY = new BackupStatus(null, null, null, null, null, null);
+        @Nullable String nextScheduleTime,
+
+        @JsonPropertyDescription(
+                "Describes the data in the archive that this cluster lacks: other clusters of the same name, and the state before each loss of data.")
+        @Nullable List<String> earlierData,
+
+        @JsonPropertyDescription(
+                "Progress of a retention run that takes more than 1,000 requests, or that waits for the archive.")
+        @Nullable String retentionProgress) {
+    public static final BackupStatus EMPTY = new BackupStatus(null, null, null, null, null, null, null, null);
 
     public BackupStatus withLastBackup(@Nullable String name, @Nullable String time) {
         return new BackupStatus(
-                earliestRecoveryTime, name, time, lastRetentionTime, retentionRequest, nextScheduleTime);
+                earliestRecoveryTime,
+                name,
+                time,
+                lastRetentionTime,
+                retentionRequest,
+                nextScheduleTime,
+                earlierData,
+                retentionProgress);
     }
 
     public BackupStatus withRetention(@Nullable String earliest, String time, @Nullable String request) {
-        return new BackupStatus(earliest, lastBackup, lastBackupTime, time, request, nextScheduleTime);
+        return new BackupStatus(
+                earliest, lastBackup, lastBackupTime, time, request, nextScheduleTime, earlierData, retentionProgress);
     }
 
     public BackupStatus withNextSchedule(@Nullable String time) {
         return new BackupStatus(
-                earliestRecoveryTime, lastBackup, lastBackupTime, lastRetentionTime, retentionRequest, time);
+                earliestRecoveryTime,
+                lastBackup,
+                lastBackupTime,
+                lastRetentionTime,
+                retentionRequest,
+                time,
+                earlierData,
+                retentionProgress);
+    }
+
+    public BackupStatus withEarlierData(List<String> data) {
+        return new BackupStatus(
+                earliestRecoveryTime,
+                lastBackup,
+                lastBackupTime,
+                lastRetentionTime,
+                retentionRequest,
+                nextScheduleTime,
+                data.isEmpty() ? null : data,
+                retentionProgress);
+    }
+
+    public BackupStatus withRetentionProgress(@Nullable String progress) {
+        return new BackupStatus(
+                earliestRecoveryTime,
+                lastBackup,
+                lastBackupTime,
+                lastRetentionTime,
+                retentionRequest,
+                nextScheduleTime,
+                earlierData,
+                progress);
     }
 }

@@ -34,7 +34,7 @@ public record LinkState(
         @Nullable String remoteClusterId,
 
         @JsonPropertyDescription(
-                "Replication lag of the slowest partition in either direction, rounded down to 0, 5, 10 or 30 seconds, to 1, 2, 5, 10 or 30 minutes, or to whole hours. The metric kvstore_link_lag_seconds has the exact value. Omitted until the initial copy is complete.")
+                "Replication lag of the slowest partition in either direction, rounded down to 0, 5, 10 or 30 seconds, to 1, 2, 5, 10 or 30 minutes, or to whole hours. The metric kvstore_link_lag_seconds has the exact value. Omitted until the initial copy is complete, and while the lag is unknown.")
         @Nullable Long lagSeconds,
 
         @JsonPropertyDescription(
@@ -52,6 +52,8 @@ public record LinkState(
     public static final String PAUSED = "Paused";
     public static final String DISCONNECTED = "Disconnected";
     public static final String REFUSED = "Refused";
+    public static final String RECOPYING = "Recopying";
+    public static final String DIVERGED = "Diverged";
 
     @SuppressWarnings("ConstantValue") // The list may be absent from the JSON.
     public LinkState {

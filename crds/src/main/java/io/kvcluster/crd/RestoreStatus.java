@@ -25,7 +25,11 @@ public record RestoreStatus(
 
         @JsonPropertyDescription("Number of source partitions that have been imported.") @Nullable Integer loadedPartitions,
 
-        @JsonPropertyDescription("Estimated progress, from 0 to 100.") @Nullable Integer percent) {
+        @JsonPropertyDescription("Estimated progress, from 0 to 100.") @Nullable Integer percent,
+
+        @JsonPropertyDescription(
+                "Names other data in the archive that you may want instead: another cluster of the same name, or the state before a loss of data.")
+        @Nullable String warning) {
     public static final String PLANNING = "Planning";
     public static final String LOADING = "Loading";
     public static final String COMPLETED = "Completed";

@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "13"
+    kvcluster.io/revision: "14"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -1175,6 +1175,13 @@ spec:
                 description: The recovery window and the latest backup. Omitted without
                   spec.backup.
                 properties:
+                  earlierData:
+                    description: 'Describes the data in the archive that this cluster
+                      lacks: other clusters of the same name, and the state before
+                      each loss of data.'
+                    items:
+                      type: string
+                    type: array
                   earliestRecoveryTime:
                     description: Earliest time to which the cluster can be restored,
                       apart from named backups, in RFC 3339 format. Updated when retention
@@ -1193,6 +1200,10 @@ spec:
                   nextScheduleTime:
                     description: Time of the next scheduled backup, in RFC 3339 format.
                       It is in the past while that backup cannot be created.
+                    type: string
+                  retentionProgress:
+                    description: Progress of a retention run that takes more than
+                      1,000 requests, or that waits for the archive.
                     type: string
                   retentionRequest:
                     description: The value of the annotation kvcluster.io/apply-retention
@@ -1285,7 +1296,8 @@ spec:
                     description: Replication lag of the slowest partition in either
                       direction, rounded down to 0, 5, 10 or 30 seconds, to 1, 2,
                       5, 10 or 30 minutes, or to whole hours. The metric kvstore_link_lag_seconds
-                      has the exact value. Omitted until the initial copy is complete.
+                      has the exact value. Omitted until the initial copy is complete,
+                      and while the lag is unknown.
                     type: integer
                   multiWriterPrefixes:
                     description: The key prefixes under which both clusters accept
@@ -1466,6 +1478,11 @@ spec:
                     type: string
                   sourceClusterId:
                     description: ID of the cluster whose archive is restored.
+                    type: string
+                  warning:
+                    description: 'Names other data in the archive that you may want
+                      instead: another cluster of the same name, or the state before
+                      a loss of data.'
                     type: string
                 type: object
               ring:

@@ -161,6 +161,7 @@ public final class RingJson {
         field(out, "address", link.getAddress()).append(", ");
         field(out, "bytesPerSecond", link.getBytesPerSecond());
         out.append(link.getSynchronous() ? ", \"synchronous\": true" : "");
+        out.append(link.getDataLost() ? ", \"dataLost\": true" : "");
         out.append(link.getPaused() ? ", \"paused\": true},\n" : "},\n");
     }
 

@@ -11,6 +11,9 @@ public final class RingLink {
     /** The first peer protocol version whose nodes accept a ring that has a link or is read-only. */
     public static final int PROTOCOL = 10;
 
+    /** The first peer protocol version whose nodes accept a link that records a loss of data. */
+    public static final int LOSS_PROTOCOL = 11;
+
     private final ClusterLink table;
     private final byte[][] prefixes;
 
@@ -48,9 +51,19 @@ public final class RingLink {
         return !table.getRemoteClusterId().isEmpty();
     }
 
+    /** Whether this is a secondary that has lost data and was not copied again yet (ADR 44). */
+    public boolean isRecopying() {
+        return isSecondary() && table.getDataLost();
+    }
+
+    /** Whether this is a primary that has lost data. Its link carries no further records. */
+    public boolean isDiverged() {
+        return isPrimary() && table.getDataLost();
+    }
+
     /** Whether the ring accepts records that were sent over the link with this ID. */
     public boolean accepts(String linkId) {
-        return isBound() && !table.getPaused() && linkId.equals(id());
+        return isBound() && !table.getPaused() && linkId.equals(id()) && !isDiverged();
     }
 
     /** Whether this cluster sends any key to the other. */

@@ -25,7 +25,9 @@ import io.kvcluster.node.coordinator.RingPolicies;
 import io.kvcluster.node.feed.FeedSettings;
 import io.kvcluster.node.feed.Watches;
 import io.kvcluster.node.feed.journal.JournalService;
+import io.kvcluster.node.history.StoreHistory;
 import io.kvcluster.node.link.Checkpoints;
+import io.kvcluster.node.link.LinkLedger;
 import io.kvcluster.node.link.LinkServices;
 import io.kvcluster.node.link.LinkSettings;
 import io.kvcluster.node.link.Links;
@@ -64,6 +66,7 @@ import io.kvcluster.node.storage.Store;
 import io.kvcluster.node.storage.StoreConfig;
 import io.kvcluster.node.storage.StoreListener;
 import io.kvcluster.node.storage.index.IndexFactory;
+import io.kvcluster.node.storage.log.LogReport;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.version.Actor;
@@ -171,6 +174,7 @@ public final class NodeCore {
     private final Watches watches;
     private final Backups backups;
     private final Links links;
+    private final StoreHistory history;
     private final RequestTable requests;
 
     /**
@@ -215,6 +219,8 @@ public final class NodeCore {
         replicas = newReplicas(records, findings);
         NodeContext unlessExcluded = node.withRings(keeper::currentUnlessExcluded);
         groups = newGroups(unlessExcluded);
+        history =
+                new StoreHistory(store, environment.disk(), environment.clock().wallMillis(), ringLoop);
         Checkpoints checkpoints = new Checkpoints(keeper::current, replicas.size());
         repair = components.repair(repairSetup(unlessExcluded, checkpoints), listeners.repair());
         links = new Links(linkServices(unlessExcluded, world.remote(), checkpoints));
@@ -306,6 +312,7 @@ public final class NodeCore {
                 settings.link(),
                 remote,
                 checkpoints,
+                new LinkLedger(environment.disk(), ringLoop, history, checkpoints),
                 replicas,
                 policies,
                 hlc,
@@ -353,7 +360,14 @@ public final class NodeCore {
                 watches.recordFeeds(),
                 coordination.importer(),
                 hlc::current,
-                peers::reports);
+                peers::reports,
+                new BackupServices.Origin(
+                        history, links::importedMillis, store::requiresClientAuth, this::isLowOnSpace));
+    }
+
+    private boolean isLowOnSpace() {
+        LogReport log = store.report().log();
+        return log.diskFull() || log.diskFreeBytes() < log.diskTotalBytes() / 5;
     }
 
     private static JournalService.Groups journalGroups(RaftGroups groups) {

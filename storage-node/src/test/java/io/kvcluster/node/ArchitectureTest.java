@@ -66,8 +66,20 @@ class ArchitectureTest {
             Map.entry("feed", Set.of("coordinator", "replica", "peer", "version", "command", "ring", "proto")),
             Map.entry(
                     "link",
-                    Set.of("feed", "coordinator", "repair", "replica", "peer", "version", "command", "ring", "proto")),
-            Map.entry("backup", Set.of("feed", "coordinator", "peer", "version", "command", "ring", "proto")),
+                    Set.of(
+                            "history",
+                            "feed",
+                            "coordinator",
+                            "repair",
+                            "replica",
+                            "peer",
+                            "version",
+                            "command",
+                            "ring",
+                            "proto")),
+            Map.entry(
+                    "backup", Set.of("history", "feed", "coordinator", "peer", "version", "command", "ring", "proto")),
+            Map.entry("history", Set.of("storage", "ring", "proto")),
             Map.entry("membership", Set.of("ring", "peer", "proto")),
             Map.entry(
                     "rpc",

@@ -40,7 +40,9 @@ final class LinkSummary {
 
     private static String writes(Ring ring) {
         if (ring.isReadOnly()) {
-            return "none: read-only (spec.readOnly)";
+            return ring.link().isPrimary()
+                    ? "none: read-only (spec.readOnly), or the secondary was promoted"
+                    : "none: read-only (spec.readOnly)";
         }
         String prefixes = ring.link().table().getMultiWriterPrefixesList().stream()
                 .map(prefix -> '"' + prefix + '"')

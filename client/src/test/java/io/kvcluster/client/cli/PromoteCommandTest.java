@@ -40,7 +40,7 @@ class PromoteCommandTest {
                 .contains(
                         "default/west is the secondary of east",
                         "Disconnected: no response",
-                        "at least 30s",
+                        "at least 30s and less than 60s",
                         "cannot be undone",
                         "--confirm=" + ID);
         assertThat(api.run("promote", "-o", "json")

@@ -57,7 +57,10 @@ final class RetentionE2E {
                             bucket,
                             "/log/.+/(\\d+)-",
                             Instant.now().plus(STEP.multipliedBy(step)).plusSeconds(2),
-                            1);
+                            1); // Deletion follows a run of an earlier day.
+                    if (step == STEPS - 1) {
+                        applyRetention(source, "announcement");
+                    }
                 }
                 history = workload.stop();
             }

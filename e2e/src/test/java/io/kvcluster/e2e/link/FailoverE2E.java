@@ -57,7 +57,10 @@ final class FailoverE2E {
             Map<String, Stored> promoted = failOver(regions, runbooks, results);
             theOldPrimaryOverwritesNothing(regions, promoted);
             runbooks.run(FAILBACK, 1);
-            assertThat(directory.resolve("east.jsonl")).content().contains(STALE_VALUE);
+            assertThat(directory.resolve("east.jsonl"))
+                    .content()
+                    .contains("orders/")
+                    .doesNotContain(STALE_VALUE);
             assertThat(Stored.in(regions.west())).isEqualTo(promoted);
 
             failBackAndSwitchOver(regions, runbooks, promoted, results);
@@ -110,7 +113,7 @@ final class FailoverE2E {
         cluster.podNames().forEach(cluster.target()::kill9);
     }
 
-    /** Unlike in the runbook, the old primary returns writable, and clients still use it. */
+    /** Unlike in the runbook, the old primary returns without spec.readOnly, and clients still use it. */
     private static void theOldPrimaryOverwritesNothing(Regions regions, Map<String, Stored> promoted) {
         Cluster east = regions.east();
         east.patchSpec("{\"stopped\": false}");
@@ -125,10 +128,9 @@ final class FailoverE2E {
         for (int i = 0; i < OVERWRITTEN_KEYS; i++) {
             NodeClient.Response response =
                     i % 2 == 0 ? node.put(keys.get(i), STALE_VALUE, QUORUM) : node.delete(keys.get(i), QUORUM);
-            assertThat(response.status()).as("%s", response).isEqualTo(200);
+            assertThat(response.reason()).as("%s", response).isEqualTo("READ_ONLY");
         }
-        assertThat(node.put("seat/west", STALE_VALUE, "replication=sync").reason())
-                .isEqualTo("LINK_DOWN");
+        assertThat(node.put("seat/west", STALE_VALUE, "if-version=0").reason()).isEqualTo("READ_ONLY");
         assertThat(Stored.in(regions.west())).isEqualTo(promoted);
     }
 

@@ -20,6 +20,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -193,9 +194,14 @@ final class LinkE2E {
         NodeClient former = east.nodes().getFirst();
         long version = promoted.get("seat", QUORUM).json().path("version").asLong();
         assertOk(promoted.putIfMatch("seat", "bob", version));
-        assertOk(former.put("seat", "eve", QUORUM));
+        // Puts succeed until the node learns of the promotion, and must not reach the promoted cluster.
+        await("the old primary refuses writes")
+                .atMost(target.patience())
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertRefused(former.put("seat", "eve", QUORUM), 403, "READ_ONLY"));
         Regions.awaitLinked(east, "Refused");
-        assertRefused(former.put("seat", "eve", SYNC), 503, "LINK_DOWN");
+        assertRefused(former.put("seat", "eve", SYNC), 403, "READ_ONLY");
+        assertRefused(former.get("seat", "consistency=strong"), 403, "READ_ONLY");
         assertThat(promoted.get("seat", "consistency=strong").value()).isEqualTo("bob");
     }
 

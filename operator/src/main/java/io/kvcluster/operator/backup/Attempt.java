@@ -117,6 +117,9 @@ record Attempt(Instant waitingSince, Optional<Blocked> blocked, long verifiedByt
     }
 
     private Decision progress(Request backup, Source.Ready source, BackupProgress progress, Instant now) {
+        if (!progress.getDelay().isEmpty()) {
+            return blockedBy(backup, progress.getDelay(), true, now);
+        }
         if (progress.getVerifying() && progress.getVerifiedBytes() > verifiedBytes) {
             return new Decision(
                     backup.verifying(progress), new Attempt(now, Optional.empty(), progress.getVerifiedBytes()));

@@ -4,12 +4,14 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvcluster.crd.Backup;
 import io.kvcluster.crd.BackupStatus;
 import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.LatestReconciliations;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.resources.ClusterKey;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,13 +73,27 @@ final class ClusterBackups {
         }
         if (source instanceof Source.Ready ready) {
             effects.repeatRenewal(ready, now);
-            next = retention.run(observation, spec, ready, listing, next, now);
+            next = retention.run(observation, spec, ready, listing, next.withRetentionProgress(null), now);
+            if (ready.isRecoverable()) {
+                next = next.withEarlierData(earlierData(observation));
+            }
         }
         status = next;
         return new BackupReport(
                 next,
                 Stream.concat(schedule.warning().stream(), retention.warning(listing).stream())
                         .toList());
+    }
+
+    /** The members list the archive at different times, so the longest report counts. */
+    private static List<String> earlierData(Observation observation) {
+        return new Archives(observation)
+                .reports().values().stream()
+                        .map(report -> Stream.concat(
+                                        report.getLossesList().stream(), report.getNamesakesList().stream())
+                                .toList())
+                        .max(Comparator.comparingInt(List::size))
+                        .orElse(List.of());
     }
 
     private static BackupStatus stored(Observation observation) {

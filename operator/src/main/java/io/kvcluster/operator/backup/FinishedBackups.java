@@ -48,6 +48,18 @@ final class FinishedBackups {
                 .findFirst();
     }
 
+    /** Includes damaged backups, because an incomplete listing also makes a backup look damaged. */
+    static List<ArchivedBackup> expected(List<Request> backups, String clusterId, Instant now) {
+        return backups.stream()
+                .filter(backup -> backup.state() == BackupState.COMPLETED || backup.state() == BackupState.DAMAGED)
+                .filter(backup -> backup.belongsTo(clusterId) && now.isBefore(backup.expires()))
+                .map(backup -> ArchivedBackup.newBuilder()
+                        .setName(backup.name())
+                        .setCreatedMillis(backup.created().toEpochMilli())
+                        .build())
+                .toList();
+    }
+
     /** Returns the UIDs of the completed backups for which the report has no manifest. */
     static Set<String> withoutManifest(List<Request> backups, String clusterId, RetentionReport report) {
         return backups.stream()

@@ -4,6 +4,8 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvcluster.crd.Backup;
 import io.kvcluster.crd.BackupStatus;
 import io.kvcluster.operator.nodeadmin.CallResult;
+import io.kvcluster.operator.nodeadmin.JobText;
+import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.Wait;
@@ -62,8 +64,9 @@ final class RetentionRunner {
             Backup spec,
             Source.Ready source,
             Listing cached,
-            BackupStatus status,
+            BackupStatus before,
             Instant now) {
+        BackupStatus status = withoutOutdatedWindow(before, observation);
         Map<String, String> annotations = observation.cluster().getMetadata().getAnnotations();
         String annotation = annotations == null ? null : annotations.get(Labels.APPLY_RETENTION);
         boolean mayDelete = !observation.spec().paused() && !cached.mayHaveRunningBackup(cluster);
@@ -82,7 +85,10 @@ final class RetentionRunner {
         }
         state = state.calling(annotation, mayDelete);
         CallResult<ApplyRetentionResponse> result = effects.applyRetention(
-                source, state.call(Durations.parse(spec.retention()).orElseThrow()));
+                source,
+                state.call(Durations.parse(spec.retention()).orElseThrow()).toBuilder()
+                        .addAllExpectedBackups(FinishedBackups.expected(cached.of(cluster), source.clusterId(), now))
+                        .build());
         switch (result) {
             case CallResult.Failed<ApplyRetentionResponse>(String why) -> failed(why, now);
             case CallResult.Responded<ApplyRetentionResponse>(ApplyRetentionResponse response) -> {
@@ -92,9 +98,25 @@ final class RetentionRunner {
                 if (response.hasProblem()) {
                     failed(response.getProblem().getMessage(), now);
                 }
+                return status.withRetentionProgress(
+                        JobText.of(response.getProgress()).orElse(null));
             }
         }
         return status;
+    }
+
+    /** A new chain may mean that the archive was emptied or changed, so the window is determined again. */
+    private static BackupStatus withoutOutdatedWindow(BackupStatus status, Observation observation) {
+        String last = status.lastRetentionTime();
+        return last != null
+                        && new Archives(observation)
+                                .reports().values().stream()
+                                        .anyMatch(report -> report.getChainStartedMillis()
+                                                > Instant.parse(last)
+                                                        .plusSeconds(1)
+                                                        .toEpochMilli())
+                ? status.withRetention(null, last, status.retentionRequest())
+                : status;
     }
 
     private void failed(String why, Instant now) {

@@ -24,6 +24,8 @@ public final class OperatorMetrics {
     private final Gauge underReplicated;
     private final Gauge stopped;
     private final Gauge available;
+    private final Gauge recoverable;
+    private final Gauge linked;
     private final Gauge awaitingCopy;
     private final Gauge linkCopying;
     private final Gauge certificateExpiry;
@@ -71,6 +73,16 @@ public final class OperatorMetrics {
                 .help("1 if the Available condition is True, otherwise 0.")
                 .labelNames("namespace", "cluster")
                 .register(registry);
+        recoverable = Gauge.builder()
+                .name("kvcluster_operator_recoverable")
+                .help("1 if the Recoverable condition is True, otherwise 0. Absent without spec.backup.")
+                .labelNames("namespace", "cluster")
+                .register(registry);
+        linked = Gauge.builder()
+                .name("kvcluster_operator_linked")
+                .help("1 if the Linked condition is True, otherwise 0. Absent without a link.")
+                .labelNames("namespace", "cluster")
+                .register(registry);
         awaitingCopy = Gauge.builder()
                 .name("kvcluster_operator_awaiting_copy")
                 .help(
@@ -116,8 +128,20 @@ public final class OperatorMetrics {
                 .set(status.ring() == null ? 0 : status.ring().underReplicatedPartitions());
         stopped.labelValues(namespace, name).set(isStopped ? 1 : 0);
         available.labelValues(namespace, name).set(StatusCalculator.isAvailable(status) ? 1 : 0);
+        publish(recoverable, cluster, status, "Recoverable");
+        publish(linked, cluster, status, LinkState.CONDITION);
         awaitingCopy.labelValues(namespace, name).set(isInitialCopy(status, "Available") ? 1 : 0);
         linkCopying.labelValues(namespace, name).set(isInitialCopy(status, LinkState.CONDITION) ? 1 : 0);
+    }
+
+    private static void publish(Gauge gauge, ClusterKey cluster, KvClusterStatus status, String type) {
+        status.conditions().stream()
+                .filter(condition -> type.equals(condition.getType()))
+                .findFirst()
+                .ifPresentOrElse(
+                        condition -> gauge.labelValues(cluster.namespace(), cluster.name())
+                                .set("True".equals(condition.getStatus()) ? 1 : 0),
+                        () -> gauge.remove(cluster.namespace(), cluster.name()));
     }
 
     private static boolean isInitialCopy(KvClusterStatus status, String type) {
@@ -146,7 +170,17 @@ public final class OperatorMetrics {
 
     void forget(ClusterKey cluster) {
         publishExpiries(cluster, Map.of());
-        List.of(members, membersLive, underReplicated, stopped, available, awaitingCopy, linkCopying, renewalOverdue)
+        List.of(
+                        members,
+                        membersLive,
+                        underReplicated,
+                        stopped,
+                        available,
+                        recoverable,
+                        linked,
+                        awaitingCopy,
+                        linkCopying,
+                        renewalOverdue)
                 .forEach(gauge -> gauge.remove(cluster.namespace(), cluster.name()));
     }
 }

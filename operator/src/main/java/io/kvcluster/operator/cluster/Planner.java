@@ -40,6 +40,7 @@ final class Planner {
         Archives archives = new Archives(observation);
         archives.restoreVolumeProblem().ifPresent(waits::add);
         archives.backupVolumeProblem().ifPresent(waits::add);
+        archives.earlierCluster().ifPresent(waits::add);
         RestoreWaits.skipped(observation).ifPresent(waits::add);
         boolean pods = quarantine.isEmpty()
                 && !archives.delaysFirstPods()

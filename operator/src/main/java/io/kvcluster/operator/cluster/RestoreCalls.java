@@ -34,7 +34,9 @@ final class RestoreCalls {
             case CallResult.Failed<PlanRestoreResponse>(String why) -> List.of(RestoreWaits.callFailed(pod, why));
             case CallResult.Responded<PlanRestoreResponse>(PlanRestoreResponse response) ->
                 switch (response.getResultCase()) {
-                    case RESULT_NOT_SET -> step.lastFailure().stream().toList();
+                    case RESULT_NOT_SET ->
+                        RestoreWaits.planning(pod, response.getProgress()).or(step::lastFailure).stream()
+                                .toList();
                     case PROBLEM -> List.of(RestoreWaits.of(pod, response.getProblem(), step.source(), false));
                     case PLANNED -> {
                         StepRunner.Recheck fresh = recheck.get();

@@ -57,8 +57,9 @@ final class RestorePlanner {
                             steps.add(new Step.PlanRestore(node, source, inputs, lastFailure(observation, node))));
             return Optional.empty();
         }
-        Optional<Wait> refusal =
-                RestoreWaits.differentPolicy(plan.get().planned(), NextRing.firstDefaults(observation.spec()));
+        Optional<Wait> refusal = RestoreWaits.differentPolicy(
+                        plan.get().planned(), NextRing.firstDefaults(observation.spec()))
+                .or(() -> RestoreWaits.lostProtection(plan.get().planned(), observation));
         refusal.ifPresent(waits::add);
         return plan.filter(_ -> refusal.isEmpty());
     }

@@ -72,7 +72,8 @@ public final class LinkPlan {
     }
 
     private Optional<Action> readOnly() {
-        boolean readOnly = observation.spec().readOnly();
+        boolean readOnly =
+                observation.spec().readOnly() || (ring.link().isPrimary() && LinkLosses.isPromoted(observation));
         if (readOnly == ring.isReadOnly()) {
             return Optional.empty();
         }
@@ -107,6 +108,7 @@ public final class LinkPlan {
                 case BIND ->
                     new Write(step.next(), "bind link " + link.getId() + " to cluster " + link.getRemoteClusterId());
                 case FINISH_COPY -> new Write(step.next(), "the initial copy is complete");
+                case FINISH_RECOPY -> new Write(step.next(), "the secondary has the primary's data again");
                 case UPDATE ->
                     new Write(
                             step.next(),
@@ -133,6 +135,9 @@ public final class LinkPlan {
     }
 
     private void addWaits() {
+        LinkLosses.promoted(observation)
+                .or(() -> LinkLosses.diverged(observation, ring))
+                .ifPresent(waits::add);
         LinkSupport.downgrade(observation, ring).ifPresent(waits::add);
         if (ring.link().isSecondary() && ring.isLoading()) {
             waits.add(new Wait(

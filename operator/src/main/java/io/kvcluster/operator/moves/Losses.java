@@ -5,6 +5,7 @@ import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.RingLink;
 import io.kvcluster.ring.change.ForcedRecovery;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,12 +105,13 @@ record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unrea
     }
 
     /** Survivors whose release would reject a ring with a recovery record. */
-    List<Member> outdated(Observation observation) {
+    List<Member> outdated(Observation observation, Ring ring) {
         return survivors.stream()
                 .filter(member -> observation
                         .report(member)
-                        .filter(report ->
-                                report.ringEpoch() > 0 && report.health().isEmpty())
+                        .filter(report -> report.ringEpoch() > 0
+                                && (report.health().isEmpty()
+                                        || (ring.link().isBound() && report.protocolMax() < RingLink.LOSS_PROTOCOL)))
                         .isPresent())
                 .toList();
     }

@@ -8,10 +8,12 @@ import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
+import io.kvcluster.ring.RingLink;
 import io.kvcluster.ring.change.ForcedRecovery;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -56,6 +58,9 @@ public final class RecoveryRequest {
         Map<String, String> annotations = observation.cluster().getMetadata().getAnnotations();
         String value = annotations == null ? null : annotations.get(Labels.FORCE_RECOVERY);
         Decision decision = value == null ? new None() : request.evaluate(value);
+        if (decision instanceof None) {
+            decision = request.recordRollback();
+        }
         if (!(decision instanceof Apply)) {
             request.offer();
         }
@@ -64,12 +69,46 @@ public final class RecoveryRequest {
 
     /** Returns a remedy suffix for waits that never end after a permanent loss. */
     public static String hint(Observation observation) {
-        return "if a majority of the members or of a partition's replicas is permanently lost: " + command(observation);
+        return "if a majority of the members or of a partition's replicas is permanently lost: "
+                + otherCopies(observation) + command(observation);
     }
 
     static String command(Observation observation) {
         return "kubectl kv recover " + observation.key().name() + " -n "
                 + observation.key().namespace();
+    }
+
+    /** Names the options that can lose less than a forced recovery, for a remedy that continues with that recovery. */
+    public static String otherCopies(Observation observation) {
+        Optional<RingLink> link = observation.ring().map(Ring::link).filter(RingLink::isBound);
+        if (link.filter(RingLink::isSecondary).isPresent()) {
+            return "";
+        }
+        return (link.isPresent() ? "fail over to the secondary with kv promote; or " : "")
+                + (observation.spec().backup() != null
+                        ? "restore the latest backup into a new cluster with kv restore "
+                                + observation.key().name() + " --name NEW; or "
+                        : "");
+    }
+
+    /** The loss has already happened, so this needs no confirmation. A single store that its peers refuse is replaced instead. */
+    private Decision recordRollback() {
+        List<Member> rolledBack = losses.survivors().stream()
+                .filter(observation::isCaughtUp)
+                .filter(member -> observation
+                        .report(member)
+                        .filter(report -> report.isRolledBackAt(ring.epoch()))
+                        .isPresent())
+                .toList();
+        if (rolledBack.isEmpty()
+                || needed
+                || 2 * losses.survivors().size() <= ring.members().size()
+                || !losses.outdated(observation, ring).isEmpty()) {
+            return new None();
+        }
+        return ForcedRecovery.apply(ring, Set.of()) instanceof RingCheck.Valid(Ring next)
+                ? new Apply(next, "These members have volumes that were rolled back: " + RecoveryText.names(rolledBack))
+                : new None();
     }
 
     private void offer() {
@@ -82,7 +121,8 @@ public final class RecoveryRequest {
                 Check.RECOVERY_AVAILABLE,
                 annotation,
                 summary(),
-                "restore the missing members if you can. Otherwise preview the recovery with " + command(observation)
+                "restore the missing members if you can. Otherwise " + otherCopies(observation)
+                        + "preview the recovery with " + command(observation)
                         + ", and accept the loss with: kubectl annotate --overwrite kvc "
                         + observation.key().name() + " -n "
                         + observation.key().namespace() + " " + annotation));
@@ -140,11 +180,12 @@ public final class RecoveryRequest {
         if (!losses.undecided().isEmpty()) {
             return whileUndecided(value);
         }
-        List<Member> outdated = losses.outdated(observation);
+        List<Member> outdated = losses.outdated(observation, ring);
         if (!outdated.isEmpty()) {
             warn(
                     Check.RECOVERY_HELD,
-                    "these surviving members run a release without forced recovery: " + RecoveryText.names(outdated),
+                    "these surviving members run a release without forced recovery"
+                            + (ring.link().isBound() ? " of linked clusters: " : ": ") + RecoveryText.names(outdated),
                     "set spec.image to a current release and delete those pods, but not their PersistentVolumeClaims");
             return new None();
         }

@@ -23,9 +23,11 @@ final class RecoveryText {
                 + ". Partitions that may lose acknowledged writes: " + ranges(preview.mayLoseWrites())
                 + ". Partitions without a surviving replica, which restart empty: "
                 + ranges(preview.withoutSurvivor())
-                + (ring.link().exists()
-                        ? ". The link is kept, but the other cluster does not resend what was lost; compare the clusters with kv verify --against"
-                        : "");
+                + (!ring.link().isBound()
+                        ? ""
+                        : ring.link().isSecondary()
+                                ? ". The primary then sends all its data again"
+                                : ". The link then stops for good, so that the secondary keeps its copy");
     }
 
     static String names(List<Member> members) {

@@ -98,6 +98,15 @@ public record NodeReport(
         return clusterId.isEmpty() && ringEpoch == 0 && waitsForRing();
     }
 
+    /** Returns whether the node's volume was rolled back, and the ring of this epoch does not record it. */
+    public boolean isRolledBackAt(long epoch) {
+        return link.status()
+                        .filter(status -> status.getRolledBack() && status.getRingEpoch() == epoch)
+                        .isPresent()
+                || archive.filter(status -> status.getRolledBackEpoch() == epoch)
+                        .isPresent();
+    }
+
     /** Returns whether the node receives heartbeats from the member. */
     public boolean canReach(Member member) {
         return peers.getOrDefault(member.getStoreId(), false);

@@ -5,13 +5,16 @@ import io.kvcluster.crd.ArchiveLocation;
 import io.kvcluster.crd.Restore;
 import io.kvcluster.crd.S3Location;
 import io.kvcluster.crd.VolumeLocation;
+import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.PodArchives;
+import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.ring.Ring;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,39 @@ public record Archives(Observation observation) {
         Map<String, String> actual = Objects.requireNonNullElse(metadata.getAnnotations(), Map.of());
         return actual.entrySet().containsAll(mounted().hashes().entrySet())
                 && (observation.spec().backup() != null || !actual.containsKey(Labels.BACKUP_HASH));
+    }
+
+    /** Returns the reports of the members that use the archive of the spec, by pod. */
+    public Map<String, ArchiveStatus> reports() {
+        Map<String, ArchiveStatus> reports = new TreeMap<>();
+        observation.ring().stream()
+                .flatMap(ring -> ring.members().stream())
+                .filter(member -> observation
+                        .pod(member.getName())
+                        .filter(pod -> areCurrentIn(pod.pod().getMetadata()))
+                        .isPresent())
+                .forEach(member -> observation
+                        .report(member)
+                        .flatMap(NodeReport::archive)
+                        .ifPresent(report -> reports.put(member.getName(), report)));
+        return reports;
+    }
+
+    /** Warns while a cluster has no keys, but its archive has another cluster of its name. */
+    public Optional<Wait> earlierCluster() {
+        boolean empty = observation.spec().restoreSource().isEmpty()
+                && observation.pods().values().stream()
+                        .flatMap(pod -> pod.report().stream())
+                        .allMatch(report -> report.load().keys() == 0);
+        return reports().values().stream()
+                .filter(report -> empty && report.getNamesakesCount() > 0)
+                .findFirst()
+                .map(
+                        report -> new Wait(
+                                Check.EARLIER_CLUSTER_ARCHIVED,
+                                "spec.backup",
+                                "this cluster is empty, and " + String.join("; ", report.getNamesakesList()),
+                                "if this cluster replaces one that was lost, restore that one; otherwise, the warning ends with the first write"));
     }
 
     /** Returns the source of a restore that is loading or can still start. */

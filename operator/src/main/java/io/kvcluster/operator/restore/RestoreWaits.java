@@ -1,12 +1,17 @@
 package io.kvcluster.operator.restore;
 
+import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.Restore;
+import io.kvcluster.crd.Security;
+import io.kvcluster.crd.SecurityState;
+import io.kvcluster.operator.nodeadmin.JobText;
 import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.proto.backup.ArchiveProblem;
+import io.kvcluster.proto.backup.JobProgress;
 import io.kvcluster.proto.backup.PlannedRestore;
 import io.kvcluster.proto.ring.Defaults;
 import java.util.List;
@@ -66,6 +71,35 @@ public final class RestoreWaits {
                         "spec.conflictResolution is " + wanted + ", but the source cluster used " + source
                                 + "; importing under another policy could discard values",
                         "set spec.conflictResolution to " + source + "; you can change it after the restore"));
+    }
+
+    /** <b>Must</b>: only an explicit clientAuth opens the data of a protected cluster (ADR 39). */
+    public static Optional<Wait> lostProtection(PlannedRestore plan, Observation observation) {
+        boolean explicit = Optional.ofNullable(observation.spec().security())
+                .map(Security::clientAuth)
+                .isPresent();
+        boolean required = Optional.ofNullable(observation.cluster().getStatus())
+                .map(KvClusterStatus::security)
+                .map(SecurityState::clientAuth)
+                .equals(Optional.of(Security.ClientAuth.REQUIRED));
+        if (!plan.getClientAuthRequired() || required) {
+            return Optional.empty();
+        }
+        if (!explicit) {
+            return Optional.of(new Wait(
+                    Check.RESTORE_FAILED,
+                    "spec.security.clientAuth",
+                    "spec.security.clientAuth is not set, but the source cluster required its clients to authenticate",
+                    "set spec.security.clientAuth to Required, or to Disabled to open the data to every client"));
+        }
+        return Optional.ofNullable(observation.spec().security())
+                .filter(security -> security.clientAuth() == Security.ClientAuth.REQUIRED)
+                .map(_ -> inProgress("waiting until the pods enforce clientAuth Required"));
+    }
+
+    /** Empty for a short job that nothing delays. */
+    public static Optional<Wait> planning(String pod, JobProgress progress) {
+        return JobText.of(progress).map(text -> inProgress(pod + " is choosing the objects to import: " + text));
     }
 
     private static String policy(String conflictResolution, String resolver) {

@@ -99,6 +99,8 @@ public record StoredPlan(PlannedRestore planned, String point, String inputs, St
         data.put("conflictResolution", planned.getConflictResolution());
         data.put("resolver", planned.getResolver());
         data.put("completeUntil", completeUntil());
+        data.put("warning", planned.getWarning());
+        data.put("clientAuthRequired", String.valueOf(planned.getClientAuthRequired()));
         data.put("point", point);
         data.put("inputs", inputs);
         data.put("clusterId", clusterId);
@@ -116,6 +118,8 @@ public record StoredPlan(PlannedRestore planned, String point, String inputs, St
                         .setPartitions(Integer.parseInt(field.apply("partitions")))
                         .setConflictResolution(field.apply("conflictResolution"))
                         .setResolver(field.apply("resolver"))
+                        .setWarning(field.apply("warning"))
+                        .setClientAuthRequired(Boolean.parseBoolean(field.apply("clientAuthRequired")))
                         .setCompleteUntilMillis(
                                 Instant.parse(field.apply("completeUntil")).toEpochMilli())
                         .build(),

@@ -62,7 +62,7 @@ final class CaPlan {
         return ca.rotation()
                 .filter(rotation -> rotation.previousIssuer().isEmpty())
                 .map(rotation -> warning(
-                        "CaLost",
+                        Check.CA_LOST,
                         "the CA's key was lost, so the node certificate is not renewed until the nodes switch to a new CA",
                         copyTrustTo("every client")
                                 + clientWaitEnd(rotation, situation.defaults())
@@ -77,7 +77,7 @@ final class CaPlan {
     private Optional<Wait> linkWarning(Authorities ca) {
         return LinkTrust.obstacle(situation, ca)
                 .map(cause -> warning(
-                        "CaRotationHeld",
+                        Check.CA_ROTATION_HELD,
                         "the CA rotation waits because " + cause + ". It continues regardless at "
                                 + latestExpiry(ca).minus(CLIENT_DEADLINE) + ", before the certificates expire",
                         copyTrustTo("the Secret that spec.link.credentialsSecret of the linked cluster names")
@@ -87,13 +87,8 @@ final class CaPlan {
                                         Certificates.fingerprint(ca.current().certificate()))));
     }
 
-    private Wait warning(String name, String message, String remedy) {
-        return new Wait(
-                Check.CHANGE_HELD,
-                name,
-                "Secret/" + Names.caSecret(situation.key().name()),
-                message,
-                remedy);
+    private Wait warning(Check check, String message, String remedy) {
+        return new Wait(check, "Secret/" + Names.caSecret(situation.key().name()), message, remedy);
     }
 
     private String copyTrustTo(String receiver) {

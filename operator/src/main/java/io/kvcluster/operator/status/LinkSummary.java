@@ -73,7 +73,9 @@ final class LinkSummary {
             LinkSummary summary = new LinkSummary(observation, linked.get(), conditions, before);
             return keeps && summary.before.isPresent() && !hasReason(previous, LinkState.DRAINED)
                     ? new Result(before, previous)
-                    : new Result(Optional.of(summary.state()), refusal.or(() -> Optional.of(summary.condition(keeps))));
+                    : new Result(
+                            Optional.of(summary.state()),
+                            refusal.or(() -> Optional.of(summary.condition(waits, keeps))));
         }
         if (before.isPresent() && observation.ring().isEmpty()) {
             return new Result(
@@ -134,7 +136,7 @@ final class LinkSummary {
                         .or(() -> before.map(LinkState::remoteCluster))
                         .orElse(null),
                 Strings.emptyToNull(table.getRemoteClusterId()),
-                copied && !reports.isEmpty() ? Long.valueOf(lagSeconds()) : null,
+                copied && knowsLag() ? Long.valueOf(lagSeconds()) : null,
                 copiedPartitions,
                 ring.partitions());
     }
@@ -169,17 +171,46 @@ final class LinkSummary {
                 .count();
     }
 
+    private boolean knowsLag() {
+        return link.isSecondary()
+                ? LinkReports.knowsLag(ring, observation.linkReports())
+                : !reports.isEmpty() && podsWith(LinkStatus::getRemoteDataLost).isEmpty();
+    }
+
     private long lagSeconds() {
         return LinkReport.roundedSeconds(
                 reports.values().stream().mapToLong(LinkReport::lagMillis).max().orElse(0));
     }
 
-    private Condition condition(boolean keeps) {
+    private Condition condition(List<Wait> waits, boolean keeps) {
         if (observation.spec().stopped()) {
             return make(
                     conditions,
                     LinkState.DISCONNECTED,
                     "spec.stopped is true, so nothing is replicated and changes to spec.link wait. Remedy: set spec.stopped to false");
+        }
+        Optional<Wait> diverged = waits.stream()
+                .filter(wait -> wait.check() == Check.LINK_DIVERGED)
+                .findFirst();
+        if (diverged.isPresent()) {
+            return make(
+                    conditions,
+                    LinkState.DIVERGED,
+                    diverged.get().message() + ". Remedy: " + diverged.get().remedy());
+        }
+        if (link.isRecopying() && !ring.isLoading()) {
+            return make(
+                    conditions,
+                    LinkState.RECOPYING,
+                    "this secondary has lost data, including acknowledged synchronous writes, and has received "
+                            + copiedPartitions() + " of " + ring.partitions() + " partitions again"
+                            + reports.values().stream()
+                                    .map(LinkStatus::getMessage)
+                                    .filter(message -> !message.isEmpty())
+                                    .findFirst()
+                                    .map(message -> "; " + message)
+                                    .orElse("")
+                            + ". Remedy: wait; the copy needs every member, and a primary on the current release");
         }
         if (link.table().getPaused()) {
             return make(
@@ -221,6 +252,25 @@ final class LinkSummary {
                     LinkState.DISCONNECTED,
                     "no node has reported a connection to " + link.table().getAddress()
                             + ". Remedy: make sure that the pods of this cluster are running");
+        }
+        if (!podsWith(LinkStatus::getRemoteDataLost).isEmpty()) {
+            return make(
+                    conditions,
+                    LinkState.RECOPYING,
+                    "the secondary has lost data and is being copied again; its Linked condition shows the progress"
+                            + retryCause());
+        }
+        if (!podsWith(LinkStatus::getRemoteLacksMajority).isEmpty()) {
+            return make(
+                    conditions,
+                    LinkState.DISCONNECTED,
+                    "the other cluster lacks a majority of some partitions, and may have lost data. Remedy: see its Available condition");
+        }
+        if (!knowsLag()) {
+            return make(
+                    conditions,
+                    LinkState.DISCONNECTED,
+                    "the lag of some partitions is unknown. Remedy: restore the missing members of both clusters");
         }
         if (isReadOnly() && new LinkReports(ring, observation.linkReports()).isDrained()) {
             return make(

@@ -1,5 +1,6 @@
 package io.kvcluster.operator.status;
 
+import io.kvcluster.operator.moves.RecoveryRequest;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.status.Outage.Cause;
@@ -30,8 +31,8 @@ final class OutageReport {
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(", "));
-        this.recover = "kubectl kv recover " + observation.key().name() + " -n "
-                + observation.key().namespace();
+        this.recover = RecoveryRequest.otherCopies(observation) + "run kubectl kv recover "
+                + observation.key().name() + " -n " + observation.key().namespace();
     }
 
     /** Empty if there are no outages. */
@@ -103,12 +104,12 @@ final class OutageReport {
     }
 
     private String remedy() {
-        String ifLost = "If their volumes are permanently lost, run " + recover;
+        String ifLost = "If their volumes are permanently lost, " + recover;
         return switch (cause) {
             case VOLUMES_LOST ->
-                "reattach the original volumes if they still exist. Otherwise run " + recover
+                "reattach the original volumes if they still exist. Otherwise " + recover
                         + " to review the possible loss, and repeat it with --confirm";
-            case RAFT_DATA_LOST -> "run " + recover + " to review the possible loss, and repeat it with --confirm";
+            case RAFT_DATA_LOST -> recover + " to review the possible loss, and repeat it with --confirm";
             case TOO_FEW_VOTERS -> "bring these members back. " + ifLost + singleLoss();
             case TOO_FEW_REPLICAS -> "bring these members back. " + ifLost;
             case REBUILDING ->
@@ -120,7 +121,7 @@ final class OutageReport {
             case CLOCK_SKEW -> "fix time synchronization on the Kubernetes nodes of these members";
             case DISCONNECTED -> "check network policies and connectivity between the pods on the peer port";
             case SUSPECT ->
-                "keep all replicas running until anti-entropy repair has restored them. If a member is permanently lost and repair cannot finish, run "
+                "keep all replicas running until anti-entropy repair has restored them. If a member is permanently lost and repair cannot finish, "
                         + recover;
             case NO_ELECTION ->
                 members.isEmpty()

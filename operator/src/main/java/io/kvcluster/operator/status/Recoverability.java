@@ -3,7 +3,6 @@ package io.kvcluster.operator.status;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.kvcluster.crd.Backup;
 import io.kvcluster.crd.MemberStatus;
-import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.WatchState;
 import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Observation;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -64,12 +62,13 @@ final class Recoverability {
     }
 
     private Condition fromReports(Ring ring, List<MemberStatus> members) {
-        Map<String, ArchiveStatus> reports = new TreeMap<>();
-        ring.members()
-                .forEach(member -> observation
-                        .report(member)
-                        .flatMap(NodeReport::archive)
-                        .ifPresent(report -> reports.put(member.getName(), report)));
+        Map<String, ArchiveStatus> reports = new Archives(observation).reports();
+        if (reports.values().stream().anyMatch(report -> report.getRolledBackEpoch() != 0)) {
+            return unmet(
+                    SNAPSHOT_PENDING,
+                    "a volume was rolled back, so the archive has writes that the cluster may lack",
+                    "start the members, so that the operator can record the loss; if only one volume was rolled back, delete its PVC and pod");
+        }
         Set<Integer> lacking =
                 IntStream.range(0, ring.partitions()).boxed().collect(Collectors.toCollection(HashSet::new));
         reports.values().forEach(report -> report.getCurrentList().forEach(lacking::remove));
@@ -82,7 +81,9 @@ final class Recoverability {
             return inaccessible.get();
         }
         Optional<Condition> before = conditions.previous(TYPE);
-        if (before.filter(Conditions::isTrue).isPresent() && archiversChangedRecently(members)) {
+        if (before.filter(Conditions::isTrue).isPresent()
+                && onlyReportsAreMissing(reports, lacking)
+                && archiversChangedRecently(members)) {
             return met();
         }
         String count = lacking.size() + " of " + ring.partitions() + " partitions";
@@ -92,6 +93,12 @@ final class Recoverability {
                 .map(entry -> "; " + entry.getKey() + " reports: "
                         + entry.getValue().getProblem().getMessage())
                 .orElse("");
+        if (reports.values().stream().anyMatch(ArchiveStatus::getWaitsForLink)) {
+            return unmet(
+                    "LinkBehind",
+                    count + " lack recent writes of the linked cluster, and so do their recovery points",
+                    "see the Linked condition; meanwhile, back up the other cluster");
+        }
         boolean starting =
                 before.filter(old -> !SNAPSHOT_PENDING.equals(old.getReason())).isEmpty();
         Optional<Member> idle = ring.members().stream()
@@ -114,6 +121,22 @@ final class Recoverability {
                 "RpoExceeded",
                 count + " have no recovery point within spec.backup.rpo, " + backup.rpo() + detail,
                 "restore any unavailable members, and check the throughput of the archive; or increase spec.backup.rpo");
+    }
+
+    /** <b>Must</b>: there is no grace for another archive or for a known gap, and the restarts of an unavailable cluster do not extend it. */
+    private boolean onlyReportsAreMissing(Map<String, ArchiveStatus> reports, Set<Integer> lacking) {
+        Instant earliest = observation.now().minus(Durations.parse(backup.rpo()).orElseThrow());
+        return !anyIn(reports, ArchiveStatus::getSnapshotPendingList, lacking)
+                && !anyIn(reports, ArchiveStatus::getBehindList, lacking)
+                && observation.pods().values().stream()
+                        .allMatch(pod ->
+                                new Archives(observation).areCurrentIn(pod.pod().getMetadata()))
+                && conditions
+                        .previous("Available")
+                        .filter(available -> !Conditions.isTrue(available)
+                                && Instant.parse(available.getLastTransitionTime())
+                                        .isBefore(earliest))
+                        .isEmpty();
     }
 
     private static boolean anyIn(

@@ -1,5 +1,6 @@
 package io.kvcluster.operator.status;
 
+import com.google.common.base.Strings;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.RestoreStatus;
@@ -84,7 +85,7 @@ final class RestoreReport {
     }
 
     private static RestoreStatus withoutPlan(String phase, String message) {
-        return new RestoreStatus(phase, message, null, null, null, null, null);
+        return new RestoreStatus(phase, message, null, null, null, null, null, null);
     }
 
     private static RestoreStatus withPlan(String phase, String message, StoredPlan plan, int loaded, int percent) {
@@ -95,6 +96,7 @@ final class RestoreReport {
                 plan.completeUntil(),
                 plan.planned().getPartitions(),
                 loaded,
-                percent);
+                percent,
+                Strings.emptyToNull(plan.planned().getWarning()));
     }
 }

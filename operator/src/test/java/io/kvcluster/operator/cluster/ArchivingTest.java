@@ -121,6 +121,17 @@ class ArchivingTest {
     }
 
     @Test
+    void anotherArchiveGetsNoGrace() {
+        cluster.applySpec(spec(S3)).run();
+        assertThat(withFirst(ArchiveStatus.newBuilder().addAllCurrent(FIRST))).startsWith("True");
+        assertThat(recoverable(
+                        cluster.applySpec(spec("s3: {bucket: other}, rpo: 15m")).reconcileTimes(1)))
+                .startsWith("False");
+        assertThat(withFirst(ArchiveStatus.newBuilder().addAllSnapshotPending(FIRST)))
+                .startsWith("False SnapshotPending");
+    }
+
+    @Test
     void anHttpEndpointRaisesAWarning() {
         cluster.applySpec(spec("s3: {bucket: backups, endpoint: 'http://minio:9000'}"))
                 .run();

@@ -382,7 +382,7 @@ class LinkLifeCycleTest {
     }
 
     @Test
-    void aForcedRecoveryKeepsTheLinkAndSaysThatNothingIsResent() {
+    void aForcedRecoveryKeepsTheLinkAndCopiesTheSecondaryAgain() {
         ClusterSimulator cluster = linkedSecondary("", "")
                 .modifyReports((_, report) -> report.health = Optional.of(
                         new NodeReport.PartitionHealth(Set.of(), Set.of(), Set.of(), Set.of(), false, false)))
@@ -390,7 +390,7 @@ class LinkLifeCycleTest {
                 .wipeVolume("demo-2")
                 .run();
 
-        assertThat(cluster.waitMessages()).contains("the other cluster does not resend what was lost");
+        assertThat(cluster.waitMessages()).contains("The primary then sends all its data again");
 
         cluster.world.annotate(
                 Labels.FORCE_RECOVERY, String.valueOf(cluster.ring().epoch()));
@@ -398,6 +398,11 @@ class LinkLifeCycleTest {
 
         assertThat(cluster.ring().recoveryEpoch()).isPositive();
         assertThat(cluster.ring().link().id()).isEqualTo(SimulatedLink.OFFERED_ID);
+        assertThat(linked(cluster)).isEqualTo("False Recopying");
+        assertThat(cluster.status().link().lagSeconds()).isNull();
+        cluster.modifyReports((_, report) -> report.link =
+                report.link.map(status -> status.toBuilder().setSwept(true).build()));
+        assertThat(linked(cluster.run())).isEqualTo("True InSync");
     }
 
     @Test

@@ -11,9 +11,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.LinkState;
+import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.status.ConditionEvents;
+import io.kvcluster.proto.link.LinkStatus;
 import io.kvcluster.proto.link.LinkStatus.Connection;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,5 +126,41 @@ class LinkedConditionTest {
         assertThat(linked(cluster.applySpec(primary("stopped: true", "")).run()))
                 .isEqualTo("False Disconnected");
         assertThat(message(cluster, "Linked")).endsWith("set spec.stopped to false");
+    }
+
+    @Test
+    void aSecondaryThatMayLackDataIsNeverReportedAsDrained() {
+        cluster.link.drained = true;
+        cluster.applySpec(primary("readOnly: true", "")).run();
+        assertThat(linkedWith(status -> status.setRemoteDataLost(true))).isEqualTo("False Recopying");
+        assertThat(linkedWith(status -> status.setRemoteLacksMajority(true))).isEqualTo("False Disconnected");
+    }
+
+    @Test
+    void aRollbackIsRecordedOnceAndStopsTheLink() {
+        long epoch = cluster.ring().epoch();
+        assertThat(linkedWith(status -> status.setRolledBack(status.getRingEpoch() == epoch)))
+                .isEqualTo("False Diverged");
+        assertThat(cluster.ring().recoveryEpoch()).isEqualTo(epoch + 1);
+        assertThat(message(cluster, "Linked")).containsSubsequence("kv export", "kv promote", "kv unlink");
+    }
+
+    @Test
+    void anOldPrimaryIsReadOnlyAndNotReadyUntilItIsUnlinked() {
+        linkedWith(status -> status.setPromoted(true));
+        assertThat(cluster.ring().isReadOnly()).isTrue();
+        assertThat(state(cluster, "Ready")).startsWith("False");
+        LinkFixture.unlink(cluster, "");
+        assertThat(cluster.ring().isReadOnly()).isFalse();
+    }
+
+    private String linkedWith(UnaryOperator<LinkStatus.Builder> edit) {
+        return linked(cluster.modifyReports((_, report) -> {
+                    report.health = Optional.of(
+                            new NodeReport.PartitionHealth(Set.of(), Set.of(), Set.of(), Set.of(), false, false));
+                    report.link = report.link.map(
+                            status -> edit.apply(status.toBuilder()).build());
+                })
+                .run());
     }
 }

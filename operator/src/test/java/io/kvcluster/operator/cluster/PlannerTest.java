@@ -488,9 +488,9 @@ class PlannerTest {
         assertThat(((Step.PushRing) plan.steps().getFirst()).publication().protocols())
                 .isEqualTo(Map.of(
                         FakeKubernetes.storeId("demo-0"),
-                        RingLink.PROTOCOL,
+                        RingLink.LOSS_PROTOCOL,
                         FakeKubernetes.storeId("demo-1"),
-                        RingLink.PROTOCOL));
+                        RingLink.LOSS_PROTOCOL));
     }
 
     @Test

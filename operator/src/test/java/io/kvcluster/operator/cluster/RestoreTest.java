@@ -62,7 +62,8 @@ class RestoreTest {
                         "1970-01-01T00:00:01Z",
                         16,
                         16,
-                        100));
+                        100,
+                        null));
         assertThat(conditions(cluster)).contains("Ready True Ready", "Restored True Completed", "Warning False None");
         assertThat(cluster.executedSteps)
                 .filteredOn(step -> step.startsWith("assign"))

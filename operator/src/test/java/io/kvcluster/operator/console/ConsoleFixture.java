@@ -92,9 +92,17 @@ final class ConsoleFixture implements AutoCloseable {
         String time = FakeKubernetes.NOW.toString();
         List<Condition> conditions = new ArrayList<>(s.conditions());
         conditions.add(new Condition(time, "every partition is archived", 1L, "Archiving", "True", "Recoverable"));
-        RestoreStatus restore = new RestoreStatus(RestoreStatus.LOADING, "importing", "source-id", time, 64, 16, 25);
-        BackupStatus window =
-                new BackupStatus("2026-02-22T12:00:00Z", "nightly", time, time, "1", "2026-03-02T03:00:00Z");
+        RestoreStatus restore =
+                new RestoreStatus(RestoreStatus.LOADING, "importing", "source-id", time, 64, 16, 25, "another cluster");
+        BackupStatus window = new BackupStatus(
+                "2026-02-22T12:00:00Z",
+                "nightly",
+                time,
+                time,
+                "1",
+                "2026-03-02T03:00:00Z",
+                List.of("another cluster"),
+                "1000 requests");
         reconciliations.reported(
                 key,
                 new KvClusterStatus(

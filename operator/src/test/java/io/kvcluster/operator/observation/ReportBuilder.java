@@ -47,6 +47,7 @@ public final class ReportBuilder {
     public Optional<ArchiveStatus> archive = Optional.empty();
     public Optional<RestoreStatus> restore = Optional.empty();
 
+    public int protocol = RingLink.LOSS_PROTOCOL;
     public boolean supportsLinks = true;
     public Optional<LinkStatus> link = Optional.empty();
 
@@ -79,7 +80,7 @@ public final class ReportBuilder {
                 leader,
                 peers,
                 "1.0",
-                RingLink.PROTOCOL,
+                protocol,
                 load,
                 new Moves(supportsMoves, copies, drain, groups),
                 health,

@@ -125,6 +125,9 @@ public final class ForcedRecovery {
         return RingChange.next(ring, table -> {
             table.setRecovery(Recovery.newBuilder().setEpoch(ring.epoch() + 1).addAllExcludedStores(excluded));
             markGone(table, excluded);
+            if (ring.link().isBound()) {
+                table.getLinkBuilder().setDataLost(true);
+            }
             ring.moving().forEach(p -> table.setPartitions(p, afterRecovery(ring, p, excluded)));
         });
     }

@@ -22,6 +22,8 @@ public final class LinkChange {
         WITHDRAW,
         /** The secondary has its initial copy and starts to serve requests. */
         FINISH_COPY,
+        /** The secondary has the primary's data again after a loss. */
+        FINISH_RECOPY,
         /** The address, the rate limit, the pause or the default for writes changes. */
         UPDATE
     }
@@ -87,6 +89,14 @@ public final class LinkChange {
     }
 
     private static Optional<Step> finishCopy(Ring ring, LinkReports reported) {
+        if (ring.link().isRecopying()) {
+            return reported.copiedPartitions() == ring.partitions() && reported.isSwept()
+                    ? step(
+                            Kind.FINISH_RECOPY,
+                            ring,
+                            table -> table.getLinkBuilder().clearDataLost())
+                    : Optional.empty();
+        }
         return ring.link().isSecondary() && ring.isLoading() && reported.copiedPartitions() == ring.partitions()
                 ? step(Kind.FINISH_COPY, ring, RingTable.Builder::clearLoading)
                 : Optional.empty();

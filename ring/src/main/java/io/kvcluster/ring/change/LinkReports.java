@@ -4,9 +4,11 @@ import io.kvcluster.proto.link.LinkStatus;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -71,6 +73,34 @@ public final class LinkReports {
     /** Whether the cluster is read-only, and the other cluster has every write that this one acknowledged. */
     public boolean isDrained() {
         return ring.isReadOnly() && count(LinkStatus::getDrainedPartitionsList) == ring.partitions();
+    }
+
+    /** Whether no replica of a recopying secondary still has a value that the primary has deleted. */
+    boolean isSwept() {
+        return ring.members().stream()
+                .map(Member::getStoreId)
+                .filter(store -> !ring.partitionsOf(store).isEmpty())
+                .allMatch(store -> byStoreId
+                        .getOrDefault(store, LinkStatus.getDefaultInstance())
+                        .getSwept());
+    }
+
+    /**
+     * Whether the highest reported lag is at least the true one. Reports about earlier rings count.
+     *
+     * @param reports by store ID
+     */
+    public static boolean knowsLag(Ring ring, Map<String, LinkStatus> reports) {
+        BitSet known = new BitSet();
+        reports.forEach((store, status) -> {
+            Set<Integer> unknown = Set.copyOf(status.getUnknownLagPartitionsList());
+            ring.partitionsOf(store).stream()
+                    .filter(partition -> ring.isReplica(partition, store) && !unknown.contains(partition))
+                    .forEach(known::set);
+        });
+        return known.cardinality() == ring.partitions()
+                && !ring.link().isRecopying()
+                && reports.values().stream().noneMatch(LinkStatus::getRolledBack);
     }
 
     private int count(Function<LinkStatus, List<Integer>> partitions) {

@@ -33,6 +33,12 @@ record ArchiveLayout(String clusterId) {
         return hourFolder(sealedMillis) + "/" + time(sealedMillis) + "-" + storeId + "-" + hex(random);
     }
 
+    /** Returns the store that wrote a log object. */
+    static String storeOf(String log) {
+        String[] fields = log.substring(log.lastIndexOf('/') + 1).split("-", -1);
+        return fields.length > 1 ? fields[1] : "";
+    }
+
     String snapshotFolder(int partition) {
         return clusterId + "/snapshots/" + partition;
     }
@@ -64,6 +70,11 @@ record ArchiveLayout(String clusterId) {
     static String backupName(String object) {
         Matcher matcher = BACKUP.matcher(object);
         return matcher.matches() ? matcher.group(1) : "";
+    }
+
+    /** Sorts after every manifest, so a listing that lacks it is incomplete. */
+    String backupsEnd() {
+        return backupFolder() + "/end";
     }
 
     String horizonFolder() {

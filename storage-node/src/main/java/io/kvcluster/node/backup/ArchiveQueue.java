@@ -54,8 +54,9 @@ final class ArchiveQueue {
 
     /** <b>Must</b>: without room, only the feeds pause. An unavailable archive never delays a client. */
     boolean hasRoom() {
-        // An unsealed snapshot part and an unsealed log object must always be able to fill up.
-        return bufferedBytes < 2 * target.settings().objectBytes()
+        // An unsealed snapshot part and an unsealed log object must always be able to fill up, beside the records that
+        // chains keep for their shortcuts.
+        return bufferedBytes < 5 * target.settings().objectBytes() / 2
                 || (bufferedBytes < target.settings().bufferBytes() && memory.hasRoom());
     }
 

@@ -15,19 +15,22 @@ public record ArchiveReport(Duration lag, long bufferedBytes, Optional<ArchiveSt
     static final ArchiveReport NOT_STARTED = new ArchiveReport(Duration.ZERO, 0, Optional.empty());
 
     /** @param assignments by partition, in ascending order */
-    static ArchiveReport of(ArchiverContext context, Map<Integer, Assignment> assignments) {
-        ArchiveStatus.Builder status = ArchiveStatus.newBuilder();
+    static ArchiveReport of(
+            ArchiverContext context, Map<Integer, Assignment> assignments, ArchiveStatus.Builder status) {
+        long rpo = context.settings().rpo().toMillis();
         long now = context.millis();
         long oldest = now;
         for (Map.Entry<Integer, Assignment> each : assignments.entrySet()) {
-            long uploaded = each.getValue().uploadedBeginMillis;
-            oldest = Math.min(oldest, uploaded == 0 ? each.getValue().assignedMillis : uploaded);
-            if (now - uploaded <= context.settings().rpo().toMillis()) {
+            Assignment assignment = each.getValue();
+            long uploaded = assignment.uploaded.beginMillis();
+            long complete = uploaded - assignment.uploaded.linkLagMillis();
+            oldest = Math.min(oldest, complete == 0 ? assignment.assignedMillis : complete);
+            if (now - complete <= rpo) {
                 status.addCurrent(each.getKey());
-            } else if (uploaded == 0 || each.getValue().chain == null) {
+            } else if (uploaded != 0 && assignment.chain != null) {
+                status.addBehind(each.getKey()).setWaitsForLink(status.getWaitsForLink() || now - uploaded <= rpo);
+            } else if (assignment.searched || now - assignment.assignedMillis > rpo / 2) {
                 status.addSnapshotPending(each.getKey());
-            } else {
-                status.addBehind(each.getKey());
             }
         }
         context.queue().failure().map(ArchiveProblems::of).ifPresent(status::setProblem);

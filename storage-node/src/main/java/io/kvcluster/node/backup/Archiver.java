@@ -1,11 +1,13 @@
 package io.kvcluster.node.backup;
 
 import io.kvcluster.node.feed.RecordFeed;
+import io.kvcluster.node.history.StoreHistory;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.version.Hlc;
+import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.util.BitSet;
@@ -45,12 +47,15 @@ public final class Archiver {
     private final int partitions;
     private final Map<Integer, Assignment> assignments = new TreeMap<>();
     private final LogSealer sealer;
+    private final ArchiveCheck check;
     private @Nullable SnapshotWriter snapshot;
 
     /** The partition of the running or the latest snapshot. */
     private int snapshotPartition = -1;
 
-    private boolean descriptorChecked;
+    private long recoveryEpoch = -1;
+    private long chainStartedMillis;
+    private boolean markChecked;
     private boolean searching;
 
     private boolean stopped;
@@ -69,6 +74,7 @@ public final class Archiver {
         this.context = new ArchiverContext(
                 target,
                 node,
+                services.origin(),
                 services.feeds(),
                 queue,
                 services.hlc(),
@@ -76,6 +82,7 @@ public final class Archiver {
         this.holds = holds;
         this.partitions = services.partitions();
         this.sealer = new LogSealer(context, assignments.values(), this::resume);
+        this.check = new ArchiveCheck(context, this::onArchiveDamaged);
     }
 
     /** Thread-safe. */
@@ -101,7 +108,6 @@ public final class Archiver {
         damaged.stream()
                 .flatMap(partition -> Stream.ofNullable(assignments.get(partition)))
                 .forEach(assignment -> assignment.damagedBeforeMillis = before);
-        descriptorChecked = false;
     }
 
     /** Call once, before repair starts. Thread-safe. */
@@ -129,6 +135,10 @@ public final class Archiver {
         if (ring == null || ring.isLoading()) {
             return;
         }
+        context.origin().history().recordStart();
+        if (!followHistory(ring)) {
+            return;
+        }
         if (context.queue().isOverdue()) {
             discardUploads();
         }
@@ -143,13 +153,63 @@ public final class Archiver {
         if (anyChainEnds || sealer.isDue(ring)) {
             sealer.seal(ring);
         }
-        IntStream.range(0, partitions).forEach(partition -> updateAssignment(partition, responsible.get(partition)));
-        checkDescriptor(ring);
+        boolean holding = !context.origin().lowOnSpace().getAsBoolean()
+                || (context.queue().failure().isEmpty() && context.queue().hasRoom());
+        IntStream.range(0, partitions)
+                .forEach(partition -> updateAssignment(partition, responsible.get(partition), holding));
         findHeads(ring);
+        check.tick(ring, chains(), sealer::lastUploaded);
         startSnapshot(ring);
         resume();
         chains().forEach(chain -> chain.startRound(ring));
-        report = ArchiveReport.of(context, assignments);
+        publish(ArchiveStatus.newBuilder());
+    }
+
+    private void publish(ArchiveStatus.Builder status) {
+        check.addTo(status);
+        report = ArchiveReport.of(context, assignments, status.setChainStartedMillis(chainStartedMillis));
+    }
+
+    /**
+     * Ends the chains of an earlier history, and returns false while the cluster's data must not be archived.
+     *
+     * <p><b>Must</b>: no chain continues after a loss of data. It would keep the writes and deletes that the cluster has lost.
+     */
+    private boolean followHistory(Ring ring) {
+        boolean rolledBack = context.origin().history().isRolledBack(ring);
+        boolean paused = rolledBack || ring.link().isRecopying();
+        if (paused || ring.recoveryEpoch() != recoveryEpoch) {
+            recoveryEpoch = ring.recoveryEpoch();
+            if (!rolledBack) {
+                sealer.seal(ring);
+            }
+            List.copyOf(assignments.keySet()).forEach(this::dropChain);
+            assignments.clear();
+            check.reset();
+        }
+        if (paused) {
+            publish(ArchiveStatus.newBuilder()
+                    .addAllSnapshotPending(ring.partitionsOf(context.node().storeId()))
+                    .setRolledBackEpoch(rolledBack ? ring.epoch() : 0)
+                    .setWaitsForLink(!rolledBack));
+        }
+        return !paused;
+    }
+
+    private void onArchiveDamaged() {
+        restartChains();
+        assignments.forEach((partition, assignment) -> {
+            context.target().events().historyLost(partition);
+            assignment.uploaded = Chunk.Round.NONE;
+        });
+    }
+
+    private void restartChains() {
+        assignments.keySet().forEach(this::dropChain);
+        context.queue().clear();
+        sealer.forgetUploads();
+        check.reset();
+        searching = false;
     }
 
     /** <b>Must</b>: an object is never uploaded much later than its name says, because retention may have deleted its parent. */
@@ -159,25 +219,8 @@ public final class Archiver {
                     "Discarding the recovery points that could not be uploaded for {}",
                     context.settings().maxUploadDelay());
         }
-        assignments.forEach((partition, assignment) -> {
-            dropChain(partition);
-            assignment.searched = false;
-        });
-        context.queue().clear();
-        descriptorChecked = false;
-        searching = false;
-    }
-
-    private void checkDescriptor(Ring ring) {
-        if (!descriptorChecked) {
-            descriptorChecked = true;
-            ClusterDescriptor descriptor = new ClusterDescriptor(
-                    context.target().namespace(), ring.table().getCluster());
-            context.queue().add(archive -> {
-                descriptor.writeIfMissing(new ClusterArchive(archive, ring.clusterId()));
-                return () -> {};
-            });
-        }
+        restartChains();
+        assignments.values().forEach(assignment -> assignment.searched = false);
     }
 
     private List<Chain> chains() {
@@ -210,7 +253,8 @@ public final class Archiver {
         return assignment.chain != null && (assignment.chain.isBroken() || !responsible);
     }
 
-    private void updateAssignment(int partition, boolean responsible) {
+    /** @param holding false while the archive is stalled and the disk is filling; a hold only saves work */
+    private void updateAssignment(int partition, boolean responsible, boolean holding) {
         if (!responsible) {
             dropChain(partition);
             assignments.remove(partition);
@@ -222,9 +266,13 @@ public final class Archiver {
             context.target().events().historyLost(partition);
             dropChain(partition);
         }
+        if (assignment.chain != null && assignment.chain.isStale()) {
+            dropChain(partition);
+            assignment.searched = false;
+        }
         long oldestMillis =
                 Math.max(0, context.millis() - context.settings().maxHold().toMillis());
-        holds.hold(partition, Math.max(assignment.uploadedFloor, Hlc.of(oldestMillis, 0)));
+        holds.hold(partition, holding ? Math.max(assignment.uploadedFloor, Hlc.of(oldestMillis, 0)) : NO_HOLD);
     }
 
     private void dropChain(int partition) {
@@ -242,25 +290,39 @@ public final class Archiver {
     private void findHeads(Ring ring) {
         Map<Integer, Assignment> wanted = new TreeMap<>(assignments);
         wanted.values().removeIf(assignment -> assignment.searched);
-        if (searching || wanted.isEmpty()) {
+        if (searching || (wanted.isEmpty() && markChecked)) {
             return;
         }
         searching = true;
-        long sinceMillis =
-                context.millis() - context.settings().maxUploadDelay().toMillis();
+        boolean needsMark = !markChecked;
+        long nowMillis = context.millis();
+        StoreHistory history = context.origin().history();
         context.queue().add(archive -> {
-            Map<Integer, Chain.Head> heads =
-                    ChainHeads.find(new ClusterArchive(archive, ring.clusterId()), wanted.keySet(), sinceMillis);
+            ChainHeads search = new ChainHeads(
+                    new ClusterArchive(archive, ring.clusterId()),
+                    ring,
+                    context.settings().maxUploadDelay().toMillis());
+            if (needsMark) {
+                search.lastMark(context.node().storeId()).ifPresent(mark -> history.check(mark, ring));
+            }
+            Map<Integer, Chain.Head> heads = search.find(wanted.keySet(), nowMillis);
             return () -> {
                 searching = false;
-                wanted.values().forEach(assignment -> assignment.searched = true);
-                heads.forEach((partition, head) -> {
-                    Assignment assignment = Objects.requireNonNull(wanted.get(partition));
-                    assignment.uploadedFloor = head.position().floor();
-                    assignment.uploadedBeginMillis = head.lastBeginMillis();
-                    assignment.chain = new Chain(context, head, sealer::onBuffered);
-                });
+                markChecked = true;
+                if (!history.isRolledBack(ring)) {
+                    continueChains(wanted, heads);
+                }
             };
+        });
+    }
+
+    private void continueChains(Map<Integer, Assignment> searched, Map<Integer, Chain.Head> heads) {
+        searched.values().forEach(assignment -> assignment.searched = true);
+        heads.forEach((partition, head) -> {
+            Assignment assignment = Objects.requireNonNull(searched.get(partition));
+            assignment.uploadedFloor = head.position().floor();
+            assignment.uploaded = head.lastRound();
+            assignment.chain = new Chain(context, head, sealer::onBuffered);
         });
     }
 
@@ -297,9 +359,10 @@ public final class Archiver {
         public void onSnapshot(String name, Snapshot manifest, RecordFeed.Position position) {
             snapshot = null;
             if (assignment.chain == null) {
+                chainStartedMillis = context.millis();
                 assignment.chain = new Chain(
                         context,
-                        new Chain.Head("", name, manifest, 0, position, manifest.endMillis(), 0),
+                        new Chain.Head("", name, manifest, 0, position, manifest.endMillis(), Chunk.Round.NONE),
                         sealer::onBuffered);
             } else {
                 assignment.chain.useSnapshot(name, manifest);

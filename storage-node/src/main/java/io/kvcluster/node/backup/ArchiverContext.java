@@ -14,6 +14,7 @@ import java.util.random.RandomGenerator;
 record ArchiverContext(
         Archiver.Target target,
         NodeContext node,
+        BackupServices.Origin origin,
         RecordFeed.Source feeds,
         ArchiveQueue queue,
         LongSupplier hlc,

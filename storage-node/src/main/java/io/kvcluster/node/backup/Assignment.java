@@ -13,8 +13,8 @@ final class Assignment {
 
     long uploadedFloor;
 
-    /** When the newest uploaded round began; 0 if none is known. */
-    long uploadedBeginMillis;
+    /** The newest uploaded round. */
+    Chunk.Round uploaded = Chunk.Round.NONE;
 
     /** Objects that were written earlier may be damaged. */
     long damagedBeforeMillis;

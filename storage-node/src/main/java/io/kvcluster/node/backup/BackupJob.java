@@ -33,6 +33,8 @@ final class BackupJob implements PlanWalk.Visitor {
     private final Environment.Worker worker;
     private final Ring ring;
     private final ClusterArchive cluster;
+    private final JobArchive archive;
+    private final long rpoMillis;
     private final CompleteBackupRequest request;
     private final long notBeforeMillis;
     private final long random;
@@ -54,7 +56,9 @@ final class BackupJob implements PlanWalk.Visitor {
         this.services = services;
         this.worker = worker;
         this.ring = ring;
-        this.cluster = new ClusterArchive(target.archive(), ring.clusterId());
+        this.archive = new JobArchive(target.archive(), services.environment()::sleep);
+        this.rpoMillis = target.settings().rpo().toMillis();
+        this.cluster = new ClusterArchive(archive, ring.clusterId());
         this.request = request;
         // The second limit keeps the search short while a partition is not being archived.
         this.notBeforeMillis = Math.max(
@@ -66,7 +70,7 @@ final class BackupJob implements PlanWalk.Visitor {
 
     /** Thread-safe. */
     BackupProgress progress() {
-        return progress;
+        return progress.toBuilder().setDelay(archive.progress().getDelay()).build();
     }
 
     void start() {
@@ -93,9 +97,10 @@ final class BackupJob implements PlanWalk.Visitor {
                 return;
             }
         }
-        Optional<List<RecoveryPoint>> points =
-                new PointSearch(cluster.archive(), ring.clusterId()).newest(notBeforeMillis);
-        if (points.isEmpty()) {
+        Optional<List<RecoveryPoint>> points = new PointSearch(
+                        cluster, chunk -> chunk.recoveryEpoch() == ring.recoveryEpoch())
+                .newest(notBeforeMillis);
+        if (points.isEmpty() || points.get().stream().anyMatch(this::awaitsLink)) {
             done.accept(
                     CompleteBackupResponse.newBuilder().setProgress(progress).build());
             return;
@@ -116,6 +121,11 @@ final class BackupJob implements PlanWalk.Visitor {
             });
             sample.start();
         });
+    }
+
+    /** During an outage of the link, the backup completes with an earlier time. It may be the last chance to take one. */
+    private boolean awaitsLink(RecoveryPoint point) {
+        return point.completeUntilMillis() < request.getCreatedMillis() && point.linkLagMillis() < rpoMillis;
     }
 
     private void verify(RestorePlan plan) throws IOException {

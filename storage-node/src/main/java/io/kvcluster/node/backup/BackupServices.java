@@ -2,14 +2,18 @@ package io.kvcluster.node.backup;
 
 import io.kvcluster.node.coordinator.RecordImporter;
 import io.kvcluster.node.feed.RecordFeed;
+import io.kvcluster.node.history.StoreHistory;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.PeerReport;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.Hlc;
+import io.kvcluster.ring.Ring;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongBiFunction;
 
 /**
  * The parts of a node that backups and restores use.
@@ -24,7 +28,20 @@ public record BackupServices(
         RecordFeed.Source feeds,
         RecordImporter importer,
         LongSupplier hlc,
-        Supplier<List<PeerReport>> peerReports) {
+        Supplier<List<PeerReport>> peerReports,
+        Origin origin) {
+
+    /**
+     * What the archive records about its source, and what limits its hold. Thread-safe.
+     *
+     * @param importedMillis by partition, the time before which the cluster has all writes of a linked cluster
+     */
+    public record Origin(
+            StoreHistory history,
+            ToLongBiFunction<Ring, Integer> importedMillis,
+            BooleanSupplier requiresClientAuth,
+            BooleanSupplier lowOnSpace) {}
+
     /** The loop to which this package's state is confined. */
     Loop loop() {
         return feeds.loop();

@@ -1,6 +1,7 @@
 package io.kvcluster.node.backup;
 
 import io.kvcluster.node.seams.Archive;
+import io.kvcluster.node.seams.ArchiveBusyException;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.backup.ApplyRetentionRequest;
@@ -9,6 +10,7 @@ import io.kvcluster.proto.backup.ArchiveProblem;
 import io.kvcluster.proto.backup.BackupProgress;
 import io.kvcluster.proto.backup.CompleteBackupRequest;
 import io.kvcluster.proto.backup.CompleteBackupResponse;
+import io.kvcluster.proto.backup.JobProgress;
 import io.kvcluster.proto.backup.PlanRestoreRequest;
 import io.kvcluster.proto.backup.PlanRestoreResponse;
 import io.kvcluster.proto.backup.RenewSnapshotsRequest;
@@ -55,6 +57,8 @@ public final class Backups {
             Jobs<Long, ApplyRetentionResponse> retention) {}
 
     private @Nullable BackupJob latestBackup;
+    private Supplier<JobProgress> planProgress = JobProgress::getDefaultInstance;
+    private Supplier<JobProgress> retentionProgress = JobProgress::getDefaultInstance;
     private volatile boolean backupRunning;
     private volatile boolean backupRunningElsewhere;
 
@@ -93,14 +97,14 @@ public final class Backups {
     public void planRestore(PlanRestoreRequest request, Consumer<PlanRestoreResponse> done) {
         services.loop()
                 .post(() -> done.accept(source.map(from -> from.plans()
-                                .poll(
-                                        request,
-                                        result -> run(
-                                                from.worker(),
-                                                () -> plan(from.archive(), request),
-                                                Backups::planProblem,
-                                                result))
-                                .orElse(PlanRestoreResponse.getDefaultInstance()))
+                                .poll(request, result -> {
+                                    JobArchive archive = new JobArchive(from.archive(), services.environment()::sleep);
+                                    planProgress = archive::progress;
+                                    run(from.worker(), () -> plan(archive, request), Backups::planProblem, result);
+                                })
+                                .orElseGet(() -> PlanRestoreResponse.newBuilder()
+                                        .setProgress(planProgress.get())
+                                        .build()))
                         .orElseGet(() -> planProblem(noArchive("restore")))));
     }
 
@@ -109,6 +113,10 @@ public final class Backups {
             return PlanRestoreResponse.newBuilder()
                     .setPlanned(new RestorePlanner(archive, request).plan(services.millis()))
                     .build();
+        } catch (ArchiveBusyException busy) {
+            return planProblem(ArchiveProblems.of(
+                    busy.isRefused() ? ArchiveProblem.Kind.UNREACHABLE : ArchiveProblem.Kind.NOT_READY,
+                    String.valueOf(busy.getMessage())));
         } catch (IOException failure) {
             return planProblem(ArchiveProblems.of(failure));
         }
@@ -169,14 +177,18 @@ public final class Backups {
         withDestination(Backups::retentionProblem, done, (to, ring) -> {
             backupRunningElsewhere = request.getBackupRunning();
             return to.retention()
-                    .poll(
-                            request.getWindowMillis(),
-                            result -> run(
-                                    to.retentionWorker(),
-                                    () -> retain(to.target().archive(), ring, request),
-                                    Backups::retentionProblem,
-                                    result))
-                    .orElse(ApplyRetentionResponse.getDefaultInstance());
+                    .poll(request.getWindowMillis(), result -> {
+                        JobArchive archive = new JobArchive(to.target().archive(), services.environment()::sleep);
+                        retentionProgress = archive::progress;
+                        run(
+                                to.retentionWorker(),
+                                () -> retain(archive, ring, request),
+                                Backups::retentionProblem,
+                                result);
+                    })
+                    .orElseGet(() -> ApplyRetentionResponse.newBuilder()
+                            .setProgress(retentionProgress.get())
+                            .build());
         });
     }
 
@@ -189,8 +201,9 @@ public final class Backups {
                 services.millis());
         try {
             return ApplyRetentionResponse.newBuilder()
-                    .setReport(
-                            retention.run(() -> request.getBackupRunning() || backupRunningElsewhere || backupRunning))
+                    .setReport(retention.run(
+                            request.getExpectedBackupsList(),
+                            () -> request.getBackupRunning() || backupRunningElsewhere || backupRunning))
                     .build();
         } catch (IOException failure) {
             return retentionProblem(ArchiveProblems.of(failure));

@@ -16,12 +16,22 @@ import org.jspecify.annotations.Nullable;
 /** Extends one partition's chain with the output of a feed. */
 final class Chain implements RecordFeed.Listener {
     /** A chunk whose records are not compressed yet. */
-    record Sealed(RecordBuffer records, long floor, long lastBeginMillis, Function<Section, Chunk> header) {}
+    record Sealed(RecordBuffer records, long floor, Chunk.Round lastRound, Function<Section, Chunk> header) {}
 
     private final ArchiverContext context;
     private final int partition;
     private final LongConsumer onBuffered;
     private String lastChunk;
+
+    /** The log object that a shortcut names as its parent. */
+    private String anchor;
+
+    /** The sealed records since the anchor. */
+    private RecordBuffer sinceAnchor = new RecordBuffer();
+
+    private boolean sealedRound;
+    private long sealedMillis;
+    private long linkLagMillis;
     private String snapshotName;
     private Snapshot snapshot;
     private long logBytes;
@@ -41,7 +51,7 @@ final class Chain implements RecordFeed.Listener {
      * The end of a chain, from which any node can continue.
      *
      * @param lastChunk the log object with the newest chunk; empty if there is only the snapshot
-     * @param lastBeginMillis when that chunk's last round began; 0 if it has none
+     * @param lastRound of that chunk
      */
     record Head(
             String lastChunk,
@@ -50,7 +60,7 @@ final class Chain implements RecordFeed.Listener {
             long logBytes,
             RecordFeed.Position position,
             long newestMillis,
-            long lastBeginMillis) {}
+            Chunk.Round lastRound) {}
 
     /** @param onBuffered receives the size of each record */
     Chain(ArchiverContext context, Head head, LongConsumer onBuffered) {
@@ -58,6 +68,8 @@ final class Chain implements RecordFeed.Listener {
         this.partition = head.snapshot().partition();
         this.onBuffered = onBuffered;
         this.lastChunk = head.lastChunk();
+        this.anchor = lastChunk;
+        this.sealedMillis = context.millis();
         this.snapshotName = head.snapshotName();
         this.snapshot = head.snapshot();
         this.logBytes = head.logBytes();
@@ -74,6 +86,8 @@ final class Chain implements RecordFeed.Listener {
         }
         inRound = true;
         beginMillis = context.millis();
+        linkLagMillis =
+                Math.max(0, beginMillis - context.origin().importedMillis().applyAsLong(ring, partition));
         context.target().events().roundStarted(partition, beginMillis);
         if (feed == null) {
             feed = context.feeds().open(ring, partition, position.cursor(), this);
@@ -107,7 +121,7 @@ final class Chain implements RecordFeed.Listener {
         inRound = false;
         position = Objects.requireNonNull(feed).position();
         long endMillis = Math.max(context.millis(), newestMillis);
-        rounds.add(new Chunk.Round(beginMillis, endMillis, records.records()));
+        rounds.add(new Chunk.Round(beginMillis, endMillis, records.records(), linkLagMillis));
         context.target().events().roundCompleted(partition, endMillis);
     }
 
@@ -123,7 +137,24 @@ final class Chain implements RecordFeed.Listener {
         return broken;
     }
 
+    /** Whether the chain's first round on this node awaits its upload. */
+    boolean hasFirstRound() {
+        return !sealedRound && !rounds.isEmpty();
+    }
+
+    /** <b>Must</b>: such a chain is not continued. Another node may have moved on, and retention then deletes this branch's snapshot. */
+    boolean isStale() {
+        return context.millis() - sealedMillis > Retention.MAX_CHUNK_GAP.toMillis();
+    }
+
+    String snapshotName() {
+        return snapshotName;
+    }
+
     void close() {
+        moveAnchor();
+        context.queue().release(records.bytes());
+        records = new RecordBuffer();
         if (feed != null) {
             feed.close();
         }
@@ -131,21 +162,37 @@ final class Chain implements RecordFeed.Listener {
 
     // --- chunks
 
-    /** Ends the current chunk, which the caller must queue in the named log object. Empty if there is nothing new. */
-    Optional<Sealed> seal(String object) {
+    /** Ends the current chunk, which the caller must queue in the named log object. Empty if there is nothing new.
+     *
+     * @param shortcut repeats the records since the anchor, so that a restore skips their chunks
+     */
+    Optional<Sealed> seal(String object, boolean shortcut) {
         if (rounds.isEmpty() && records.records() == 0) {
             return Optional.empty();
         }
-        String parent = lastChunk;
+        RecordBuffer contents = new RecordBuffer();
+        if (shortcut) {
+            contents.addAll(sinceAnchor);
+        }
+        int repeated = contents.records();
+        contents.addAll(records);
+        sinceAnchor.addAll(records);
+        context.queue().reserve(contents.bytes());
+        sealedRound |= !rounds.isEmpty();
+        sealedMillis = context.millis();
+        String parent = shortcut ? anchor : lastChunk;
         String latestSnapshot = snapshotName;
         RecordFeed.Position covered = position;
         long bytes = logBytes;
         long newest = newestMillis;
-        List<Chunk.Round> completed = rounds;
+        List<Chunk.Round> completed = rounds.stream()
+                .map(round -> new Chunk.Round(
+                        round.beginMillis(), round.endMillis(), repeated + round.records(), round.linkLagMillis()))
+                .toList();
         Sealed sealed = new Sealed(
-                records,
+                contents,
                 covered.floor(),
-                completed.isEmpty() ? 0 : completed.getLast().beginMillis(),
+                completed.isEmpty() ? Chunk.Round.NONE : completed.getLast(),
                 data -> new Chunk(
                         partition,
                         parent,
@@ -162,6 +209,17 @@ final class Chain implements RecordFeed.Listener {
         return Optional.of(sealed);
     }
 
+    long bytesSinceAnchor() {
+        return sinceAnchor.bytes();
+    }
+
+    /** Makes every later recovery point of this chain read the last chunk. */
+    void moveAnchor() {
+        anchor = lastChunk;
+        context.queue().release(sinceAnchor.bytes());
+        sinceAnchor = new RecordBuffer();
+    }
+
     // --- further snapshots
 
     /** @param damagedBeforeMillis objects that were written earlier may be damaged */
@@ -176,6 +234,8 @@ final class Chain implements RecordFeed.Listener {
     }
 
     SnapshotWriter startSnapshot(Ring ring, SnapshotWriter.Listener listener) {
+        // Must: a restore stops at this chunk, so no shortcut may skip it.
+        moveAnchor();
         return new SnapshotWriter(context, ring, partition, lastChunk, snapshotName, listener);
     }
 

@@ -1,11 +1,14 @@
 package io.kvcluster.node.backup;
 
+import io.kvcluster.node.backup.ObjectFormat.Added;
+import io.kvcluster.node.feed.RecordFeed;
+import io.kvcluster.proto.link.StoreMark;
 import java.util.List;
 
 /**
  * One partition's entry in a log object. Through their parents, the chunks of a partition form a chain.
  *
- * @param parent the log object with the previous chunk; empty at the start of a chain
+ * @param parent the log object with the last chunk whose records this one does not repeat; empty at the start of a chain
  * @param snapshot the latest complete snapshot of this chain
  * @param cursor the feed's cursor, which covers only the records of this chunk, its ancestors and the chain's first snapshot
  * @param floor the HLC timestamp up to which the cursor covers every change
@@ -26,16 +29,45 @@ record Chunk(
      * A complete round of the feed, which is a recovery point. The times are those of the cluster's clock.
      *
      * @param records how many of the chunk's records were delivered before the round ended
+     * @param linkLagMillis how far the writes of a linked cluster were behind when the round began
      */
-    record Round(long beginMillis, long endMillis, int records) {}
-
-    /** Returns when the last round began; 0 if the chunk has none. */
-    long lastBeginMillis() {
-        return rounds.isEmpty() ? 0 : rounds.getLast().beginMillis();
+    record Round(
+            long beginMillis,
+            long endMillis,
+            int records,
+            @Added long linkLagMillis) {
+        static final Round NONE = new Round(0, 0, 0, 0);
     }
 
-    /** The header of a log object, with the cluster's settings during its rounds. */
-    record Header(int partitions, long rpoMillis, String conflictResolution, String resolver, List<Chunk> chunks) {
+    Round lastRound() {
+        return rounds.isEmpty() ? Round.NONE : rounds.getLast();
+    }
+
+    /** Identifies the history of the cluster to which the chain belongs. */
+    long recoveryEpoch() {
+        return RecordFeed.recoveryEpochOf(cursor);
+    }
+
+    /** The header of a log object, with the cluster's settings during its rounds. The last three fields are the mark of the writer's store; {@code run} is 0 if it has none. */
+    record Header(
+            int partitions,
+            long rpoMillis,
+            String conflictResolution,
+            String resolver,
+            List<Chunk> chunks,
+            @Added boolean clientAuthRequired,
+            @Added long recoveryEpoch,
+            @Added long run,
+            @Added long durableLsn) {
+        StoreMark mark(String storeId) {
+            return StoreMark.newBuilder()
+                    .setStoreId(storeId)
+                    .setRecoveryEpoch(recoveryEpoch)
+                    .setRun(run)
+                    .setDurableLsn(durableLsn)
+                    .build();
+        }
+
         /** @param object this object's name */
         Chunk chunk(String object, int partition) throws DamagedArchiveException {
             return chunks.stream()

@@ -7,6 +7,7 @@ import io.kvcluster.node.feed.RecordFeed;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.Sibling;
 import io.kvcluster.ring.Ring;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -34,6 +35,10 @@ final class KeySample implements RecordFeed.Listener {
     /** By the key's hash, so that long keys take no more memory. */
     private final Map<Long, Expected> missing = new LinkedHashMap<>();
 
+    /** The highest timestamp of each live key that was read. The recovery point is older, so it cannot have a higher one. */
+    private final Map<Long, Expected> live = new HashMap<>();
+
+    private @Nullable String superseded;
     private int size;
     private @Nullable RecordFeed feed;
     private long floor;
@@ -75,14 +80,12 @@ final class KeySample implements RecordFeed.Listener {
     @Override
     public void onRecord(Key key, KeyRecord record) {
         Sibling newest = record.siblings().getFirst();
-        if (seen < keysPerPartition
-                && newest.isLive(services.millis())
-                && newest.dot().hlc() <= floor) {
-            missing.put(
-                    hash(key),
-                    new Expected(
-                            Ascii.truncate(key.toString(), NAME_CHARS, "..."),
-                            newest.dot().hlc()));
+        if (seen < keysPerPartition && newest.isLive(services.millis())) {
+            String name = Ascii.truncate(key.toString(), NAME_CHARS, "...");
+            live.put(hash(key), new Expected(name, record.greatestHlc()));
+            if (newest.dot().hlc() <= floor) {
+                missing.put(hash(key), new Expected(name, newest.dot().hlc()));
+            }
         }
         if (++seen == keysPerPartition) {
             nextPartition();
@@ -105,12 +108,18 @@ final class KeySample implements RecordFeed.Listener {
 
     /** Call for each record of the plan, after sampling has finished. */
     void onArchived(Key key, KeyRecord record) {
-        missing.computeIfPresent(hash(key), (_, expected) -> record.greatestHlc() >= expected.hlc() ? null : expected);
+        long hash = hash(key);
+        Expected current = live.get(hash);
+        if (current != null
+                && record.siblings().stream().anyMatch(sibling -> sibling.dot().hlc() > current.hlc())) {
+            superseded = current.name();
+        }
+        missing.computeIfPresent(hash, (_, expected) -> record.greatestHlc() >= expected.hlc() ? null : expected);
     }
 
-    /** Returns a sampled key that the plan lacks. */
+    /** Returns a sampled key that the plan lacks, or replaces by a write that the cluster has lost. */
     Optional<String> firstMissing() {
-        return missing.values().stream().findFirst().map(Expected::name);
+        return missing.values().stream().findFirst().map(Expected::name).or(() -> Optional.ofNullable(superseded));
     }
 
     private static long hash(Key key) {

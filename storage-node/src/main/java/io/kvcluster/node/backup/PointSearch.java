@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 
 /** Searches one cluster's log for recovery points. All methods block. */
 public final class PointSearch {
@@ -20,10 +21,16 @@ public final class PointSearch {
     private static final long SKEW_MILLIS = 2 * Limits.MAX_CLOCK_OFFSET_MILLIS;
 
     private final ClusterArchive cluster;
+    private final Predicate<Chunk> selected;
     private int partitions;
 
     public PointSearch(Archive archive, String clusterId) {
-        this.cluster = new ClusterArchive(archive, clusterId);
+        this(new ClusterArchive(archive, clusterId), _ -> true);
+    }
+
+    PointSearch(ClusterArchive cluster, Predicate<Chunk> selected) {
+        this.cluster = cluster;
+        this.selected = selected;
     }
 
     /**
@@ -160,6 +167,7 @@ public final class PointSearch {
         Chunk.Header header = cluster.log(log);
         partitions = header.partitions();
         return header.chunks().stream()
+                .filter(selected)
                 .flatMap(chunk -> RecoveryPoint.of(log, chunk).stream())
                 .toList();
     }

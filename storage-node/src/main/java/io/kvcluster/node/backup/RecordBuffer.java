@@ -32,6 +32,11 @@ final class RecordBuffer {
         return added;
     }
 
+    void addAll(RecordBuffer other) {
+        fields.addAll(other.fields);
+        bytes += other.bytes;
+    }
+
     int records() {
         return fields.size() / 2;
     }

@@ -1,5 +1,6 @@
 package io.kvcluster.node.backup;
 
+import io.kvcluster.node.backup.ObjectFormat.Added;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,15 +12,32 @@ import java.util.List;
  * @param logObject the object with the round's chunk
  * @param records how many of that chunk's records belong to the recovery point
  * @param floor the point has every write, at any level, up to this HLC timestamp; 0 if unknown
+ * @param linkLagMillis the writes of a linked cluster are complete only until this long before {@code beginMillis}
  */
 public record RecoveryPoint(
-        int partition, String logObject, int records, long beginMillis, long endMillis, long floor) {
+        int partition,
+        String logObject,
+        int records,
+        long beginMillis,
+        long endMillis,
+        long floor,
+        @Added long linkLagMillis) {
+    long completeUntilMillis() {
+        return beginMillis - linkLagMillis;
+    }
+
     static List<RecoveryPoint> of(String logObject, Chunk chunk) {
         List<RecoveryPoint> points = new ArrayList<>();
         for (Chunk.Round round : chunk.rounds()) {
             long floor = points.size() == chunk.rounds().size() - 1 ? chunk.floor() : 0;
             points.add(new RecoveryPoint(
-                    chunk.partition(), logObject, round.records(), round.beginMillis(), round.endMillis(), floor));
+                    chunk.partition(),
+                    logObject,
+                    round.records(),
+                    round.beginMillis(),
+                    round.endMillis(),
+                    floor,
+                    round.linkLagMillis()));
         }
         return points;
     }

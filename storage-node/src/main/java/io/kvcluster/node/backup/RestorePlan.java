@@ -54,8 +54,15 @@ public record RestorePlan(String clusterId, String conflictResolution, String re
     /** The plan contains every write that was acknowledged at quorum or above before this time. */
     public long completeUntilMillis() {
         return parts.stream()
-                .mapToLong(part -> part.point().beginMillis())
+                .mapToLong(part -> part.point().completeUntilMillis())
                 .min()
+                .orElseThrow();
+    }
+
+    RecoveryPoint newestPoint() {
+        return parts.stream()
+                .map(Part::point)
+                .max(Comparator.comparingLong(RecoveryPoint::endMillis))
                 .orElseThrow();
     }
 
@@ -68,7 +75,7 @@ public record RestorePlan(String clusterId, String conflictResolution, String re
         return Base64.getEncoder().encodeToString(new ObjectFormat.Writer().finish(this));
     }
 
-    static RestorePlan decode(String text) throws IOException {
+    public static RestorePlan decode(String text) throws IOException {
         return ObjectFormat.parse("of the restore plan", Base64.getDecoder().decode(text), RestorePlan.class);
     }
 

@@ -1,20 +1,21 @@
 package io.kvcluster.node.backup;
 
 import io.kvcluster.node.seams.Archive;
+import io.kvcluster.node.seams.ArchiveDeniedException;
 import io.kvcluster.proto.backup.ArchiveProblem;
 import io.kvcluster.proto.backup.PlanRestoreRequest;
 import io.kvcluster.proto.backup.PlannedRestore;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** Finds the source cluster of a restore in an archive, and builds the plan. All methods block. */
 public final class RestorePlanner {
     private static final int MAX_LISTED = 10;
-    private static final Pattern CLUSTER_ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+    /** A shorter lag of a link is normal. */
+    private static final long NOTABLE_LAG_MILLIS = 10_000;
 
     private final Archive archive;
     private final PlanRestoreRequest request;
@@ -25,10 +26,22 @@ public final class RestorePlanner {
     }
 
     public PlannedRestore plan(long nowMillis) throws IOException {
-        String clusterId = findCluster();
+        List<ArchivedCluster> all = readableClusters();
+        ArchivedCluster source = findCluster(all);
+        List<String> warnings = source.namesakes(all, request.getClusterId().isEmpty());
+        try {
+            return plan(source.folder(), warnings, nowMillis);
+        } catch (PlanRefusedException refused) {
+            warnings.addFirst(String.valueOf(refused.getMessage()));
+            throw new PlanRefusedException(refused.kind(), String.join("; ", warnings));
+        }
+    }
+
+    private PlannedRestore plan(ClusterArchive cluster, List<String> warnings, long nowMillis) throws IOException {
+        String clusterId = cluster.layout().clusterId();
         PointSearch search = new PointSearch(archive, clusterId);
         List<RecoveryPoint> points = switch (request.getPointCase()) {
-            case BACKUP -> pointsOfBackup(new ClusterArchive(archive, clusterId));
+            case BACKUP -> pointsOfBackup(cluster);
             case TIME_MILLIS -> search.at(request.getTimeMillis(), nowMillis);
             case POINT_NOT_SET ->
                 search.newest(0)
@@ -39,9 +52,17 @@ public final class RestorePlanner {
                                                 + " has not archived all its partitions; wait until its condition Recoverable is True"));
         };
         RestorePlan plan = RestorePlan.of(archive, clusterId, points);
+        warnings.addAll(LossBackups.describe(cluster, plan.newestPoint().beginMillis()));
+        if (points.stream().anyMatch(point -> point.linkLagMillis() > NOTABLE_LAG_MILLIS)) {
+            warnings.add("the source lacked the writes of its linked cluster since "
+                    + Instant.ofEpochMilli(plan.completeUntilMillis()));
+        }
         String text = plan.encode();
         return PlannedRestore.newBuilder()
                 .setPlan(text)
+                .setWarning(String.join("; ", warnings))
+                .setClientAuthRequired(
+                        cluster.log(plan.newestPoint().logObject()).clientAuthRequired())
                 .setPlanSha256(RestorePlan.sha256(text))
                 .setClusterId(clusterId)
                 .setPartitions(plan.parts().size())
@@ -49,6 +70,18 @@ public final class RestorePlanner {
                 .setResolver(plan.resolver())
                 .setCompleteUntilMillis(plan.completeUntilMillis())
                 .build();
+    }
+
+    /** A restore by ID needs no access to the other clusters' folders. */
+    private List<ArchivedCluster> readableClusters() throws IOException {
+        try {
+            return ArchivedCluster.all(archive);
+        } catch (ArchiveDeniedException denied) {
+            if (!archive.folders("").contains(request.getClusterId())) {
+                throw denied;
+            }
+            return List.of(ArchivedCluster.of(archive, request.getClusterId()));
+        }
     }
 
     private List<RecoveryPoint> pointsOfBackup(ClusterArchive cluster) throws IOException {
@@ -70,39 +103,28 @@ public final class RestorePlanner {
     }
 
     /** <b>Must</b>: a name that several clusters have had is ambiguous, unless only one of them has the requested backup. */
-    private String findCluster() throws IOException {
-        List<String> all = archive.folders("").stream()
-                .filter(CLUSTER_ID.asMatchPredicate())
+    private ArchivedCluster findCluster(List<ArchivedCluster> all) throws IOException {
+        List<ArchivedCluster> matches = all.stream()
+                .filter(each -> request.getClusterId().isEmpty()
+                        ? each.descriptor()
+                                .filter(known -> known.name().equals(request.getCluster()))
+                                .isPresent()
+                        : each.id().equals(request.getClusterId()))
                 .toList();
-        if (all.contains(request.getClusterId())) {
-            return request.getClusterId();
-        }
-        List<String> matches = new ArrayList<>();
-        List<String> withBackup = new ArrayList<>();
-        List<String> described = new ArrayList<>();
-        List<String> describedMatches = new ArrayList<>();
-        for (String id : all) {
-            ClusterArchive cluster = new ClusterArchive(archive, id);
-            ClusterDescriptor descriptor = descriptor(cluster);
-            String text =
-                    id + " (" + descriptor.namespace() + "/" + descriptor.name() + ", " + lastArchived(cluster) + ")";
-            described.add(text);
-            if (request.getClusterId().isEmpty() && descriptor.name().equals(request.getCluster())) {
-                matches.add(id);
-                describedMatches.add(text);
-                if (request.hasBackup()
-                        && !cluster.manifestsOf(request.getBackup()).isEmpty()) {
-                    withBackup.add(id);
-                }
+        List<ArchivedCluster> withBackup = new ArrayList<>();
+        for (ArchivedCluster each : matches) {
+            if (request.hasBackup()
+                    && !each.folder().manifestsOf(request.getBackup()).isEmpty()) {
+                withBackup.add(each);
             }
         }
-        List<String> candidates = withBackup.isEmpty() ? matches : withBackup;
+        List<ArchivedCluster> candidates = withBackup.isEmpty() ? matches : withBackup;
         if (candidates.size() == 1) {
             return candidates.getFirst();
         }
         if (!candidates.isEmpty()) {
             throw notFound("the archive has several clusters named '" + request.getCluster()
-                    + "'; set clusterId to one of " + listed(describedMatches));
+                    + "'; set clusterId to one of " + described(matches));
         }
         throw notFound("the archive has no cluster "
                 + (request.getClusterId().isEmpty()
@@ -111,30 +133,15 @@ public final class RestorePlanner {
                 + "'; "
                 + (all.isEmpty()
                         ? "it is empty, so check the bucket and the prefix, or the volume"
-                        : "it has " + listed(described)));
+                        : "it has " + described(all)));
     }
 
-    /** A cluster whose name is unreadable may be the requested one, so the damage cannot be ignored. */
-    private static ClusterDescriptor descriptor(ClusterArchive cluster) throws IOException {
-        try {
-            return ClusterDescriptor.read(cluster);
-        } catch (DamagedArchiveException damaged) {
-            throw new PlanRefusedException(
-                    ArchiveProblem.Kind.NOT_FOUND,
-                    damaged.getMessage()
-                            + ", so clusters cannot be found by name; set clusterId to the name of the source's folder in the archive");
+    private static String described(List<ArchivedCluster> clusters) throws IOException {
+        List<String> texts = new ArrayList<>();
+        for (ArchivedCluster each : clusters) {
+            texts.add(texts.size() < MAX_LISTED ? each.describe() : each.id());
         }
-    }
-
-    private static String lastArchived(ClusterArchive cluster) throws IOException {
-        List<Archive.Entry> last = new ArrayList<>();
-        cluster.logsUntil(Long.MAX_VALUE, log -> !last.add(log));
-        return last.isEmpty()
-                ? "no recovery points"
-                : "archived until "
-                        + Instant.ofEpochMilli(
-                                        ArchiveLayout.millisOf(last.getFirst().name()))
-                                .truncatedTo(ChronoUnit.SECONDS);
+        return listed(texts);
     }
 
     private static String listed(List<String> items) {

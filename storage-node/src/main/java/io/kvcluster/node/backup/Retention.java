@@ -4,8 +4,10 @@ import io.kvcluster.node.seams.Archive;
 import io.kvcluster.proto.backup.ArchivedBackup;
 import io.kvcluster.proto.backup.RetentionReport;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -24,6 +27,12 @@ import java.util.stream.IntStream;
 public final class Retention {
     /** Protects uploads in progress. A node discards an object that it could not upload in half this time. */
     static final Duration MIN_AGE = Duration.ofHours(48);
+    /** A chunk follows its predecessor within this time, unless that is the partition's newest. */
+    static final Duration MAX_CHUNK_GAP = Duration.ofHours(1);
+
+    /** A restore that began before its time left the window has this long to finish. Shorter than the interval between runs. */
+    private static final Duration RESTORE_GRACE = Duration.ofHours(23);
+
     /** Covers the longest recovery point objective, and the differences between the clocks that name the chunks of a chain. */
     private static final long MARGIN_MILLIS = Duration.ofMinutes(70).toMillis();
 
@@ -32,8 +41,14 @@ public final class Retention {
     private final long nowMillis;
     private final long windowStartMillis;
 
-    /** Every later time stays restorable. */
+    /** Restores to earlier times are refused after this run. */
+    private final long announcedMillis;
+
+    /** Every later time keeps its objects. */
     private long horizonMillis;
+
+    /** No earlier time has a snapshot of every partition. */
+    private long snapshotsFromMillis;
 
     private final RetentionReport.Builder report = RetentionReport.newBuilder();
 
@@ -51,16 +66,18 @@ public final class Retention {
         this.partitions = partitions;
         this.nowMillis = nowMillis;
         this.windowStartMillis = nowMillis - window.toMillis();
-        this.horizonMillis = Math.min(windowStartMillis, nowMillis - MIN_AGE.toMillis());
+        this.announcedMillis = Math.min(windowStartMillis, nowMillis - MIN_AGE.toMillis());
     }
 
-    /** @param backupRunning evaluated just before the first deletion */
-    public RetentionReport run(BooleanSupplier backupRunning) throws IOException {
-        // A window that was made longer does not bring back deleted objects.
-        horizonMillis = Math.max(horizonMillis, cluster.horizonMillis());
+    /**
+     * @param expected the backups whose manifests must exist
+     * @param backupRunning evaluated just before the first deletion
+     */
+    public RetentionReport run(List<ArchivedBackup> expected, BooleanSupplier backupRunning) throws IOException {
+        horizonMillis = effectiveHorizon();
         keepLogsFromMillis = horizonMillis - MARGIN_MILLIS;
         // A manifest is written after its objects, so the manifests are listed first.
-        List<Archive.Entry> manifests = cluster.list(cluster.layout().backupFolder());
+        List<Archive.Entry> manifests = listManifests(expected);
         forEachObject(object -> {
             existing.add(object.name());
             existing.add(object.toString());
@@ -73,7 +90,8 @@ public final class Retention {
         try {
             markWindow();
             new PointSearch(cluster.archive(), cluster.layout().clusterId())
-                    .firstUsableFrom(Math.max(windowStartMillis, cluster.horizonMillis()))
+                    .firstUsableFrom(
+                            Math.max(Math.max(windowStartMillis, snapshotsFromMillis), cluster.horizonMillis()))
                     .ifPresent(report::setEarliestMillis);
         } catch (DamagedArchiveException damaged) {
             defer(damaged.getMessage() + "; retention resumes when the recovery window no longer needs the object");
@@ -91,6 +109,55 @@ public final class Retention {
         if (report.getDeferred().isEmpty()) {
             report.setDeferred(reason);
         }
+    }
+
+    /** Returns the latest horizon that was announced so long ago that no running restore precedes it. */
+    private long effectiveHorizon() throws IOException {
+        for (Archive.Entry marker :
+                cluster.list(cluster.layout().horizonFolder()).reversed()) {
+            try {
+                Horizon horizon = ObjectFormat.open(cluster.archive(), marker.name(), Horizon.class)
+                        .header();
+                if (horizon.announcedAtMillis() <= nowMillis - RESTORE_GRACE.toMillis()) {
+                    return horizon.millis();
+                }
+            } catch (DamagedArchiveException damaged) {
+                defer(damaged.getMessage() + "; delete it");
+            }
+        }
+        return 0;
+    }
+
+    /** Some servers end a listing early, and report it as complete. */
+    private List<Archive.Entry> listManifests(List<ArchivedBackup> expected) throws IOException {
+        String end = cluster.layout().backupsEnd();
+        try {
+            cluster.archive().get(end, 0, 1);
+        } catch (NoSuchFileException _) {
+            cluster.archive().put(end, new byte[1]);
+        }
+        List<Archive.Entry> listed = cluster.archive().list(cluster.layout().backupFolder(), "");
+        if (listed.stream().noneMatch(entry -> entry.name().equals(end))) {
+            deferForListing(end);
+        }
+        List<Archive.Entry> manifests = listed.stream()
+                .filter(entry -> ArchiveLayout.hasTime(entry.name()))
+                .toList();
+        Set<ArchivedBackup> found = manifests.stream()
+                .map(entry -> ArchivedBackup.newBuilder()
+                        .setName(ArchiveLayout.backupName(entry.name()))
+                        .setCreatedMillis(ArchiveLayout.millisOf(entry.name()))
+                        .build())
+                .collect(Collectors.toSet());
+        expected.stream()
+                .filter(backup -> !found.contains(backup))
+                .forEach(backup -> defer("the archive lists no manifest of KvBackup " + backup.getName()
+                        + "; put the manifest back, or delete the KvBackup"));
+        return manifests;
+    }
+
+    private void deferForListing(String object) {
+        defer("the server's listing lacks " + object + ", which exists; use a server whose listings are complete");
     }
 
     // --- marking
@@ -144,11 +211,33 @@ public final class Retention {
         }
     }
 
+    /**
+     * Only the first chunks of the window can need objects from before it, so the later headers are not read. The exception is a store's first
+     * object after a pause, which may continue an old branch.
+     */
     private void markWindow() throws IOException {
         // By partition: a snapshot that is the base of every later point that names it.
         Map<Integer, String> marked = new TreeMap<>();
+        Map<String, Long> lastByStore = new HashMap<>();
+        Map<Integer, Long> firstByPartition = new HashMap<>();
+        long[] readUntil = {0};
         cluster.logsFrom(horizonMillis - MARGIN_MILLIS, log -> {
+            long millis = ArchiveLayout.millisOf(log.name());
+            Long previous = lastByStore.put(ArchiveLayout.storeOf(log.name()), millis);
+            if (firstByPartition.size() == partitions
+                    && millis > readUntil[0]
+                    && previous != null
+                    && millis - previous <= MAX_CHUNK_GAP.toMillis()) {
+                return true;
+            }
             for (Chunk chunk : cluster.log(log.name()).chunks()) {
+                // The archive was emptied, and the chain had not ended yet.
+                if (millis < snapshotsFromMillis && isMissing(chunk.snapshot())) {
+                    continue;
+                }
+                if (millis >= horizonMillis && firstByPartition.putIfAbsent(chunk.partition(), millis) == null) {
+                    readUntil[0] = millis + MARGIN_MILLIS;
+                }
                 if (!chunk.parent().isEmpty()) {
                     requireExisting(chunk.parent(), Chunk.Header.class);
                 }
@@ -166,6 +255,14 @@ public final class Retention {
             }
             return true;
         });
+    }
+
+    private boolean isMissing(String object) throws IOException {
+        try {
+            return !existing.contains(object) && cluster.archive().get(object, 0, 1).length == 0;
+        } catch (NoSuchFileException _) {
+            return true;
+        }
     }
 
     /** Keeps the snapshot and the log since its start. */
@@ -186,6 +283,9 @@ public final class Retention {
     private void requireExisting(String object, Class<? extends Record> header) throws IOException {
         if (!existing.contains(object)) {
             ObjectFormat.open(cluster.archive(), object, header);
+            if (ArchiveLayout.millisOf(object) < nowMillis - MIN_AGE.toMillis()) {
+                deferForListing(object);
+            }
         }
     }
 
@@ -201,7 +301,13 @@ public final class Retention {
             return true;
         });
         for (int partition = 0; partition < partitions; partition++) {
-            for (Archive.Entry object : cluster.list(cluster.layout().snapshotFolder(partition))) {
+            List<Archive.Entry> snapshots = cluster.list(cluster.layout().snapshotFolder(partition));
+            if (!snapshots.isEmpty()) {
+                snapshotsFromMillis = Math.max(
+                        snapshotsFromMillis,
+                        ArchiveLayout.millisOf(snapshots.getFirst().name()));
+            }
+            for (Archive.Entry object : snapshots) {
                 visitor.visit(object);
             }
         }
@@ -216,11 +322,10 @@ public final class Retention {
     }
 
     private void sweep() throws IOException {
+        announceHorizon();
         forEachObject(object -> {
             if (!isNeeded(object.name())) {
-                if (report.getDeletedObjects() == 0) {
-                    recordHorizon();
-                }
+
                 cluster.archive().delete(object.name());
                 report.setDeletedObjects(report.getDeletedObjects() + 1)
                         .setArchiveBytes(report.getArchiveBytes() - object.bytes());
@@ -235,12 +340,14 @@ public final class Retention {
     }
 
     /** Lets a restore to an earlier time fail with the true cause, and not with a missing object. */
-    private void recordHorizon() throws IOException {
+    private void announceHorizon() throws IOException {
         List<Archive.Entry> earlier = cluster.list(cluster.layout().horizonFolder());
-        cluster.archive()
-                .put(
-                        cluster.layout().horizon(horizonMillis),
-                        new ObjectFormat.Writer().finish(new Horizon(horizonMillis)));
+        if (announcedMillis > cluster.horizonMillis()) {
+            cluster.archive()
+                    .put(
+                            cluster.layout().horizon(announcedMillis),
+                            new ObjectFormat.Writer().finish(new Horizon(announcedMillis, nowMillis)));
+        }
         for (Archive.Entry marker : earlier) {
             if (ArchiveLayout.millisOf(marker.name()) < horizonMillis - MIN_AGE.toMillis()) {
                 cluster.archive().delete(marker.name());
@@ -248,6 +355,6 @@ public final class Retention {
         }
     }
 
-    /** The content of a marker. Readers use only its name. */
-    record Horizon(long millis) {}
+    /** The content of a marker. A restore uses only its name. */
+    record Horizon(long millis, @ObjectFormat.Added long announcedAtMillis) {}
 }

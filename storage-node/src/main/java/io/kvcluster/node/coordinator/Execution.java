@@ -192,7 +192,7 @@ final class Execution implements Runnable {
         if (deadlineNanos() - startedNanos <= 0) {
             return new Outcome.NotApplied(Reason.TIMEOUT, true, "the deadline expired before the operation started");
         }
-        Outcome.NotApplied restriction = WriteRestrictions.check(ring, this);
+        Outcome.NotApplied restriction = WriteRestrictions.check(ring, this, coordinator.link);
         return restriction == null && isSynchronous(command) ? coordinator.link.refusal(ring) : restriction;
     }
 

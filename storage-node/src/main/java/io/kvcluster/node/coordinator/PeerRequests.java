@@ -190,6 +190,8 @@ final class PeerRequests {
         };
         if (!write.getLinkId().isEmpty() && !hasLink(write.getLinkId())) {
             request.reject(Refusal.CANNOT_SAY);
+        } else if (!write.getLinkId().isEmpty() && isRecopying()) {
+            replica.recopy(key, record, encoded, request.epoch(), listener);
         } else if (!writeBack) {
             replica.write(key, record, encoded, request.epoch(), listener);
         } else if (isMember(request.storeId())) {
@@ -203,6 +205,11 @@ final class PeerRequests {
     private boolean hasLink(String linkId) {
         Ring ring = rings.get();
         return ring != null && ring.link().accepts(linkId);
+    }
+
+    private boolean isRecopying() {
+        Ring ring = rings.get();
+        return ring != null && ring.link().isRecopying();
     }
 
     /** A replaced member can still send its records, but stricter merge rules apply. */

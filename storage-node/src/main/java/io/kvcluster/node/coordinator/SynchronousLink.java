@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores synchronous writes in the linked cluster. Thread-safe. */
 public interface SynchronousLink {
+    /** Returns why a primary must not start a write or a strong read, or null if it may. */
+    Outcome.@Nullable NotApplied primaryRefusal(Ring ring, boolean strong);
+
     /** Returns why a synchronous write must not start, or null if it may. */
     Outcome.@Nullable NotApplied refusal(Ring ring);
 

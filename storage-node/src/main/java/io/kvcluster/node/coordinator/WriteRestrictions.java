@@ -12,12 +12,16 @@ final class WriteRestrictions {
     private WriteRestrictions() {}
 
     /** Returns null if the command may run. */
-    static Outcome.@Nullable NotApplied check(Ring ring, Execution execution) {
+    static Outcome.@Nullable NotApplied check(Ring ring, Execution execution, SynchronousLink remote) {
         RingLink link = ring.link();
         boolean write = execution.isWrite();
         // Any command on a key that Raft still controls is forwarded to the leader at level strong.
         boolean strong = execution.level() == ConsistencyLevel.STRONG
                 && !execution.command().request().forwarded();
+        Outcome.NotApplied fenced = link.isPrimary() && (write || strong) ? remote.primaryRefusal(ring, strong) : null;
+        if (fenced != null) {
+            return fenced;
+        }
         if (link.imports() && (write || strong)) {
             boolean multiWriter = link.isMultiWriter(execution.command().key().bytes());
             if (multiWriter && strong) {

@@ -67,6 +67,11 @@ public final class RecordFeed {
         });
     }
 
+    /** Returns the recovery epoch under which a valid cursor was issued. */
+    public static long recoveryEpochOf(String cursor) {
+        return WatchTokens.recoveryEpochOf(cursor);
+    }
+
     /** Call only after the previous round has completed. */
     public void startRound() {
         Objects.requireNonNull(feed).rounds().startUrgent(false);

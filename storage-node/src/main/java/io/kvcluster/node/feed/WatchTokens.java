@@ -10,6 +10,7 @@ import io.kvcluster.proto.feed.MemberPosition;
 import io.kvcluster.proto.feed.WatchTokenBody;
 import io.kvcluster.ring.Ring;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.HexFormat;
@@ -86,6 +87,17 @@ final class WatchTokens {
         CRC32C crc = new CRC32C();
         crc.update(token, 0, token.length - Integer.BYTES);
         return (int) crc.getValue();
+    }
+
+    /** Returns 0 for a malformed token. */
+    static long recoveryEpochOf(String text) {
+        try {
+            byte[] token = Base64.getUrlDecoder().decode(text);
+            return WatchTokenBody.parseFrom(Arrays.copyOfRange(token, 1, token.length - Integer.BYTES))
+                    .getRecoveryEpoch();
+        } catch (IllegalArgumentException | InvalidProtocolBufferException _) {
+            return 0;
+        }
     }
 
     Decoded decode(String text) {

@@ -8,14 +8,18 @@ import io.kvcluster.node.peer.PeerResponseListener;
 import io.kvcluster.node.peer.Peers;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.proto.link.CheckpointExchange;
+import io.kvcluster.proto.link.CheckpointExchangeOrBuilder;
 import io.kvcluster.proto.link.LinkCheckpoint;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingLink;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -27,6 +31,11 @@ final class CheckpointGossip {
     private final Checkpoints checkpoints;
     /** By store, including this one: the read-only ring epoch at which it had no write in flight. */
     private final Map<String, Long> quiescedEpochs = new HashMap<>();
+
+    /** The members that have responded since this process started. */
+    private final Set<String> responders = new HashSet<>();
+
+    private volatile boolean informed;
 
     CheckpointGossip(LinkServices services) {
         this.services = services;
@@ -80,6 +89,28 @@ final class CheckpointGossip {
         send(messages, done);
     }
 
+    /**
+     * Exchanges the ledger with all members.
+     *
+     * @param overdue the node has waited long enough for a majority
+     */
+    void shareLedger(Ring ring, boolean overdue) {
+        Map<String, CheckpointExchange.Builder> messages = new TreeMap<>();
+        CheckpointExchange.Builder message = newMessage(ring.link().id());
+        services.ledger().addTo(message, ring);
+        ring.members().forEach(member -> messages.put(member.getStoreId(), message));
+        send(messages, () -> {
+            if (overdue || responders.size() >= ring.members().size() / 2) {
+                informed = true;
+            }
+        });
+    }
+
+    /** Whether the ledger has what the other members learned while this node was down. Thread-safe. */
+    boolean isInformed() {
+        return informed;
+    }
+
     /** Passes checkpoints from the other cluster to the replicas. */
     void distribute(Ring ring, List<LinkCheckpoint> received) {
         Map<String, CheckpointExchange.Builder> messages = new TreeMap<>();
@@ -125,6 +156,9 @@ final class CheckpointGossip {
                     @Override
                     public void onResponse(PeerMessage response) {
                         merge(storeId, response.getCheckpointResponse());
+                        if (!informed && isAboutLedger(message)) {
+                            responders.add(storeId);
+                        }
                         ended.run();
                     }
 
@@ -142,6 +176,10 @@ final class CheckpointGossip {
         CheckpointExchange message = request.message().getCheckpointRequest();
         merge(request.storeId(), message);
         CheckpointExchange.Builder response = newMessage(message.getLinkId());
+        Ring ring = services.ring();
+        if (ring != null && ring.link().id().equals(message.getLinkId()) && isAboutLedger(message)) {
+            services.ledger().addTo(response, ring);
+        }
         for (LinkCheckpoint theirs : message.getSentList()) {
             if (checkpoints.outgoing().isValid(theirs)) {
                 LinkCheckpoint mine = checkpoints.outgoing().get(message.getLinkId(), theirs.getPartition());
@@ -153,7 +191,12 @@ final class CheckpointGossip {
         request.respond(PeerMessageBuilders.next().setCheckpointResponse(response));
     }
 
+    private static boolean isAboutLedger(CheckpointExchangeOrBuilder message) {
+        return message.getSentCount() + message.getReceivedCount() == 0;
+    }
+
     private void merge(String storeId, CheckpointExchange message) {
+        Optional.ofNullable(services.ring()).ifPresent(ring -> services.ledger().mergeFromPeer(message, ring));
         message.getSentList().forEach(checkpoint -> checkpoints.outgoing().merge(message.getLinkId(), checkpoint));
         message.getReceivedList().forEach(checkpoint -> checkpoints.incoming().merge(message.getLinkId(), checkpoint));
         quiescedEpochs.merge(storeId, message.getQuiescedEpoch(), Math::max);

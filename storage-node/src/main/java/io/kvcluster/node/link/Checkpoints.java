@@ -27,7 +27,7 @@ public final class Checkpoints implements LinkFloors {
     @Override
     public long sent(int partition) {
         Ring ring = rings.get();
-        return ring != null && ring.link().exports()
+        return ring != null && ring.link().exports() && !ring.link().isDiverged()
                 ? sent.get(ring.link().id(), partition).getFloor()
                 : Long.MAX_VALUE;
     }
@@ -35,7 +35,10 @@ public final class Checkpoints implements LinkFloors {
     @Override
     public long received(int partition) {
         Ring ring = rings.get();
-        return ring != null && ring.link().imports()
+        if (ring != null && ring.link().isRecopying()) {
+            return 0;
+        }
+        return ring != null && ring.link().imports() && !ring.link().isDiverged()
                 ? received.get(ring.link().id(), partition).getFloor()
                 : Long.MAX_VALUE;
     }
@@ -91,6 +94,10 @@ public final class Checkpoints implements LinkFloors {
         }
 
         private static LinkCheckpoint latest(LinkCheckpoint known, LinkCheckpoint offered) {
+            // Must: the floor of an earlier history does not carry over, because the receiver has lost those records.
+            if (known.getRecoveryEpoch() != offered.getRecoveryEpoch()) {
+                return known.getRecoveryEpoch() > offered.getRecoveryEpoch() ? known : offered;
+            }
             LinkCheckpoint later = offered.getRoundMillis() >= known.getRoundMillis() ? offered : known;
             long floor = Math.max(known.getFloor(), offered.getFloor());
             return later.getFloor() == floor

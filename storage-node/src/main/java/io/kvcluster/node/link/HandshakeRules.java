@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Limits;
 import io.kvcluster.proto.link.ClusterDescription;
 import io.kvcluster.proto.link.LinkStatus;
 import io.kvcluster.proto.ring.ClusterLink;
+import io.kvcluster.proto.ring.LinkRole;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingLink;
 import java.util.List;
@@ -39,6 +40,7 @@ final class HandshakeRules {
         }
         HandshakeRules rules = new HandshakeRules(ring, remote);
         return rules.wrongCluster()
+                .or(rules::lostData)
                 .or(rules::wrongSettings)
                 .or(() -> rules.wrongClock(skewMillis))
                 .map(why -> new Verdict(LinkStatus.Connection.REFUSED, why))
@@ -83,13 +85,30 @@ final class HandshakeRules {
 
     private String withoutLink() {
         if (link.isPrimary()) {
-            return link.isBound()
-                    ? " was promoted and accepts nothing from this cluster; stop writing here, and see the failback runbook"
-                    : " is not a secondary; a secondary must be created new and empty, with spec.link.role Secondary";
+            return " is not a secondary; a secondary must be created new and empty, with spec.link.role Secondary";
         }
         return link.isBound()
                 ? " has removed the link; promote this cluster or delete it"
                 : " has no link; set its spec.link with role Primary, or check its Linked condition";
+    }
+
+    /** Whether the other cluster was this primary's secondary, and no longer is. */
+    static boolean showsPromotion(Ring ring, ClusterDescription remote) {
+        return ring.link().isPrimary()
+                && ring.link().isBound()
+                && remote.getClusterId().equals(ring.link().table().getRemoteClusterId())
+                && remote.getLink().getRole() != LinkRole.SECONDARY;
+    }
+
+    /** <b>Must</b>: a primary that has lost data sends nothing, because the secondary may have the only copy. */
+    private Optional<String> lostData() {
+        if (link.isDiverged() || (link.isSecondary() && remote.getLink().getDataLost())) {
+            return Optional.of(
+                    "the primary has lost data that the secondary may have; promote the secondary, or remove the link");
+        }
+        return remote.getHistory().getRolledBack()
+                ? Optional.of("a volume of " + name + " was rolled back; wait until its operator has recorded the loss")
+                : Optional.empty();
     }
 
     /** <b>Must</b>: floors are per partition, and different policies would not converge. */

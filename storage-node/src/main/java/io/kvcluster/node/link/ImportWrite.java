@@ -25,8 +25,15 @@ import org.jspecify.annotations.Nullable;
  * majority, during a move of both replica sets. Confined to the partition's loop.
  */
 final class ImportWrite implements ImportedRecords.Listener {
-    /** A validated record from the other cluster. */
-    record Item(String linkId, Key key, KeyRecord record) {}
+    /** The result of a probe whose version this cluster has deleted. */
+    static final String DELETED = "deleted";
+
+    /**
+     * A validated record from the other cluster.
+     *
+     * @param probe the record is only compared, for a {@link RecopySweep}
+     */
+    record Item(String linkId, Key key, KeyRecord record, boolean probe) {}
 
     private final LinkServices services;
     private final Ring ring;
@@ -55,12 +62,27 @@ final class ImportWrite implements ImportedRecords.Listener {
         } else if (!services.reachesMajority(ring.replicas(partition))) {
             // This also keeps an isolated member that has missed a promotion from storing records of the old primary.
             done.accept("too few replicas of partition " + partition + " are reachable");
+        } else if (item.probe()) {
+            done.accept(new ImportedRecords(replica(), services.policies())
+                    .wasDeleted(
+                            item.key(),
+                            item.record().siblings().getFirst().dot(),
+                            services.repair().watermark(partition),
+                            services.millis(),
+                            ring.epoch())
+                    .map(deleted -> deleted ? DELETED : "")
+                    .orElse("a replica of partition " + partition + " is being repaired"));
         } else if (!services.hlc().tryObserve(item.record().greatestHlc())) {
             // Must: the clock passes the record's timestamp. Otherwise, later writes would lose to it.
             done.accept("its timestamp is ahead of the receiver's clock; synchronize the clocks of both clusters");
         } else {
             new ImportedRecords(replica(), services.policies())
-                    .merge(item.key(), item.record(), services.repair().watermark(partition), ring.epoch(), this);
+                    .merge(
+                            item.key(),
+                            item.record(),
+                            ring.link().isRecopying() ? 0 : services.repair().watermark(partition),
+                            ring.epoch(),
+                            this);
         }
     }
 
@@ -88,6 +110,10 @@ final class ImportWrite implements ImportedRecords.Listener {
 
     private void send(Member holder, KeyRecord merged) {
         Response response = new Response(holder);
+        if (services.isSelf(holder) && ring.link().isRecopying()) {
+            replica().recopy(item.key(), merged, encoded, ring.epoch(), response);
+            return;
+        }
         if (services.isSelf(holder)) {
             replica().writeBack(item.key(), merged, encoded, ring.epoch(), false, response);
             return;
@@ -107,7 +133,7 @@ final class ImportWrite implements ImportedRecords.Listener {
     }
 
     private void onResult() {
-        if (!succeeded && hasMajority(ring.replicas(partition)) && hasMajority(ring.target(partition))) {
+        if (!succeeded && hasQuorum(ring.replicas(partition)) && hasQuorum(ring.target(partition))) {
             succeeded = true;
             done.accept("");
         }
@@ -120,12 +146,13 @@ final class ImportWrite implements ImportedRecords.Listener {
         }
     }
 
-    private boolean hasMajority(List<Member> replicas) {
+    private boolean hasQuorum(List<Member> replicas) {
         int count = 0;
         for (Member member : stored) {
             count += replicas.contains(member) ? 1 : 0;
         }
-        return count > replicas.size() / 2;
+        // Must: hints and repair cannot complete a recopy, because they drop records below the watermark.
+        return ring.link().isRecopying() ? count == replicas.size() : count > replicas.size() / 2;
     }
 
     private void catchUp(Member holder) {

@@ -12,6 +12,7 @@ import io.kvcluster.proto.link.ImportedRecord;
 import io.kvcluster.proto.link.LinkCheckpoint;
 import io.kvcluster.ring.Ring;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
@@ -69,8 +70,26 @@ final class LinkCalls {
                         _ -> services.loop().post(done));
     }
 
-    private static ImportRequest.Builder newRequest(Ring ring) {
-        return ImportRequest.newBuilder().setLinkId(ring.link().id()).setClusterId(ring.clusterId());
+    /** @param done runs on {@code loop} with the probes whose versions the primary has deleted; empty after a failure */
+    void sendProbes(Ring ring, List<ImportedRecord> probes, Loop loop, Consumer<Optional<List<Boolean>>> done) {
+        services.remote()
+                .importRecords(
+                        ring.link().table().getAddress(),
+                        newRequest(ring).addAllProbes(probes).build(),
+                        services.settings().importTimeout().toNanos(),
+                        reply -> loop.post(() -> done.accept(
+                                reply instanceof RemoteCluster.Reply.Received<ImportResponse>(ImportResponse response)
+                                                && response.getFailedCount() == 0
+                                                && response.getDeletedCount() == probes.size()
+                                        ? Optional.of(response.getDeletedList())
+                                        : Optional.empty())));
+    }
+
+    private ImportRequest.Builder newRequest(Ring ring) {
+        return ImportRequest.newBuilder()
+                .setLinkId(ring.link().id())
+                .setClusterId(ring.clusterId())
+                .setRecoveryEpoch(connection.state(ring).remoteRecoveryEpoch());
     }
 
     private static Result result(List<ImportedRecord> records, RemoteCluster.Reply<ImportResponse> reply) {

@@ -1,10 +1,13 @@
 package io.kvcluster.node.link;
 
 import io.kvcluster.proto.link.ClusterDescription;
+import io.kvcluster.proto.link.HandshakeRequest;
+import io.kvcluster.proto.link.LinkHistory;
 import io.kvcluster.proto.link.LinkStatus;
 import io.kvcluster.proto.ring.ClusterLink;
 import io.kvcluster.ring.Ring;
 import java.util.Set;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -22,12 +25,22 @@ final class LinkConnection {
      * @param remote the default instance if the handshake failed
      */
     record State(ClusterLink link, HandshakeRules.Verdict verdict, ClusterDescription remote) {
+        long remoteRecoveryEpoch() {
+            return remote.getHistory().getRecoveryEpoch();
+        }
+
+        boolean remoteLostData() {
+            return remote.getLink().getDataLost();
+        }
+
         boolean isConnected() {
             return verdict.connection() == LinkStatus.Connection.CONNECTED;
         }
     }
 
     private final LinkServices services;
+    private final Function<Ring, LinkHistory> history;
+    private volatile boolean attempted;
     private volatile State state =
             new State(ClusterLink.getDefaultInstance(), CONNECTING, ClusterDescription.getDefaultInstance());
     private volatile Handshake latest =
@@ -38,7 +51,8 @@ final class LinkConnection {
 
     private record Handshake(ClusterLink link, RemoteCluster.Reply<ClusterDescription> reply, long skewMillis) {}
 
-    LinkConnection(LinkServices services) {
+    LinkConnection(LinkServices services, Function<Ring, LinkHistory> history) {
+        this.history = history;
         this.services = services;
         this.dueNanos = services.nanos();
     }
@@ -47,6 +61,11 @@ final class LinkConnection {
     State state(Ring ring) {
         State known = state;
         return known.link().equals(ring.link().table()) ? known : evaluate(ring);
+    }
+
+    /** Whether a handshake of this process has ended. Thread-safe. */
+    boolean hasAttempted() {
+        return attempted;
     }
 
     /** Whether a store is known to belong to the other cluster. */
@@ -65,6 +84,9 @@ final class LinkConnection {
         services.remote()
                 .handshake(
                         link.getAddress(),
+                        HandshakeRequest.newBuilder()
+                                .setHistory(history.apply(ring))
+                                .build(),
                         services.settings().requestTimeout().toNanos(),
                         reply -> services.loop().post(() -> onReply(link, sentMillis, reply)));
     }
@@ -77,11 +99,26 @@ final class LinkConnection {
             // The other node read its clock at some moment between the request and the response.
             skewMillis = Math.max(sentMillis - remote.getClockMillis(), remote.getClockMillis() - services.millis());
         }
-        latest = new Handshake(link, reply, skewMillis);
         Ring ring = services.ring();
+        if (ring != null
+                && isSameLink(link, ring.link().table())
+                && reply instanceof RemoteCluster.Reply.Received<ClusterDescription>(ClusterDescription remote)) {
+            updateLedger(ring, remote);
+        }
+        latest = new Handshake(link, reply, skewMillis);
+        attempted = true;
         if (ring != null && ring.link().exists()) {
             publish(ring);
             remoteStores = state.isConnected() ? Set.copyOf(state.remote().getStoresList()) : Set.of();
+        }
+    }
+
+    private void updateLedger(Ring ring, ClusterDescription remote) {
+        if (HandshakeRules.showsPromotion(ring, remote)) {
+            services.ledger().onPromoted(ring);
+        } else if (remote.getLink().getRemoteClusterId().equals(ring.clusterId())) {
+            services.ledger().mergeFromRemote(remote.getHistory(), ring);
+            services.ledger().retain(ring, Set.copyOf(remote.getStoresList()));
         }
     }
 
@@ -103,6 +140,25 @@ final class LinkConnection {
     }
 
     private State evaluate(Ring ring) {
+        State found = evaluateHandshake(ring);
+        LinkLedger ledger = services.ledger();
+        HandshakeRules.Verdict verdict = found.verdict();
+        if (ledger.isPromoted(ring)) {
+            verdict = new HandshakeRules.Verdict(
+                    LinkStatus.Connection.REFUSED,
+                    "the secondary at " + found.link().getAddress()
+                            + " was promoted and accepts nothing from this cluster, which refuses writes and strong reads; see the failback runbook");
+        } else if (ledger.isRolledBack(ring)) {
+            verdict = new HandshakeRules.Verdict(
+                    LinkStatus.Connection.REFUSED,
+                    "this node's volume was rolled back; wait until the operator has recorded the loss");
+        } else if (found.isConnected() && !ledger.isCompared()) {
+            verdict = CONNECTING;
+        }
+        return new State(found.link(), verdict, found.remote());
+    }
+
+    private State evaluateHandshake(Ring ring) {
         Handshake handshake = latest;
         ClusterLink link = ring.link().table();
         if (!isSameLink(handshake.link(), link)) {

@@ -5,6 +5,7 @@ import io.kvcluster.proto.link.LinkCheckpoint;
 import io.kvcluster.proto.link.LinkStatus;
 import io.kvcluster.ring.Ring;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
@@ -29,22 +30,28 @@ final class LinkLag {
     }
 
     void addTo(LinkStatus.Builder status) {
-        List<LinkCheckpoint> sent =
-                ring.link().exports() ? of(services.checkpoints().outgoing()) : List.of();
-        List<LinkCheckpoint> received =
-                ring.link().imports() ? of(services.checkpoints().incoming()) : List.of();
+        List<LinkCheckpoint> sent = ring.link().exports() ? of(services.ledger()::lastSent) : List.of();
+        List<LinkCheckpoint> received = ring.link().imports() ? of(services.ledger()::lastReceived) : List.of();
         ToLongFunction<LinkCheckpoint> floorMillis = checkpoint -> Hlc.millis(checkpoint.getFloor());
         status.setSendLagMillis(oldest(sent, LinkCheckpoint::getRoundMillis))
                 .setReceiveLagMillis(oldest(received, LinkCheckpoint::getRoundMillis))
                 .setCollectionDelayMillis(Math.max(oldest(sent, floorMillis), oldest(received, floorMillis)));
-        received.stream()
-                .filter(Checkpoints::exists)
-                .forEach(checkpoint -> status.addCopiedPartitions(checkpoint.getPartition()));
+        for (LinkCheckpoint checkpoint : received) {
+            int partition = checkpoint.getPartition();
+            boolean copied = Checkpoints.exists(checkpoint)
+                    && (!ring.link().isRecopying() || checkpoint.getRecoveryEpoch() == ring.recoveryEpoch());
+            if (copied) {
+                status.addCopiedPartitions(partition);
+            }
+            if (!copied || !services.reachesMajority(ring.replicas(partition))) {
+                status.addUnknownLagPartitions(partition);
+            }
+        }
     }
 
-    private List<LinkCheckpoint> of(Checkpoints.Direction direction) {
+    private List<LinkCheckpoint> of(BiFunction<Ring, Integer, LinkCheckpoint> direction) {
         return partitions.stream()
-                .map(partition -> direction.get(ring.link().id(), partition))
+                .map(partition -> direction.apply(ring, partition))
                 .toList();
     }
 

@@ -26,6 +26,7 @@ public record LinkServices(
         LinkSettings settings,
         RemoteCluster remote,
         Checkpoints checkpoints,
+        LinkLedger ledger,
         List<PartitionReplica> replicas,
         Supplier<ConflictPolicy> policies,
         NodeHlc hlc,

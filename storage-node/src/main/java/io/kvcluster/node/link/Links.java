@@ -3,16 +3,20 @@ package io.kvcluster.node.link;
 import io.kvcluster.node.coordinator.SynchronousLink;
 import io.kvcluster.node.feed.LinkFeed;
 import io.kvcluster.node.peer.RequestTable;
+import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.link.ClusterDescription;
 import io.kvcluster.proto.link.HandshakeRequest;
 import io.kvcluster.proto.link.ImportRequest;
 import io.kvcluster.proto.link.ImportResponse;
+import io.kvcluster.proto.link.LinkHistory;
 import io.kvcluster.proto.link.LinkStatus;
+import io.kvcluster.proto.ring.ClusterLink;
 import io.kvcluster.ring.Ring;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The entry point of this package: follows the ring's link, and reports its state. Thread-safe. */
@@ -35,9 +39,10 @@ public final class Links implements ReplicationEndpoint {
 
     public Links(LinkServices services) {
         this.services = services;
-        this.connection = new LinkConnection(services);
-        this.calls = new LinkCalls(services, connection);
         this.gossip = new CheckpointGossip(services);
+        this.connection = new LinkConnection(services, this::history);
+        this.calls = new LinkCalls(services, connection);
+
         this.synchronous = new SynchronousWrites(services, connection, calls);
         this.receiver = new Receiver(services, gossip);
     }
@@ -78,6 +83,28 @@ public final class Links implements ReplicationEndpoint {
         return status;
     }
 
+    /** The time before which this cluster has all writes of the linked cluster; {@link Long#MAX_VALUE} if it expects none. */
+    public long importedMillis(Ring ring, int partition) {
+        if (!ring.link().imports() || !ring.link().isBound() || ring.link().isDiverged()) {
+            return Long.MAX_VALUE;
+        }
+        return Math.max(
+                services.ledger().lastReceived(ring, partition).getRoundMillis(),
+                Hlc.millis(services.repair().durableWatermark(partition)));
+    }
+
+    private LinkHistory history(Ring ring) {
+        return LinkHistory.newBuilder()
+                .setLinkId(ring.link().id())
+                .setRecoveryEpoch(ring.recoveryEpoch())
+                .setStarting(!gossip.isInformed())
+                .addAllMarks(services.ledger().marks(ring))
+                .setRolledBack(services.ledger().isRolledBack(ring))
+                .setLacksMajority(!IntStream.range(0, ring.partitions())
+                        .allMatch(partition -> services.reachesMajority(ring.replicas(partition))))
+                .build();
+    }
+
     /** The heap that records in transit take, in both directions. */
     public long memoryBytes() {
         return queuedBytes + synchronous.memoryBytes() + receiver.memoryBytes();
@@ -91,8 +118,19 @@ public final class Links implements ReplicationEndpoint {
             return description.build();
         }
         if (ring.link().exists()) {
+            if (ring.link().isBound()
+                    && request.getHistory().getLinkId().equals(ring.link().id())) {
+                services.ledger().mergeFromRemote(request.getHistory(), ring);
+            }
+            ClusterLink.Builder link = ring.link().table().toBuilder().clearAddress();
+            // Must: an earlier release ignores a loss, and would report the link as healthy.
+            if (!request.hasHistory()
+                    && (link.getDataLost() || services.ledger().isRolledBack(ring))) {
+                link.setPaused(true);
+            }
             description
-                    .setLink(ring.link().table().toBuilder().clearAddress())
+                    .setLink(link)
+                    .setHistory(history(ring))
                     .setReachedClusterId(connection.state(ring).remote().getClusterId());
             ring.members().forEach(member -> description.addStores(HexFormat.fromHexDigitsToLong(member.getStoreId())));
         }
@@ -117,7 +155,10 @@ public final class Links implements ReplicationEndpoint {
         private final Writes writes;
         private @Nullable Sender sender;
         private @Nullable OwnershipCheck check;
+        private @Nullable RecopySweep sweep;
         private @Nullable String linkId;
+        private long sharedNanos;
+        private long sinceNanos;
         private long sinceMillis;
         private boolean ticking;
         private boolean stopped;
@@ -150,19 +191,57 @@ public final class Links implements ReplicationEndpoint {
             if (!ring.link().id().equals(linkId)) {
                 linkId = ring.link().id();
                 sinceMillis = services.millis();
+                sinceNanos = services.nanos();
+                sharedNanos =
+                        sinceNanos - services.settings().handshakeInterval().toNanos();
                 closeSender();
             }
+            shareLedger(ring);
             connection.tick(ring);
             checkOwnership(ring);
             checkWrites(ring);
-            if (sender == null && ring.link().isBound() && ring.link().exports()) {
-                sender = new Sender(services, connection, calls, gossip, feeds, ring.link());
+            updateSweep(ring);
+            LinkConnection.State state = connection.state(ring);
+            if (sender != null && (ring.link().isDiverged() || (state.isConnected() && !sender.continues(state)))) {
+                closeSender();
+            }
+            if (sender == null
+                    && ring.link().isBound()
+                    && ring.link().exports()
+                    && !ring.link().isDiverged()) {
+                sender = new Sender(
+                        services, connection, calls, gossip, feeds, ring.link(), state.remoteRecoveryEpoch());
             }
             if (sender != null) {
                 sender.tick(ring);
                 queuedBytes = sender.memoryBytes();
             }
             status = Optional.of(status(ring));
+        }
+
+        private void shareLedger(Ring ring) {
+            boolean due = services.nanos() - sharedNanos
+                    >= services.settings().handshakeInterval().toNanos();
+            if (due || !gossip.isInformed()) {
+                gossip.shareLedger(
+                        ring,
+                        services.nanos() - sinceNanos
+                                > services.settings().requestTimeout().toNanos());
+            }
+            if (due) {
+                sharedNanos = services.nanos();
+                services.ledger().save(ring);
+            }
+        }
+
+        /** A move could bring a value to a replica that was already swept. */
+        private void updateSweep(Ring ring) {
+            if (!ring.link().isRecopying() || !ring.moving().isEmpty()) {
+                sweep = null;
+            } else if (sweep == null || sweep.epoch() != ring.epoch()) {
+                sweep = new RecopySweep(services, calls, receiver, ring);
+                sweep.start();
+            }
         }
 
         private void closeSender() {
@@ -208,6 +287,15 @@ public final class Links implements ReplicationEndpoint {
                     .setRemoteCluster(state.remote().getCluster())
                     .setRemoteLoading(state.remote().getLoading())
                     .addAllRemoteTrustedCas(state.remote().getTrustedCasList())
+                    .setRolledBack(services.ledger().isRolledBack(ring))
+                    .setPromoted(services.ledger().isPromoted(ring))
+                    .setRemoteDataLost(state.remoteLostData()
+                            && state.remote()
+                                    .getLink()
+                                    .getId()
+                                    .equals(ring.link().id()))
+                    .setRemoteLacksMajority(state.remote().getHistory().getLacksMajority())
+                    .setSwept(sweep != null && sweep.isComplete())
                     .setSentBytes(calls.sentBytes())
                     .setReceivedBytes(receiver.receivedBytes());
             if (state.verdict().offered()) {

@@ -20,6 +20,7 @@ import io.kvcluster.proto.link.ImportForwardResponse;
 import io.kvcluster.proto.link.ImportRequest;
 import io.kvcluster.proto.link.ImportResponse;
 import io.kvcluster.proto.link.ImportedRecord;
+import io.kvcluster.proto.link.LinkCheckpoint;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
@@ -66,23 +67,41 @@ final class Receiver {
             done.accept(refused(refusal));
             return;
         }
+        accept(ring, request, done);
+    }
+
+    /** Runs a request without checking its sender. */
+    void accept(Ring ring, ImportRequest request, Consumer<ImportResponse> done) {
         List<ImportWrite.Item> items = new ArrayList<>(request.getRecordsCount());
         try {
-            for (ImportedRecord record : request.getRecordsList()) {
-                items.add(decode(ring, request.getLinkId(), record));
+            for (ImportedRecord record : recordsOf(request)) {
+                items.add(decode(ring, request.getLinkId(), record, request.getProbesCount() > 0));
             }
         } catch (MalformedMessageException bad) {
             done.accept(refused("records[" + items.size() + "]: " + bad.getMessage()));
             return;
         }
         if (request.getCheckpointsCount() > 0) {
-            services.loop().offer(() -> gossip.distribute(ring, request.getCheckpointsList()));
+            services.loop().offer(() -> gossip.distribute(ring, checkpointsOf(request, ring)));
         }
         if (items.isEmpty()) {
             done.accept(ImportResponse.getDefaultInstance());
         } else {
             new Batch(request, items, done).start(ring);
         }
+    }
+
+    private static List<ImportedRecord> recordsOf(ImportRequest request) {
+        return request.getProbesCount() > 0 ? request.getProbesList() : request.getRecordsList();
+    }
+
+    /** During a recopy, only rounds that were delivered after the loss count. Earlier releases set no epoch. */
+    private static List<LinkCheckpoint> checkpointsOf(ImportRequest request, Ring ring) {
+        return request.getCheckpointsList().stream()
+                .filter(each -> !ring.link().isRecopying() || each.getRecoveryEpoch() == ring.recoveryEpoch())
+                .map(each ->
+                        each.toBuilder().setRecoveryEpoch(ring.recoveryEpoch()).build())
+                .toList();
     }
 
     private String refusal(Ring ring, ImportRequest request) {
@@ -93,7 +112,14 @@ final class Receiver {
                     ? "its link is paused"
                     : "cluster " + ring.cluster() + " does not have this link";
         }
-        if (!link.imports()) {
+        if (!services.ledger().isCompared() || services.ledger().isRolledBack(ring)) {
+            return "the node has not confirmed that its volume is current";
+        }
+        if (request.getRecoveryEpoch() > ring.recoveryEpoch()
+                || (link.isRecopying() && request.getRecoveryEpoch() != ring.recoveryEpoch())) {
+            return "the sender or the node does not know of the latest forced recovery yet";
+        }
+        if (!link.imports() && request.getProbesCount() == 0) {
             return "cluster " + ring.cluster() + " is a primary without multi-writer prefixes";
         }
         long latestMillis = services.millis() + Limits.MAX_CLOCK_OFFSET_MILLIS;
@@ -106,24 +132,24 @@ final class Receiver {
             return "a checkpoint is malformed, or ahead of the receiver's clock";
         }
         // One request may exceed the limit, so that a record of any size can be imported.
-        return request.getRecordsCount() == 0 || running.hasRoom() ? "" : "the node is busy with other imports";
+        return recordsOf(request).isEmpty() || running.hasRoom() ? "" : "the node is busy with other imports";
     }
 
     private static ImportResponse refused(String why) {
         return ImportResponse.newBuilder().setRefusal(why).build();
     }
 
-    private static ImportWrite.Item decode(Ring ring, String linkId, ImportedRecord imported)
+    private static ImportWrite.Item decode(Ring ring, String linkId, ImportedRecord imported, boolean probe)
             throws MalformedMessageException {
         Key key = PeerValueDecoder.key(imported.getKey());
         KeyRecord record = PeerValueDecoder.record(imported.getRecord());
         if (record.ownership() != KeyOwnership.LEADERLESS || record.siblings().isEmpty()) {
             throw new MalformedMessageException("an imported record must be leaderless and have a version");
         }
-        if (ring.link().exists() && !ring.link().imports(key.bytes())) {
+        if (!probe && ring.link().exists() && !ring.link().imports(key.bytes())) {
             throw new MalformedMessageException("a primary imports only keys with a multi-writer prefix");
         }
-        return new ImportWrite.Item(linkId, key, record);
+        return new ImportWrite.Item(linkId, key, record, probe);
     }
 
     private void serveForwarded(PeerRequest request) throws MalformedMessageException {
@@ -137,7 +163,7 @@ final class Receiver {
                         services,
                         ring,
                         request.partition(),
-                        decode(ring, forward.getLinkId(), forward.getRecord()),
+                        decode(ring, forward.getLinkId(), forward.getRecord(), forward.getProbe()),
                         failure -> request.respond(PeerMessageBuilders.next()
                                 .setImportResponse(
                                         ImportForwardResponse.newBuilder().setFailure(failure))))
@@ -159,9 +185,8 @@ final class Receiver {
             this.request = request;
             this.items = items;
             this.done = done;
-            this.bytes = request.getRecordsList().stream()
-                    .mapToLong(LinkSettings::bytesOf)
-                    .sum();
+            this.bytes =
+                    recordsOf(request).stream().mapToLong(LinkSettings::bytesOf).sum();
             this.failures = new String[items.size()];
             this.unfinished = new AtomicInteger(items.size());
         }
@@ -188,7 +213,11 @@ final class Receiver {
         private List<Member> coordinators(Ring ring, int partition) {
             List<Member> reachable = new ArrayList<>();
             for (Member replica : ring.replicas(partition)) {
-                if (services.isReachable(replica)) {
+                // Must: an earlier release would store a probe.
+                boolean supported = request.getProbesCount() == 0
+                        || services.isSelf(replica)
+                        || services.node().peers().protocol(replica.getStoreId()) >= RingLink.LOSS_PROTOCOL;
+                if (supported && services.isReachable(replica)) {
                     reachable.add(services.isSelf(replica) ? 0 : reachable.size(), replica);
                 }
             }
@@ -196,7 +225,7 @@ final class Receiver {
         }
 
         private void tryNext(Ring ring, int partition, int index, Iterator<Member> coordinators, String lastFailure) {
-            if (lastFailure.isEmpty() || !coordinators.hasNext()) {
+            if (lastFailure.isEmpty() || lastFailure.equals(ImportWrite.DELETED) || !coordinators.hasNext()) {
                 finish(index, lastFailure);
                 return;
             }
@@ -215,7 +244,8 @@ final class Receiver {
                     .setPartition(partition)
                     .setImportRequest(ImportForward.newBuilder()
                             .setLinkId(request.getLinkId())
-                            .setRecord(request.getRecords(index)));
+                            .setProbe(items.get(index).probe())
+                            .setRecord(recordsOf(request).get(index)));
             long deadline =
                     services.nanos() + 2 * services.settings().requestTimeout().toNanos();
             services.node()
@@ -250,7 +280,11 @@ final class Receiver {
             running.release(bytes);
             ImportResponse.Builder response = ImportResponse.newBuilder();
             for (int i = 0; i < failures.length; i++) {
-                if (!failures[i].isEmpty()) {
+                boolean deleted = failures[i].equals(ImportWrite.DELETED);
+                if (items.get(i).probe()) {
+                    response.addDeleted(deleted);
+                }
+                if (!deleted && !failures[i].isEmpty()) {
                     response.addFailed(i).setFailure(failures[i]);
                 }
             }

@@ -1,6 +1,7 @@
 package io.kvcluster.node.link;
 
 import io.kvcluster.proto.link.ClusterDescription;
+import io.kvcluster.proto.link.HandshakeRequest;
 import io.kvcluster.proto.link.ImportRequest;
 import io.kvcluster.proto.link.ImportResponse;
 import java.util.function.Consumer;
@@ -13,7 +14,8 @@ public interface RemoteCluster {
     /** For a node that has no network access to other clusters. */
     RemoteCluster NONE = new RemoteCluster() {
         @Override
-        public void handshake(String address, long timeoutNanos, Consumer<Reply<ClusterDescription>> done) {
+        public void handshake(
+                String address, HandshakeRequest request, long timeoutNanos, Consumer<Reply<ClusterDescription>> done) {
             done.accept(new Reply.Failed<>("this node cannot connect to other clusters"));
         }
 
@@ -32,7 +34,8 @@ public interface RemoteCluster {
     }
 
     /** @param address host:port */
-    void handshake(String address, long timeoutNanos, Consumer<Reply<ClusterDescription>> done);
+    void handshake(
+            String address, HandshakeRequest request, long timeoutNanos, Consumer<Reply<ClusterDescription>> done);
 
     /** @param request at most 512 KiB of records, or a single record of any size */
     void importRecords(String address, ImportRequest request, long timeoutNanos, Consumer<Reply<ImportResponse>> done);

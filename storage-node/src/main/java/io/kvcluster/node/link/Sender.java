@@ -26,6 +26,7 @@ final class Sender {
     private final CheckpointGossip gossip;
     private final LinkFeed.Source feeds;
     private final RingLink link;
+    private final long remoteRecoveryEpoch;
     private final SendQueue queue;
     /** By partition: the read-only ring epoch at which all its writes were delivered. */
     private final Map<Integer, Long> drainedEpochs = new TreeMap<>();
@@ -42,7 +43,9 @@ final class Sender {
             LinkCalls calls,
             CheckpointGossip gossip,
             LinkFeed.Source feeds,
-            RingLink link) {
+            RingLink link,
+            long remoteRecoveryEpoch) {
+        this.remoteRecoveryEpoch = remoteRecoveryEpoch;
         this.services = services;
         this.connection = connection;
         this.calls = calls;
@@ -62,7 +65,19 @@ final class Sender {
         return queue.memoryBytes();
     }
 
+    /** Whether the other cluster still has the history to which this sender delivers. */
+    boolean continues(LinkConnection.State state) {
+        return state.remoteRecoveryEpoch() == remoteRecoveryEpoch;
+    }
+
+    /** <b>Must</b>: a delivery counts only while the other cluster is known to have kept it. */
     List<Integer> drainedPartitions(Ring ring) {
+        LinkConnection.State state = connection.state(ring);
+        if (!state.isConnected()
+                || state.remoteLostData()
+                || state.remote().getHistory().getLacksMajority()) {
+            return List.of();
+        }
         return drainedEpochs.entrySet().stream()
                 .filter(each -> each.getValue() == ring.epoch())
                 .map(Map.Entry::getKey)
@@ -137,10 +152,14 @@ final class Sender {
 
     private void openRun(List<Integer> assigned) {
         Ring ring = services.ring();
-        if (ring != null && !assigned.isEmpty() && calls.isConnected(ring, link.id()) && queue.hasRoom()) {
-            boolean remoteLoading = connection.state(ring).remote().getLoading();
+        if (ring != null
+                && !assigned.isEmpty()
+                && calls.isConnected(ring, link.id())
+                && queue.hasRoom()
+                && continues(connection.state(ring))) {
+            LinkConnection.State state = connection.state(ring);
             SortedMap<Integer, RecordFeed.Position> starts = new TreeMap<>();
-            assigned.forEach(partition -> starts.put(partition, start(partition, remoteLoading)));
+            assigned.forEach(partition -> starts.put(partition, start(partition, state)));
             run = new Run(ring, starts);
         }
     }
@@ -148,11 +167,13 @@ final class Sender {
     /**
      * The watermark never passes a change that was not sent, so it is a safe floor if no replica remembers one.
      *
-     * <p><b>Must</b>: not during the initial copy, which also needs the records from before the link.
+     * <p><b>Must</b>: not during the initial copy, which also needs the records from before the link, and not after the other cluster has lost data.
      */
-    private RecordFeed.Position start(int partition, boolean remoteLoading) {
+    private RecordFeed.Position start(int partition, LinkConnection.State state) {
         LinkCheckpoint checkpoint = checkpoint(partition);
-        if (Checkpoints.exists(checkpoint)) {
+        boolean remoteLoading = state.remote().getLoading() || state.remoteLostData();
+        if (Checkpoints.exists(checkpoint)
+                && (!state.remoteLostData() || checkpoint.getRecoveryEpoch() == remoteRecoveryEpoch)) {
             return new RecordFeed.Position(checkpoint.getCursor(), checkpoint.getFloor());
         }
         return new RecordFeed.Position("", remoteLoading ? 0 : services.repair().durableWatermark(partition));
@@ -176,11 +197,16 @@ final class Sender {
         final List<Integer> partitions;
         final LinkFeed feed;
         private boolean inRound = true;
+
+        /** The other cluster may have lost its own writes too. */
+        private boolean recopying;
+
         private long roundMillis = services.millis();
         /** The read-only ring epoch whose last writes the current round delivers; 0 for an ordinary round. */
         private long drainEpoch;
 
         Run(Ring ring, SortedMap<Integer, RecordFeed.Position> starts) {
+            this.recopying = connection.state(ring).remoteLostData();
             this.partitions = List.copyOf(starts.keySet());
             this.feed = feeds.open(ring, starts, key -> link.exports(key.bytes()), this);
         }
@@ -193,6 +219,7 @@ final class Sender {
             if (!inRound) {
                 inRound = true;
                 roundMillis = services.millis();
+                recopying = connection.state(ring).remoteLostData();
                 drainEpoch = gossip.allQuiesced(ring) ? ring.epoch() : 0;
                 feed.startRound(drainEpoch != 0);
             }
@@ -205,7 +232,7 @@ final class Sender {
 
         @Override
         public void onRecord(Key key, KeyRecord record) {
-            if (!isFromRemote(record)) {
+            if (recopying || !isFromRemote(record)) {
                 queue.add(LinkCalls.export(key, record));
             }
         }
@@ -225,6 +252,7 @@ final class Sender {
                     .setFloor(position.floor())
                     .setCursor(position.cursor())
                     .setRoundMillis(roundMillis)
+                    .setRecoveryEpoch(remoteRecoveryEpoch)
                     .build();
             long drained = drainEpoch;
             queue.whenDelivered(partition, () -> {

@@ -37,6 +37,24 @@ final class SynchronousWrites implements SynchronousLink {
         return waiting.used();
     }
 
+    /** <b>Must</b>: an old primary grants no locks. Its fencing tokens could exceed those of the new primary. */
+    @Override
+    public Outcome.@Nullable NotApplied primaryRefusal(Ring ring, boolean strong) {
+        // Read first, because the ledger is updated before the handshake ends.
+        boolean attempted = connection.hasAttempted();
+        if (services.ledger().isPromoted(ring)) {
+            return new Outcome.NotApplied(
+                    Reason.READ_ONLY,
+                    false,
+                    "cluster " + ring.cluster()
+                            + " refuses writes and strong reads, because its secondary was promoted; use that cluster, or run kv unlink here");
+        }
+        return strong && !attempted && ring.link().isBound()
+                ? new Outcome.NotApplied(
+                        Reason.STARTING, true, "the node is checking whether the secondary was promoted")
+                : null;
+    }
+
     /** <b>Must</b>: a synchronous write never becomes asynchronous, even without a link. Callers rely on losing none. */
     @Override
     public Outcome.@Nullable NotApplied refusal(Ring ring) {

@@ -21,7 +21,7 @@ final class Handshake {
      * <li>8: forced recovery, and the disk-full flag in heartbeats
      *   <li>9: the change feed
      *   <li>10: linked clusters, read-only rings, and the echo in heartbeats
-     *   <li>11: emptied values
+     *   <li>11: emptied values, and losses of data in linked clusters
      * </ul>
      */
     static final int PROTOCOL_MAX = 11;

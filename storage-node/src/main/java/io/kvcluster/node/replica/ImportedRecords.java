@@ -3,8 +3,11 @@ package io.kvcluster.node.replica;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.version.ConflictPolicy;
+import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +52,34 @@ public final class ImportedRecords {
         } else {
             mergeWithValues(key, rest, epoch, listener);
         }
+    }
+
+    /**
+     * Returns whether a version was deleted here, so that no further record may arrive to replace it in the linked cluster. Empty if the replica cannot tell.
+     *
+     * <p><b>Must</b>: false for a version that a live value has replaced. Otherwise the key would be missing there until that value arrives.
+     */
+    public Optional<Boolean> wasDeleted(Key key, Dot version, long watermark, long nowMillis, long epoch) {
+        RaftStateMachine state = replica.stateMachine();
+        RecordView view = state.lookup(key);
+        if (view == null || replica.feed().isSuspect() || state.checkEpoch(epoch) != null) {
+            return Optional.empty();
+        }
+        RecordMeta held = Objects.requireNonNullElse(view.meta(), RecordMeta.EMPTY);
+        if (held.siblings().stream().anyMatch(sibling -> sibling.dot().equals(version))) {
+            return Optional.of(false);
+        }
+        boolean replaced = policies.get().equals(ConflictPolicy.LAST_WRITER_WINS)
+                ? held.greatest()
+                        .filter(newest -> newest.compareTo(version) > 0)
+                        .isPresent()
+                : held.context().covers(version);
+        return Optional.of(
+                replaced
+                        ? held.siblings().stream()
+                                .allMatch(sibling -> sibling.tombstone()
+                                        || (sibling.expiryMillis() != 0 && sibling.expiryMillis() <= nowMillis))
+                        : version.hlc() <= watermark && !state.hasEntry(key));
     }
 
     private void mergeWithValues(Key key, KeyRecord incoming, long epoch, Listener listener) {

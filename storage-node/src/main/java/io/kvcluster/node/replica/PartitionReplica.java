@@ -157,6 +157,12 @@ public final class PartitionReplica {
         }
     }
 
+    /** Merges a record of the primary into a secondary that has lost data, and whose watermark therefore proves nothing. */
+    public void recopy(Key key, KeyRecord incoming, byte[] encoded, long epoch, WriteListener listener) {
+        changes.checkEpochAndChange(
+                key, merging.incomingRecordChange(incoming, encoded), new EpochCheckedWrite(gate, epoch, listener));
+    }
+
     /** Merges a record or hint from a replaced member. */
     public void mergeFromReplacedMember(
             Key key, KeyRecord incoming, byte[] encoded, long epoch, WriteListener listener) {

@@ -16,6 +16,9 @@ public final class ClientRing {
         if (!includeLink) {
             known.clearLoading().clearLink().clearReadOnly();
         }
+        if (known.hasLink()) {
+            known.getLinkBuilder().clearDataLost();
+        }
         if (!includeRecovery) {
             known.clearRecovery();
         }

@@ -1,8 +1,10 @@
 package io.kvcluster.node.seams;
 
 import io.kvcluster.node.seams.memory.MemoryBudget;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /** Gives a node access to time, randomness, threads, its memory budget and its disk. */
@@ -35,6 +37,11 @@ public interface Environment {
      * order. A full pool rejects a task by returning false.
      */
     Worker newWorker(String name, int threads, int queue);
+
+    /** Blocks the calling worker. Never call it on a loop. */
+    default void sleep(Duration duration) {
+        LockSupport.parkNanos(duration.toNanos());
+    }
 
     Disk disk();
 

@@ -412,6 +412,16 @@ public final class Store implements RecordStore, Scrub {
         }
     }
 
+    /** Whether the {@link ClientAuthMarker} is set. Thread-safe. */
+    public boolean requiresClientAuth() {
+        return file.clientAuthRequired();
+    }
+
+    /** Thread-safe. */
+    public long durableLsn() {
+        return storeLog.durableLsn();
+    }
+
     /** Returns the outcome of recovery at startup. */
     public RecoveryReport recovery() {
         return opened.report();

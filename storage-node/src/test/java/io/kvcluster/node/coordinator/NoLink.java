@@ -18,4 +18,9 @@ final class NoLink implements SynchronousLink {
     public void replicate(Key key, KeyRecord record, Loop loop, long deadlineNanos, Consumer<Outcome.Unknown> done) {
         throw new AssertionError("unexpected synchronous write");
     }
+
+    @Override
+    public Outcome.NotApplied primaryRefusal(Ring ring, boolean strong) {
+        throw new AssertionError("unexpected link");
+    }
 }

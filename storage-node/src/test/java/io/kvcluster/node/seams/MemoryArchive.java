@@ -8,16 +8,22 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** An archive in memory, which can be switched off. */
 public final class MemoryArchive implements Archive {
     private final TreeMap<String, byte[]> objects = new TreeMap<>();
-    private boolean available = true;
+    private @Nullable IOException failure;
+    private Predicate<String> unlisted = _ -> false;
     private Predicate<String> refusesPut = _ -> false;
     private BooleanSupplier losesResponse = () -> false;
 
     public void setAvailable(boolean now) {
-        available = now;
+        failWith(now ? null : new IOException("the archive is unavailable"));
+    }
+
+    public void failWith(@Nullable IOException next) {
+        failure = next;
     }
 
     /** @param condition decides whether a put fails after it has stored the object */
@@ -28,6 +34,10 @@ public final class MemoryArchive implements Archive {
     /** @param condition decides by an object's name whether its put fails */
     public void refusePutsIf(Predicate<String> condition) {
         refusesPut = condition;
+    }
+
+    public void omitFromListings(Predicate<String> names) {
+        unlisted = names;
     }
 
     /** The objects by name. Tests may modify them. */
@@ -66,6 +76,7 @@ public final class MemoryArchive implements Archive {
         checkAvailable();
         return objects.tailMap(after, false).keySet().stream()
                 .filter(name -> name.startsWith(folder + "/") && name.lastIndexOf('/') == folder.length())
+                .filter(unlisted.negate())
                 .map(name -> new Entry(name, objects.get(name).length))
                 .toList();
     }
@@ -89,8 +100,8 @@ public final class MemoryArchive implements Archive {
     }
 
     private void checkAvailable() throws IOException {
-        if (!available) {
-            throw new IOException("the archive is unavailable");
+        if (failure != null) {
+            throw failure;
         }
     }
 }

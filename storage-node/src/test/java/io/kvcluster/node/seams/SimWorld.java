@@ -36,7 +36,7 @@ public final class SimWorld {
         this.seed = seed;
     }
 
-    long seed() {
+    public long seed() {
         return seed;
     }
 

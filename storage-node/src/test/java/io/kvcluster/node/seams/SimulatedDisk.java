@@ -240,6 +240,20 @@ public final class SimulatedDisk implements Disk {
         inode.force();
     }
 
+    /** Returns a copy with all data that was written so far, like a snapshot of a frozen file system. */
+    public SimulatedDisk snapshot() {
+        SimulatedDisk copy = new SimulatedDisk(random);
+        names.forEach((name, inode) -> {
+            Inode same = new Inode(inode.directory);
+            same.bytes = inode.bytes.clone();
+            same.force();
+            copy.names.put(name, same);
+        });
+        copy.durableNames.putAll(copy.names);
+        copy.capacity = capacity;
+        return copy;
+    }
+
     /** Returns the disk as the machine finds it when it restarts after a power cut. */
     public SimulatedDisk afterPowerCut() {
         for (Change change : unsynced) {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.backup.DamagedArchiveException;
+import io.kvcluster.node.backup.PlanWalk;
 import io.kvcluster.node.backup.PointSearch;
 import io.kvcluster.node.backup.RecoveryPoint;
+import io.kvcluster.node.backup.RestorePlan;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.proto.backup.ArchiveProblem;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +79,38 @@ class BackupRulesTest {
         assertThat(backup.restore(backup.awaitUpload()))
                 .isEqualTo(Map.of(keys.getFirst(), "before", keys.getLast(), "after"));
         assertThat(snapshots(backup)).isEqualTo(snapshots);
+    }
+
+    @Test
+    void theLengthOfAChainDoesNotDependOnItsAge() throws IOException {
+        BackupScript backup = new BackupScript(LONG_HOLD);
+        Map<Key, String> written = new HashMap<>();
+        Map<Long, Map<Key, String>> expected = new TreeMap<>();
+        List<Key> keys = backup.cluster.keys(50);
+        for (int i = 0; i < 150; i++) {
+            backup.cluster.put(keys.get(i % keys.size()), "value " + i);
+            written.put(keys.get(i % keys.size()), "value " + i);
+            backup.cluster.runForMillis(490);
+            expected.put(backup.millis(), Map.copyOf(written));
+            backup.cluster.runForMillis(10);
+        }
+        RecoveryPoint last = backup.find(backup.awaitUpload()).orElseThrow();
+        List<String> read = new ArrayList<>();
+        PlanWalk.records(
+                        backup.archive,
+                        RestorePlan.of(backup.archive, SimOperator.CLUSTER_ID, List.of(last))
+                                .parts())
+                .finish(new PlanWalk.Visitor() {
+                    @Override
+                    public void onObject(String name, long bytes) {
+                        read.add(name);
+                    }
+                });
+        assertThat(read).hasSizeLessThan(40);
+        assertThat(snapshots(backup)).isOne();
+        for (Map.Entry<Long, Map<Key, String>> each : expected.entrySet()) {
+            assertThat(backup.restore(each.getKey())).as(RESTORED).isEqualTo(each.getValue());
+        }
     }
 
     private static long snapshots(BackupScript backup) {

@@ -82,15 +82,19 @@ final class BackupScript implements BackupEvents {
 
     /** Repeats CompleteBackup until it has a result. */
     CompleteBackupResponse complete(String name, long expiresMillis) {
+        return complete(cluster.script, cluster.observer, name, expiresMillis);
+    }
+
+    static CompleteBackupResponse complete(MoveScript script, SimMachine node, String name, long expiresMillis) {
         CompleteBackupRequest request = CompleteBackupRequest.newBuilder()
                 .setName(name)
-                .setCreatedMillis(millis())
+                .setCreatedMillis(node.clock.wallMillis())
                 .setExpiresMillis(expiresMillis)
                 .build();
         List<CompleteBackupResponse> results = new ArrayList<>();
-        cluster.script.await("the backup has a result", () -> {
-            StrongScript.core(cluster.observer).backups().completeBackup(request, results::add);
-            cluster.runForMillis(50);
+        script.await("the backup has a result", () -> {
+            StrongScript.core(node).backups().completeBackup(request, results::add);
+            script.cluster.world.runForMillis(50);
             results.removeIf(CompleteBackupResponse::hasProgress);
             return !results.isEmpty();
         });

@@ -245,7 +245,7 @@ class LinkRulesTest {
         assertThat(link.eastLink.statuses().values())
                 .singleElement()
                 .matches(status -> status.getMessage().contains("was promoted"));
-        StrongScript.refused(LinkScript.putSynchronously(link.east, KEY, "refused"), Reason.LINK_DOWN);
+        StrongScript.refused(LinkScript.putSynchronously(link.east, KEY, "refused"), Reason.READ_ONLY);
         StrongScript.applied(link.west.putIfVersion(first(link.west), KEY, "promoted", 0));
     }
 

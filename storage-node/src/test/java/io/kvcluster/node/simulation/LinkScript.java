@@ -36,7 +36,7 @@ final class LinkScript {
     private static final SimPlan.RepairPlan ON_REQUEST =
             new SimPlan.RepairPlan(SimPlan.RepairPlan.LONG_INTERVAL_MILLIS, 1_000, 3_600_000, 100);
 
-    final SimWan wan = new SimWan(new SimRun(1, false), SimWan.shortIntervals(MEMORY_BYTES));
+    final SimWan wan;
     final MoveScript east;
     final MoveScript west;
     final SimLinkOperator eastLink;
@@ -59,9 +59,28 @@ final class LinkScript {
             List<String> prefixes,
             UnaryOperator<Site> westEdit,
             FeedSettings feed) {
+        this(
+                new SimRun(1, false),
+                eastReplicas,
+                westReplicas,
+                prefixes,
+                westEdit,
+                NodeSetup.DEFAULT.with(feed),
+                NodeSetup.DEFAULT);
+    }
+
+    LinkScript(
+            SimRun run,
+            int eastReplicas,
+            int westReplicas,
+            List<String> prefixes,
+            UnaryOperator<Site> westEdit,
+            NodeSetup eastSetup,
+            NodeSetup westSetup) {
+        wan = new SimWan(run, SimWan.shortIntervals(MEMORY_BYTES));
         Site secondary = westEdit.apply(new Site(wan, "west").asSecondary(Site.linkTo("east", prefixes)));
-        east = start(NodeSetup.DEFAULT.with(feed).at(new Site(wan, "east")), eastReplicas);
-        west = start(secondary, westReplicas);
+        east = start(eastSetup.at(new Site(wan, "east")), eastReplicas);
+        west = start(westSetup.at(secondary), westReplicas);
         eastLink = operate(east, Site.linkTo("west", prefixes));
         westLink = operate(west, Site.linkTo("east", prefixes));
     }
@@ -76,7 +95,7 @@ final class LinkScript {
         return start(NodeSetup.DEFAULT.at(site), replicas);
     }
 
-    private static MoveScript start(NodeSetup setup, int replicas) {
+    static MoveScript start(NodeSetup setup, int replicas) {
         int majority = replicas / 2 + 1;
         MoveScript script = new MoveScript(replicas, replicas, majority, majority, ON_REQUEST, MoveFault.NONE, setup);
         script.await(

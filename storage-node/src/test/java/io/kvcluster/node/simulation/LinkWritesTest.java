@@ -85,7 +85,8 @@ class LinkWritesTest {
     void aSynchronousWriteIsSentOnlyAfterItsLocalQuorum() {
         LinkScript link = LinkScript.linked(3, 1, List.of());
         SimMachine coordinator = first(link.east);
-        link.east.othersThan(coordinator).forEach(other -> other.timed.forceNanos(500 * MILLIS));
+        // An fsync takes at least half of this time.
+        link.east.othersThan(coordinator).forEach(other -> other.timed.forceNanos(850 * MILLIS));
         List<Outcome> outcomes = new ArrayList<>();
 
         coordinator.submit(

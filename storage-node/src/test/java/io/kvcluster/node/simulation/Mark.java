@@ -49,6 +49,12 @@ enum Mark {
     LINK_DRAINED_UNDER_FAULTS,
     LINK_PROMOTED_WHILE_PRIMARY_RUNS,
     LINK_PROMOTED_AFTER_DESTRUCTION,
+
+    DISASTER_LAG_CHECKED,
+    DISASTER_RECOVERABLE_CHECKED,
+    DISASTER_DRAINED_CHECKED,
+    DISASTER_DIVERGED,
+    DISASTER_RECREATED,
     // operations
     READ_WROTE_BACK,
     READ_WITH_DIGEST_FETCHED_VALUES,
@@ -208,6 +214,7 @@ enum Mark {
         still.removeAll(FEED);
         still.removeAll(backup());
         still.removeAll(link());
+        still.removeAll(disaster());
         still.removeAll(RECOVERY);
         return still;
     }
@@ -250,6 +257,11 @@ enum Mark {
     /** Returns the marks for runs with a disaster. */
     static Set<Mark> recovery() {
         return EnumSet.copyOf(RECOVERY);
+    }
+
+    /** Returns the marks for runs that compare the status with the data. */
+    static Set<Mark> disaster() {
+        return EnumSet.range(DISASTER_LAG_CHECKED, DISASTER_RECREATED);
     }
 
     boolean isRare() {

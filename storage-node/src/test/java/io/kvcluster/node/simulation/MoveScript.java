@@ -69,7 +69,21 @@ final class MoveScript {
             MoveFault fault,
             NodeSetup setup) {
         SimPlan plan = new SimPlan(
-                1, machines, 1, Policy.LAST_WRITER_WINS, EnumSet.of(Fault.KILL), 1, 0, 0, 0, 1, 1, 1, 1, false, upkeep);
+                setup.site().map(site -> site.wan().run.world.seed()).orElse(1L),
+                machines,
+                1,
+                Policy.LAST_WRITER_WINS,
+                EnumSet.of(Fault.KILL),
+                1,
+                0,
+                0,
+                0,
+                1,
+                1,
+                1,
+                1,
+                false,
+                upkeep);
         cluster = new SimCluster(plan, fault.components(), setup, false);
         cluster.machines.forEach(machine -> machine.receivesMoves = true);
         operator = new MovingOperator(cluster, fault, false);

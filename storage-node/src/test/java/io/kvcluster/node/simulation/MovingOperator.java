@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -460,7 +461,28 @@ final class MovingOperator {
 
     // --- actions
 
+    private boolean reportsRollback(Ring now) {
+        return cluster.machines.stream()
+                .flatMap(machine -> Stream.ofNullable(machine.core()))
+                .anyMatch(core -> core.links()
+                                .status()
+                                .filter(status -> status.getRolledBack() && status.getRingEpoch() == now.epoch())
+                                .isPresent()
+                        || core.backups()
+                                .archiver()
+                                .flatMap(archiver -> archiver.report().status())
+                                .filter(status -> status.getRolledBackEpoch() == now.epoch())
+                                .isPresent());
+    }
+
     private void step(Ring now) {
+        if (reportsRollback(now)) {
+            if (cluster.machines.stream().noneMatch(machine -> machine.rolledBack)) {
+                cluster.reportViolation("a node reports a rollback that did not happen");
+            }
+            forceRecoveryWithout(Set.of());
+            return;
+        }
         DesiredRingState wanted = desiredState(now);
         RingMachine.MachineResult next = RingMachine.next(now, wanted, reports(), new MoveLimits(3, 3, 6));
         settled = next instanceof RingMachine.Settled;

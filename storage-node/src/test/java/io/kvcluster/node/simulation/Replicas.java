@@ -12,11 +12,13 @@ import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.SiblingMeta;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /** Inspects the contents of all replicas between simulation steps. */
 final class Replicas {
@@ -209,5 +211,22 @@ final class Replicas {
 
     private static NodeCore core(SimMachine machine) {
         return Objects.requireNonNull(machine.core(), machine.name);
+    }
+
+    /** Returns the newest version of each key on any running machine. */
+    Map<Key, SiblingMeta> newest() {
+        Map<Key, SiblingMeta> newest = new TreeMap<>();
+        for (SimMachine machine : cluster.machines) {
+            for (int p = 0; p < SimCluster.PARTITIONS && machine.core() != null; p++) {
+                contents(machine, p).forEach((key, record) -> keepNewest(newest, key, record));
+            }
+        }
+        return newest;
+    }
+
+    static void keepNewest(Map<Key, SiblingMeta> newest, Key key, RecordMeta record) {
+        record.siblings()
+                .forEach(sibling ->
+                        newest.merge(key, sibling, BinaryOperator.maxBy(Comparator.comparing(SiblingMeta::dot))));
     }
 }

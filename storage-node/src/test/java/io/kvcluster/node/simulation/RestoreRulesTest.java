@@ -265,8 +265,7 @@ class RestoreRulesTest {
     void aRequestThatTheArchiveCannotServeNamesTheAlternatives() {
         assertRefused(
                 RestoreScript.latest().setCluster("other"),
-                "no cluster named 'other'; it has " + SimOperator.CLUSTER_ID
-                        + " (test/sim, archived until 2030-01-01T");
+                "no cluster named 'other'; it has " + SimOperator.CLUSTER_ID + " (test/sim, archived from 2030-01-01T");
         assertRefused(
                 RestoreScript.latest().setClusterId(RestoreScript.CLUSTER_ID),
                 "no cluster with the ID '" + RestoreScript.CLUSTER_ID);

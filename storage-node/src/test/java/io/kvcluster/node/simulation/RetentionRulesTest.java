@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.kvcluster.node.PlantedFault;
+import io.kvcluster.node.backup.PlanWalk;
+import io.kvcluster.node.backup.RestorePlan;
 import io.kvcluster.node.backup.Retention;
+import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.seams.MemoryArchive;
 import io.kvcluster.proto.backup.ArchivedBackup;
 import io.kvcluster.proto.backup.PlanRestoreRequest;
@@ -15,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,9 +73,21 @@ class RetentionRulesTest {
         HISTORY.objects().putAll(backup.archive.objects());
     }
 
+    /** Runs twice with the same start of the window, because deletion follows a day after its announcement. */
     private RetentionReport run(Duration window, long nowMillis, boolean backupRunning) throws IOException {
+        if (archive.objects().keySet().stream().noneMatch(name -> name.contains("/horizon/"))) {
+            Map<String, byte[]> before = Map.copyOf(archive.objects());
+            runOnce(archive, window.minus(DAY), nowMillis - DAY.toMillis(), List.of(), false);
+            archive.objects().putAll(before);
+        }
+        return runOnce(archive, window, nowMillis, List.of(), backupRunning);
+    }
+
+    private static RetentionReport runOnce(
+            Archive archive, Duration window, long nowMillis, List<ArchivedBackup> expected, boolean backupRunning)
+            throws IOException {
         return new Retention(archive, SimOperator.CLUSTER_ID, SimCluster.PARTITIONS, window, nowMillis)
-                .run(() -> backupRunning);
+                .run(expected, () -> backupRunning);
     }
 
     private void assertRestorable(PlanRestoreRequest.Builder request) {
@@ -140,6 +156,40 @@ class RetentionRulesTest {
         run(Duration.ofHours(1), today, false);
 
         assertThat(archive.objects()).as(DELETED).containsKey(upload);
+    }
+
+    @Test
+    void aRunningRestoreKeepsItsObjectsForADay() throws IOException {
+        RestorePlan plan = RestorePlan.decode(
+                RestoreScript.plan(archive, RestoreScript.latest().setTimeMillis(LATE.get(3)))
+                        .getPlan());
+        runOnce(archive, DAY, today, List.of(), false);
+        runOnce(archive, DAY, today + Duration.ofHours(22).toMillis(), List.of(), false);
+        PlanWalk.records(archive, plan.parts()).finish(new PlanWalk.Visitor() {});
+        runOnce(archive, DAY, today + DAY.toMillis(), List.of(), false);
+        assertThatThrownBy(() -> PlanWalk.records(archive, plan.parts()).finish(new PlanWalk.Visitor() {}))
+                .hasMessageContaining("is missing");
+    }
+
+    @Test
+    void nothingIsDeletedIfTheListingOfTheManifestsEndsEarly() throws IOException {
+        run(DAY, today, true);
+        archive.omitFromListings(name -> name.contains("/backups/"));
+        RetentionReport report = run(DAY, today, false);
+        assertThat(report.getDeletedObjects()).as(DELETED).isZero();
+        assertThat(report.getDeferred()).contains("listing");
+    }
+
+    @Test
+    void nothingIsDeletedIfTheListingLacksAnExpectedManifest() throws IOException {
+        List<ArchivedBackup> expected = run(DAY, today, true).getBackupsList();
+        archive.omitFromListings(name -> name.contains("kept"));
+        assertThat(runOnce(archive, DAY, today, expected, false).getDeletedObjects())
+                .as(DELETED)
+                .isZero();
+        archive.omitFromListings(_ -> false);
+        assertThat(runOnce(archive, DAY, today, expected, false).getDeletedObjects())
+                .isPositive();
     }
 
     @Test

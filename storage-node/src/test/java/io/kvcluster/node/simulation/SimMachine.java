@@ -57,6 +57,9 @@ final class SimMachine {
     /** How many times the cluster has recovered from a lost disk of this machine. */
     int restoredDisks;
 
+    /** The disk was replaced by an earlier copy at some point. */
+    boolean rolledBack;
+
     /** The current disk has flipped bits. */
     boolean damaged;
 
@@ -337,6 +340,14 @@ final class SimMachine {
         diskLost = true;
         disk = new SimulatedDisk(cluster.world.newRandom(name + " next disk" + (disks++ == 0 ? "" : " " + disks)));
         disk.capacity(SimCluster.DISK_BYTES);
+        timed = timedDisk();
+    }
+
+    /** Kills the process and puts an earlier copy in place of the disk. */
+    void rollBackTo(SimulatedDisk snapshot) {
+        kill();
+        disk = snapshot;
+        rolledBack = true;
         timed = timedDisk();
     }
 

@@ -108,6 +108,13 @@ final class SimRuns {
                 return LinkSimulation.run(seed, traced);
             }
         },
+        /** Two linked clusters with archives lose data, and their status is compared with what remains. */
+        DISASTER(Mark.disaster()) {
+            @Override
+            Simulation.Result run(long seed, boolean traced) {
+                return DisasterSimulation.run(seed, traced);
+            }
+        },
         /** Watches, in each of the simulations without disasters. */
         FEED(Mark.feed()) {
             @Override
@@ -283,7 +290,7 @@ final class SimRuns {
                 PlantedFault fault = PlantedFault.ACKNOWLEDGE_COVERED_WRITE;
                 faults.put(fault.name(), new Faulty(fault, seed -> kind.run(seed, false)));
             }
-            case RECOVERY, FEED, BACKUP, LINK ->
+            case RECOVERY, FEED, BACKUP, LINK, DISASTER ->
                 throw new IllegalArgumentException(kind + " has no planted faults; use SEEDS or SEED");
             case MOVING ->
                 Stream.of(MoveFault.values())

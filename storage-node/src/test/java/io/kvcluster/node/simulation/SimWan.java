@@ -133,12 +133,16 @@ final class SimWan {
     RemoteCluster client(SimMachine sender) {
         return new RemoteCluster() {
             @Override
-            public void handshake(String address, long timeoutNanos, Consumer<Reply<ClusterDescription>> done) {
+            public void handshake(
+                    String address,
+                    HandshakeRequest request,
+                    long timeoutNanos,
+                    Consumer<Reply<ClusterDescription>> done) {
                 call(
                         sender,
                         address,
                         timeoutNanos,
-                        (core, respond) -> respond.accept(core.links().describe(HandshakeRequest.getDefaultInstance())),
+                        (core, respond) -> respond.accept(core.links().describe(request)),
                         done);
             }
 

@@ -13,9 +13,15 @@ import java.util.UUID;
  * @param secondaryOf the link of a cluster that is created as a secondary
  * @param defaults overrides fields of the first ring's defaults
  */
-record Site(SimWan wan, String name, Optional<DesiredLink> secondaryOf, int partitions, Defaults defaults) {
+record Site(
+        SimWan wan,
+        String name,
+        String clusterId,
+        Optional<DesiredLink> secondaryOf,
+        int partitions,
+        Defaults defaults) {
     Site(SimWan wan, String name) {
-        this(wan, name, Optional.empty(), SimCluster.PARTITIONS, Defaults.getDefaultInstance());
+        this(wan, name, idOf(name), Optional.empty(), SimCluster.PARTITIONS, Defaults.getDefaultInstance());
     }
 
     /** Returns the default settings of a link to the cluster with this name. */
@@ -31,19 +37,24 @@ record Site(SimWan wan, String name, Optional<DesiredLink> secondaryOf, int part
         return address(name);
     }
 
-    String clusterId() {
+    /** Returns another cluster with the same name and address. */
+    Site recreated() {
+        return new Site(wan, name, idOf(clusterId), secondaryOf, partitions, defaults);
+    }
+
+    private static String idOf(String name) {
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
     Site asSecondary(DesiredLink link) {
-        return new Site(wan, name, Optional.of(link), partitions, defaults);
+        return new Site(wan, name, clusterId, Optional.of(link), partitions, defaults);
     }
 
     Site withPartitions(int count) {
-        return new Site(wan, name, secondaryOf, count, defaults);
+        return new Site(wan, name, clusterId, secondaryOf, count, defaults);
     }
 
     Site with(Defaults.Builder overrides) {
-        return new Site(wan, name, secondaryOf, partitions, overrides.build());
+        return new Site(wan, name, clusterId, secondaryOf, partitions, overrides.build());
     }
 }

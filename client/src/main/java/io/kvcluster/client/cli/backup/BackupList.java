@@ -60,7 +60,10 @@ record BackupList(List<JsonNode> clusters, List<JsonNode> backups) {
     }
 
     void print(PrintWriter out) {
-        clusters.forEach(cluster -> out.println(ObjectKind.nameOf(cluster) + ": " + window(cluster)));
+        for (JsonNode cluster : clusters) {
+            out.println(ObjectKind.nameOf(cluster) + ": " + window(cluster));
+            cluster.at("/status/backup/earlierData").forEach(note -> out.println("  " + note.asText()));
+        }
         if (!clusters.isEmpty()) {
             out.println();
         }

@@ -128,6 +128,11 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         ObjectNode spec = cluster.withObject("/spec");
         layout.applyTo(spec);
+        // A mode stays in force after it was removed from the spec.
+        if (live.at("/status/security/clientAuth").asText().equals("Required")
+                && !spec.path("security").has("clientAuth")) {
+            spec.withObject("/security").put("clientAuth", "Required");
+        }
         ObjectNode restore = spec.withObject("/bootstrap/restore");
         Optional<ObjectNode> given = archive.location(api, dependencies);
         if (given.isPresent()) {
@@ -193,6 +198,9 @@ public final class RestoreCommand implements Callable<Integer> {
                 out.printf(
                         "%s is restored and ready; its data is complete until %s%n",
                         created, json.path("completeUntil").asText());
+                if (json.has("warning")) {
+                    out.println("WARNING: " + json.path("warning").asText());
+                }
             }
         });
         if (progress.isComplete()) {

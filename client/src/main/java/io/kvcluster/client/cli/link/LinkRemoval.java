@@ -124,7 +124,11 @@ final class LinkRemoval {
         out.println("  link   " + (cluster.linkId().isEmpty() ? "not created yet" : cluster.linkId()));
         out.println("  state  " + cluster.state() + ": " + cluster.stateMessage());
         out.println("  lag    " + cluster.lag());
-        if (side == Side.SECONDARY) {
+        if (side == Side.SECONDARY && cluster.state().equals("Recopying")) {
+            out.println(
+                    "WARNING: " + cluster.name()
+                            + " has lost data. A promotion loses every key that was not copied again, and can bring back deleted ones.");
+        } else if (side == Side.SECONDARY) {
             out.println(
                     "Asynchronous writes that have not arrived are lost. Acknowledged synchronous writes are not, and nothing is");
             out.println(

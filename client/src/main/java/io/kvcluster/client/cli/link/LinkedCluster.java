@@ -7,6 +7,7 @@ import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.client.cli.kubernetes.ObjectKind;
 import io.kvcluster.client.cli.kubernetes.Statuses;
 import java.time.Duration;
+import java.util.stream.LongStream;
 
 /** The link of a KvCluster, as its spec requests it and its status reports it. */
 record LinkedCluster(JsonNode object) {
@@ -77,7 +78,7 @@ record LinkedCluster(JsonNode object) {
         return Statuses.condition(object, "Linked").path("message").asText("not reported by the operator");
     }
 
-    /** The status rounds the lag down. */
+    /** The status rounds the lag down, so the next step is its upper bound. */
     String lag() {
         JsonNode seconds = link().path("lagSeconds");
         if (!seconds.isNumber()) {
@@ -85,7 +86,11 @@ record LinkedCluster(JsonNode object) {
         }
         return seconds.asLong() == 0
                 ? "less than 5s"
-                : "at least " + Units.duration(Duration.ofSeconds(seconds.asLong()));
+                : "at least " + Units.duration(Duration.ofSeconds(seconds.asLong())) + " and less than "
+                        + Units.duration(Duration.ofSeconds(LongStream.of(10, 30, 60, 120, 300, 600, 1_800, 3_600)
+                                .filter(step -> step > seconds.asLong())
+                                .findFirst()
+                                .orElse(seconds.asLong() + 3_600)));
     }
 
     /** One edit, so that an interruption never leaves a removal without its confirmation. */

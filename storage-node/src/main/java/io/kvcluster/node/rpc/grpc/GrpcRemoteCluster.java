@@ -54,13 +54,9 @@ public final class GrpcRemoteCluster implements RemoteCluster {
     }
 
     @Override
-    public void handshake(String address, long timeoutNanos, Consumer<Reply<ClusterDescription>> done) {
-        post(
-                address,
-                ReplicationServiceGrpc.getHandshakeMethod(),
-                HandshakeRequest.getDefaultInstance(),
-                timeoutNanos,
-                done);
+    public void handshake(
+            String address, HandshakeRequest request, long timeoutNanos, Consumer<Reply<ClusterDescription>> done) {
+        post(address, ReplicationServiceGrpc.getHandshakeMethod(), request, timeoutNanos, done);
     }
 
     @Override

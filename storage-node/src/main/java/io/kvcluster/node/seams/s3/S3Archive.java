@@ -1,9 +1,11 @@
 package io.kvcluster.node.seams.s3;
 
 import io.kvcluster.node.seams.Archive;
+import io.kvcluster.node.seams.ArchiveBusyException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -50,11 +52,24 @@ public final class S3Archive implements Archive {
         try {
             upload(name, content);
         } catch (IOException failure) {
+            if ((!(failure instanceof ArchiveBusyException) || content.length > SMALL_BYTES)
+                    && isStored(name, content)) {
+                return;
+            }
             if (content.length > SMALL_BYTES) {
                 // A server that rejects an upload closes the connection before its reason can be read.
                 checkBucket(name);
             }
             throw failure;
+        }
+    }
+
+    /** A write-once bucket rejects the repetition of an upload whose response was lost. */
+    private boolean isStored(String name, byte[] content) {
+        try {
+            return Arrays.equals(get(name, 0, content.length + 1), content);
+        } catch (IOException _) {
+            return false;
         }
     }
 

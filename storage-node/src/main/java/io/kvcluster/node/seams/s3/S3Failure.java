@@ -1,5 +1,6 @@
 package io.kvcluster.node.seams.s3;
 
+import io.kvcluster.node.seams.ArchiveBusyException;
 import io.kvcluster.node.seams.ArchiveDeniedException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -21,6 +22,7 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+import software.amazon.awssdk.core.exception.RetryableException;
 
 /**
  * Turns an exception of the SDK into an error that names the cause and the remedy.
@@ -104,7 +106,7 @@ record S3Failure(S3Bucket bucket, S3Action action, String name, AwsCredentials c
             return failed("the bucket is full (" + response + "). Free some space or raise its quota");
         }
         if (status == 429 || status >= 500) {
-            return failed(bucket.server() + " is overloaded or failing (" + response + "). Check the server");
+            return busy(bucket.server() + " is overloaded or failing (" + response + "). Check the server");
         }
         return unexpected(response);
     }
@@ -120,16 +122,16 @@ record S3Failure(S3Bucket bucket, S3Action action, String name, AwsCredentials c
             return new InterruptedIOException(message("the request was interrupted"));
         }
         if (has(causes, UnknownHostException.class)) {
-            return failed("the host name of " + server + " cannot be resolved (" + detail
+            return refused("the host name of " + server + " cannot be resolved (" + detail
                     + "). Check s3.endpoint, s3.region, s3.pathStyle and DNS");
         }
         if (has(causes, ApiCallTimeoutException.class) || has(causes, SocketTimeoutException.class)) {
-            return failed(
+            return busy(
                     server
                             + " did not respond in time. Check the server, and that network policies and firewalls allow the connection");
         }
         if (has(causes, ConnectException.class) || has(causes, NoRouteToHostException.class)) {
-            return failed("the connection to " + server + " failed (" + detail
+            return refused("the connection to " + server + " failed (" + detail
                     + "). Check s3.endpoint and that the server is running");
         }
         if (has(causes, CertificateException.class)) {
@@ -137,10 +139,13 @@ record S3Failure(S3Bucket bucket, S3Action action, String name, AwsCredentials c
                     + "). It must be valid for the host name, and a private issuer must be in the Secret's key ca.crt");
         }
         if (has(causes, SSLException.class)) {
-            return failed("the TLS connection to " + server + " failed (" + detail
+            return refused("the TLS connection to " + server + " failed (" + detail
                     + "). Check the scheme and the port of s3.endpoint");
         }
-        return failed("the request to " + server + " failed (" + detail + "). Check the server and s3.endpoint");
+        String reason = "the request to " + server + " failed (" + detail + "). Check the server and s3.endpoint";
+        return has(causes, IOException.class) || has(causes, RetryableException.class)
+                ? refused(reason)
+                : failed(reason);
     }
 
     private static boolean has(List<Throwable> causes, Class<? extends Throwable> type) {
@@ -159,6 +164,14 @@ record S3Failure(S3Bucket bucket, S3Action action, String name, AwsCredentials c
 
     private IOException failed(String reason) {
         return new IOException(message(reason));
+    }
+
+    private IOException busy(String reason) {
+        return new ArchiveBusyException(message(reason), false);
+    }
+
+    private IOException refused(String reason) {
+        return new ArchiveBusyException(message(reason), true);
     }
 
     private IOException denied(String reason) {

@@ -16,6 +16,7 @@ import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.proto.link.ClusterDescription;
+import io.kvcluster.proto.link.HandshakeRequest;
 import io.kvcluster.proto.link.ImportRequest;
 import io.kvcluster.proto.link.ImportResponse;
 import io.kvcluster.proto.link.ImportedRecord;
@@ -73,7 +74,7 @@ class GrpcRemoteClusterTest {
 
     private Reply<ClusterDescription> handshake(String address, long timeoutNanos) {
         CompletableFuture<Reply<ClusterDescription>> reply = new CompletableFuture<>();
-        remote.handshake(address, timeoutNanos, reply::complete);
+        remote.handshake(address, HandshakeRequest.getDefaultInstance(), timeoutNanos, reply::complete);
         return reply.orTimeout(2, TimeUnit.MINUTES).join();
     }
 

@@ -26,6 +26,7 @@ import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.node.security.TestVolumes;
 import io.kvcluster.node.security.TlsDetection;
 import io.kvcluster.proto.link.ClusterDescription;
+import io.kvcluster.proto.link.HandshakeRequest;
 import io.kvcluster.proto.link.ImportRequest;
 import io.kvcluster.proto.link.ImportResponse;
 import io.kvcluster.proto.security.ClientAuthMode;
@@ -162,7 +163,7 @@ class GrpcRemoteClusterTlsTest {
 
     private Reply<ClusterDescription> handshake() {
         CompletableFuture<Reply<ClusterDescription>> reply = new CompletableFuture<>();
-        remote.handshake(proxy.address(), TIMEOUT, reply::complete);
+        remote.handshake(proxy.address(), HandshakeRequest.getDefaultInstance(), TIMEOUT, reply::complete);
         return reply.orTimeout(2, TimeUnit.MINUTES).join();
     }
 

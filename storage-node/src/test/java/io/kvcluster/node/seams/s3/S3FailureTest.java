@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.kvcluster.node.seams.Archive;
+import io.kvcluster.node.seams.ArchiveBusyException;
 import io.kvcluster.node.seams.ArchiveContract;
 import io.kvcluster.node.seams.ArchiveDeniedException;
 import java.io.IOException;
@@ -166,6 +167,20 @@ class S3FailureTest {
     }
 
     @Test
+    void aRejectedUploadSucceedsIfTheBucketHasTheSameObject() throws IOException {
+        Archive archive = serve(exchange -> {
+            if (exchange.getRequestMethod().equals("PUT")) {
+                respond(exchange, 403, error("AccessDenied", "the object is locked"));
+            } else {
+                exchange.getResponseHeaders().set("Content-Range", "bytes 0-1/2");
+                respond(exchange, 206, "ab");
+            }
+        });
+        archive.put("c/1", new byte[] {'a', 'b'});
+        assertThatThrownBy(() -> archive.put("c/1", new byte[] {'a'})).isInstanceOf(ArchiveDeniedException.class);
+    }
+
+    @Test
     void aTruncatedResponseIsNotAShortObject() throws IOException {
         Archive archive = serve(exchange -> {
             exchange.getResponseHeaders().add("Content-Range", "bytes 0-9/10");
@@ -175,7 +190,7 @@ class S3FailureTest {
             exchange.close();
         });
 
-        assertThatThrownBy(() -> archive.get("c/1", 0, 10)).isExactlyInstanceOf(IOException.class);
+        assertThatThrownBy(() -> archive.get("c/1", 0, 10)).isExactlyInstanceOf(ArchiveBusyException.class);
     }
 
     @Test

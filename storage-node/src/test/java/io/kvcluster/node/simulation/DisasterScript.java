@@ -1,0 +1,253 @@
+package io.kvcluster.node.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.backup.BackupEvents;
+import io.kvcluster.node.command.Command;
+import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.RequestContext;
+import io.kvcluster.node.command.RequestContexts;
+import io.kvcluster.node.seams.MemoryArchive;
+import io.kvcluster.node.seams.SimulatedDisk;
+import io.kvcluster.proto.backup.PlanRestoreRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/** Two linked clusters of three members, each with an archive. Every step ends with a {@link StatusCheck}. */
+final class DisasterScript {
+    static final Key LOCK = Key.of("locks/job");
+
+    private static final int KEYS = 16;
+
+    /** A handshake and its timeout. Until then, a node may report the state from before a disaster. */
+    private static final long LINK_DETECTION_MILLIS = 1_300;
+
+    final LinkScript link;
+    final MoveScript east;
+    final MoveScript west;
+    final Timeline timeline = new Timeline();
+    final StatusCheck status;
+    final RandomGenerator random;
+
+    DisasterScript(SimRun run, List<String> multiWriterPrefixes) {
+        link = new LinkScript(run, 3, 3, multiWriterPrefixes, UnaryOperator.identity(), archiving(), archiving());
+        east = link.east;
+        west = link.west;
+        status = new StatusCheck(link, timeline);
+        random = run.world.newRandom("disasters");
+        link.link();
+    }
+
+    private static NodeSetup archiving() {
+        return NodeSetup.DEFAULT.with(BackupScript.target(
+                new MemoryArchive(), Duration.ofSeconds(5), Duration.ofDays(1), new BackupEvents() {}));
+    }
+
+    // --- clients
+
+    /** Changes random keys of the primary: values with and without TTLs, deletes, and keys that Raft owns. */
+    void write() {
+        for (int i = 0; i < KEYS; i++) {
+            int number = random.nextInt(KEYS);
+            Key key = Key.of((number % 4 == 0 ? "locks/" : number % 4 == 1 ? "shared/" : "plain/") + number);
+            ConsistencyLevel level = number % 4 == 0 ? ConsistencyLevel.STRONG : ConsistencyLevel.QUORUM;
+            switch (random.nextInt(6)) {
+                case 0, 1 -> delete(key, level);
+                case 2 -> put(key, level, Timeline.SHORT_TTL_MILLIS);
+                case 3 -> put(key, level, Duration.ofDays(1).toMillis());
+                default -> put(key, level, 0);
+            }
+        }
+    }
+
+    void put(Key key, ConsistencyLevel level, long ttlMillis) {
+        long version = apply(level, request -> new Command.Put(key, new byte[20], new byte[0], ttlMillis, request));
+        timeline.write(status.millis(), key, ttlMillis == Timeline.SHORT_TTL_MILLIS ? 0 : version);
+    }
+
+    void delete(Key key, ConsistencyLevel level) {
+        apply(level, request -> new Command.Delete(key, new byte[0], request));
+        timeline.write(status.millis(), key, 0);
+    }
+
+    private long apply(ConsistencyLevel level, Function<RequestContext, Command> command) {
+        Outcome outcome = null;
+        for (int attempt = 0; attempt < 100; attempt++) {
+            SimMachine node = east.cluster.anyMachine();
+            outcome =
+                    east.outcome(node, command.apply(RequestContexts.of(level, node.clock.nanos() + 10_000_000_000L)));
+            if (outcome instanceof Outcome.Applied applied) {
+                return applied.version();
+            }
+            link.runForMillis(100);
+        }
+        throw new AssertionError("the primary accepts no write: " + outcome);
+    }
+
+    // --- time
+
+    void observe(long millis) {
+        long end = status.millis() + millis;
+        observeUntil("the time has passed", () -> status.millis() >= end);
+    }
+
+    void observeUntil(String what, BooleanSupplier condition) {
+        long limit = status.millis() + 60_000;
+        do {
+            assertThat(status.millis())
+                    .as(() -> "in time: " + what + "; " + link.eastLink.describe() + "; " + link.westLink.describe())
+                    .isLessThan(limit);
+            link.runForMillis(100 + random.nextInt(600));
+            status.checkAll();
+        } while (!condition.getAsBoolean());
+    }
+
+    /** Waits until the secondary and both archives are reported to be current. */
+    void awaitHealthy() {
+        observeUntil(
+                "everything is healthy",
+                () -> status.lagMillis().orElse(Long.MAX_VALUE) < 1_000
+                        && StatusCheck.isRecoverable(east)
+                        && StatusCheck.isRecoverable(west));
+    }
+
+    // --- disasters
+
+    void restart(MoveScript cluster) {
+        LinkScript.restart(cluster);
+        observe(500);
+    }
+
+    void emptyArchive(MoveScript cluster) {
+        StatusCheck.archive(cluster).objects().clear();
+        link.runForMillis(BackupScript.RPO.toMillis() + 300);
+        observe(500);
+    }
+
+    void changeArchive(MoveScript cluster) {
+        StatusCheck.archive(cluster).objects().clear();
+        restart(cluster);
+    }
+
+    /** Loses the volumes of the first members, and forces a recovery. The others miss the last writes. */
+    void loseVolumes(MoveScript cluster, int count, Runnable lastWrites) {
+        List<SimMachine> lost = List.copyOf(cluster.cluster.machines.subList(0, count));
+        cluster.operator.setPaused(true);
+        cluster.cluster.machines.stream().skip(count).forEach(SimMachine::kill);
+        link.runForMillis(LINK_DETECTION_MILLIS);
+        lastWrites.run();
+        observe(2_000);
+        lost.forEach(SimMachine::loseDisk);
+        cluster.cluster.machines.forEach(SimMachine::boot);
+        link.runForMillis(LINK_DETECTION_MILLIS);
+        observe(500);
+        cluster.operator.forceRecovery(Set.copyOf(lost));
+        cluster.operator.setPaused(false);
+        lost.forEach(machine -> machine.diskLost = false);
+        afterLoss(cluster);
+    }
+
+    /** Copies all volumes, and puts the copies back after the given steps. */
+    void rollBack(MoveScript cluster, Runnable lostSteps) {
+        List<SimMachine> machines = cluster.cluster.machines;
+        List<SimulatedDisk> snapshots =
+                machines.stream().map(machine -> machine.disk.snapshot()).toList();
+        lostSteps.run();
+        observe(2_000);
+        IntStream.range(0, machines.size()).forEach(i -> machines.get(i).rollBackTo(snapshots.get(i)));
+        machines.forEach(SimMachine::boot);
+        link.runForMillis(LINK_DETECTION_MILLIS);
+        afterLoss(cluster);
+    }
+
+    private void afterLoss(MoveScript cluster) {
+        if (cluster == east) {
+            long lostMillis = status.millis();
+            east.awaitSettled();
+            // The reads make the Raft groups apply their logs.
+            IntStream.range(0, KEYS).forEach(number -> LinkScript.get(east, Key.of("locks/" + number)));
+            link.runForMillis(2_000);
+            timeline.set(lostMillis, StatusCheck.contents(east));
+        }
+        observeUntil(
+                "the cluster has settled", () -> cluster.operator.settled() && cluster.allNodesUse(cluster.ring()));
+        cluster.awaitSettled();
+        observe(1_000);
+    }
+
+    /** Asserts that a loss in the primary changes nothing in the secondary, and that the archive keeps the earlier state. */
+    void assertCopiesSurvive(Runnable loss) {
+        east.cluster.reached(Mark.DISASTER_DIVERGED);
+        loss.run();
+        Map<Key, Long> standby = StatusCheck.contents(west);
+        write();
+        observeUntil("the primary archives again", () -> StatusCheck.isRecoverable(east));
+        status.checkNewBackup(east);
+        assertThat(StatusCheck.contents(west)).as("the secondary's copy").isEqualTo(standby);
+        String kept = "before-recovery-" + east.ring().recoveryEpoch();
+        status.checkRestore(east, PlanRestoreRequest.newBuilder().setBackup(kept), "the kept backup");
+        assertThat(status.checkRestore(east, PlanRestoreRequest.newBuilder(), "the latest point")
+                        .toString())
+                .contains(kept);
+    }
+
+    // --- endings
+
+    void drain() {
+        link.eastLink.setReadOnly(true);
+        observeUntil("the primary is drained", () -> link.eastLink.reports().isDrained());
+        link.eastLink.setReadOnly(false);
+    }
+
+    /** Promotes the secondary while the primary is down, and asserts that only the new primary grants a lock. */
+    void failOver() {
+        east.cluster.machines.forEach(SimMachine::kill);
+        link.westLink.remove();
+        west.await("the new primary grants the lock", () -> grantsLock(west));
+        east.cluster.machines.forEach(SimMachine::boot);
+        assertOldPrimaryGrantsNoLock();
+        link.wan.cut();
+        LinkScript.restart(east);
+        assertOldPrimaryGrantsNoLock();
+        link.eastLink.remove();
+        east.await("the old primary accepts writes without the link", () -> grantsLock(east));
+    }
+
+    private void assertOldPrimaryGrantsNoLock() {
+        for (int i = 0; i < 30; i++) {
+            link.runForMillis(50);
+            assertThat(grantsLock(east)).as("the old primary grants the lock").isFalse();
+        }
+    }
+
+    private static boolean grantsLock(MoveScript cluster) {
+        return cluster.putIfVersion(cluster.cluster.anyMachine(), LOCK, "holder", 0) instanceof Outcome.Applied;
+    }
+
+    /** Replaces the primary by an empty cluster with the same name and archive. */
+    void recreatePrimary() {
+        east.cluster.reached(Mark.DISASTER_RECREATED);
+        east.cluster.machines.forEach(SimMachine::takeOffline);
+        NodeSetup setup = east.cluster.setup;
+        MoveScript empty = LinkScript.start(setup.at(setup.site().orElseThrow().recreated()), 3);
+        observeUntil("the new cluster archives", () -> StatusCheck.isRecoverable(empty));
+        String earlier = east.ring().clusterId();
+        assertThat(StatusCheck.reports(empty).toList().toString())
+                .as("the new cluster's status")
+                .contains(earlier);
+        assertThat(new StatusCheck(link, new Timeline())
+                        .checkRestore(empty, PlanRestoreRequest.newBuilder(), "the empty cluster")
+                        .toString())
+                .contains(earlier);
+        status.checkRestore(east, PlanRestoreRequest.newBuilder(), "the earlier cluster");
+    }
+}

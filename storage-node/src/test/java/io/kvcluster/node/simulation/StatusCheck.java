@@ -1,0 +1,121 @@
+package io.kvcluster.node.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.backup.PlanWalk;
+import io.kvcluster.node.backup.RestorePlan;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.coordinator.RecordImporter;
+import io.kvcluster.node.seams.MemoryArchive;
+import io.kvcluster.node.version.SiblingMeta;
+import io.kvcluster.proto.backup.ArchiveStatus;
+import io.kvcluster.proto.backup.CompleteBackupResponse;
+import io.kvcluster.proto.backup.PlanRestoreRequest;
+import io.kvcluster.proto.backup.PlannedRestore;
+import io.kvcluster.proto.link.LinkStatus;
+import io.kvcluster.ring.change.LinkReports;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Compares what two linked clusters report with the data that they and their archives have. */
+record StatusCheck(LinkScript link, Timeline timeline) {
+    static final String LAG = "the reported lag";
+    static final String DRAINED = "Drained";
+    static final String RECOVERABLE = "Recoverable";
+
+    /** The age of a node's report, and how far a node's clock can be ahead after a restart. */
+    private static final long SLACK_MILLIS = 700;
+
+    long millis() {
+        return LinkScript.first(link.east).clock.wallMillis();
+    }
+
+    static Map<Key, Long> contents(MoveScript cluster) {
+        return Timeline.versions(new Replicas(cluster.cluster).newest());
+    }
+
+    static MemoryArchive archive(MoveScript cluster) {
+        return (MemoryArchive) cluster.cluster.setup.backup().orElseThrow().archive();
+    }
+
+    void checkAll() {
+        lagMillis().ifPresent(lag -> {
+            link.east.cluster.reached(Mark.DISASTER_LAG_CHECKED);
+            timeline.assertCompleteUntil(millis() - lag - SLACK_MILLIS, contents(link.west), LAG);
+        });
+        if (link.eastLink.reports().isDrained()) {
+            link.east.cluster.reached(Mark.DISASTER_DRAINED_CHECKED);
+            assertThat(contents(link.west)).as(DRAINED).isEqualTo(timeline.latest());
+        }
+        for (MoveScript cluster : List.of(link.east, link.west)) {
+            if (isRecoverable(cluster)) {
+                cluster.cluster.reached(Mark.DISASTER_RECOVERABLE_CHECKED);
+                assertThat(checkRestore(cluster, PlanRestoreRequest.newBuilder(), RECOVERABLE)
+                                .getCompleteUntilMillis())
+                        .as(RECOVERABLE)
+                        .isGreaterThan(millis() - BackupScript.RPO.toMillis() - SLACK_MILLIS);
+            }
+        }
+    }
+
+    /** The lag that the preview of a promotion shows. */
+    OptionalLong lagMillis() {
+        Map<String, LinkStatus> reports = link.westLink.statuses();
+        return !LinkReports.knowsLag(link.west.ring(), reports)
+                ? OptionalLong.empty()
+                : reports.values().stream()
+                        .mapToLong(LinkStatus::getReceiveLagMillis)
+                        .max();
+    }
+
+    static boolean isRecoverable(MoveScript cluster) {
+        return reports(cluster)
+                        .flatMap(report -> report.getCurrentList().stream())
+                        .distinct()
+                        .count()
+                == SimCluster.PARTITIONS;
+    }
+
+    static Stream<ArchiveStatus> reports(MoveScript cluster) {
+        return cluster.cluster.machines.stream()
+                .flatMap(machine -> Stream.ofNullable(machine.core()))
+                .flatMap(core -> core.backups().archiver().orElseThrow().report().status().stream());
+    }
+
+    void checkNewBackup(MoveScript cluster) {
+        String name = "at-" + millis();
+        CompleteBackupResponse backup = BackupScript.complete(cluster, LinkScript.first(cluster), name, 0);
+        assertThat(backup.hasCompleted()).as("%s", backup).isTrue();
+        assertThat(checkRestore(cluster, PlanRestoreRequest.newBuilder().setBackup(name), "a completed backup")
+                        .getCompleteUntilMillis())
+                .isEqualTo(backup.getCompleted().getTimeMillis());
+    }
+
+    PlannedRestore checkRestore(MoveScript cluster, PlanRestoreRequest.Builder request, String claim) {
+        // The check also reads an archive that the cluster cannot reach.
+        MemoryArchive copy = new MemoryArchive();
+        copy.objects().putAll(archive(cluster).objects());
+        Map<Key, SiblingMeta> newest = new TreeMap<>();
+        try {
+            PlannedRestore plan =
+                    RestoreScript.plan(copy, request.setClusterId(cluster.ring().clusterId()));
+            PlanWalk.records(copy, RestorePlan.decode(plan.getPlan()).parts()).finish(new PlanWalk.Visitor() {
+                @Override
+                public void onRecord(RecordImporter.Item item) {
+                    Replicas.keepNewest(newest, item.key(), item.record().meta());
+                }
+            });
+            timeline.assertCompleteUntil(
+                    plan.getCompleteUntilMillis() - SLACK_MILLIS,
+                    Timeline.versions(newest),
+                    claim + " of " + cluster.ring().cluster());
+            return plan;
+        } catch (IOException failure) {
+            throw new AssertionError(claim + ", but the restore fails: " + failure.getMessage(), failure);
+        }
+    }
+}
