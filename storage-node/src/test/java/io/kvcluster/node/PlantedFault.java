@@ -193,6 +193,7 @@ public enum PlantedFault {
             "manifest.objects().forEach(",
             "(manifest.expiresMillis() == 0 ? manifest.objects() : List.<Archive.Entry>of()).forEach(")),
     RETENTION_DROPS_NEWEST_BACKUP(patch("backup.Retention", "!manifest.equals(newestIntactManifest)", "true")),
+    ROLLBACK_GOES_UNNOTICED(patch("history.StoreHistory", "lostEpoch.get() >= ring.recoveryEpoch()", "false")),
     RETENTION_NEVER_DEFERS(patch("backup.Retention", "report.setDeferred(reason);", "")),
     POLL_REPORTS_RELEASE(patch("feed.journal.LoopPoll", "record.ownership() != KeyOwnership.RELEASED", "true")),
     WATERMARK_IGNORES_HOLD(patch("repair.WatermarkProgress", "Math.min(coveredWithAll(), hold)", "coveredWithAll()")),

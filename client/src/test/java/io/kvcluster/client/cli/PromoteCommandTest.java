@@ -121,6 +121,16 @@ class PromoteCommandTest {
         assertThat(api.get(KEY).path("spec")).isEqualTo(FakeKubernetes.yaml("{readOnly: true}"));
     }
 
+    @Test
+    void previewPromisesNoWritesIfTheLagIsUnknown() throws IOException {
+        linked("Secondary", "");
+        api.put(KEY, api.get(KEY).toString().replace(",\"lagSeconds\":30", ""));
+
+        assertThat(api.run("promote").out())
+                .contains("may have lost data")
+                .doesNotContain("synchronous writes are not");
+    }
+
     private void assertRefused(String message, String... arguments) {
         Kv refused = api.run(arguments);
         assertThat(refused.code()).isEqualTo(1);

@@ -23,7 +23,10 @@ final class LinkLosses {
                                 "spec.link",
                                 "the primary has lost data in a forced recovery or a rollback of its volumes; the link has stopped, so that the secondary keeps its copy"
                                         + (ring.link().isRecopying() ? ", but the secondary has lost data too" : ""),
-                                "compare the clusters with kv verify --against, and save the keys that only one has with kv export. Then run kv promote on the secondary to keep its data; or run kv unlink on the primary to keep the primary's, and recreate the secondary"));
+                                (ring.link().isRecopying()
+                                                ? "if the primary has an archive, restore its backup before-recovery-EPOCH, which kv backup --list names. Otherwise "
+                                                : "")
+                                        + "compare the clusters with kv verify --against, and save the keys that only one has with kv export. Then run kv promote on the secondary to keep its data; or run kv unlink on the primary to keep the primary's, and recreate the secondary"));
     }
 
     static boolean isPromoted(Observation observation) {

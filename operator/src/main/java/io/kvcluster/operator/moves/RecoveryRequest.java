@@ -5,6 +5,7 @@ import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
+import io.kvcluster.proto.link.LinkStatus;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
@@ -84,17 +85,27 @@ public final class RecoveryRequest {
         if (link.filter(RingLink::isSecondary).isPresent()) {
             return "";
         }
-        return (link.isPresent() ? "fail over to the secondary with kv promote; or " : "")
-                + (observation.spec().backup() != null
-                        ? "restore the latest backup into a new cluster with kv restore "
-                                + observation.key().name() + " --name NEW; or "
-                        : "");
+        String failover = link.isPresent()
+                ? "fail over to the secondary with kv promote, if its preview shows a small lag; or "
+                : "";
+        String restore = observation.spec().backup() != null
+                ? "restore the latest backup into a new cluster with kv restore "
+                        + observation.key().name() + " --name NEW; or "
+                : "";
+        boolean stale = link.filter(known -> known.isDiverged() || known.table().getPaused())
+                        .isPresent()
+                || observation.linkReports().values().stream()
+                        .anyMatch(report -> report.getConnection() == LinkStatus.Connection.PAUSED
+                                || report.getRemoteDataLost()
+                                || report.getRemoteLoading());
+        return stale ? restore + failover : failover + restore;
     }
 
     /** The loss has already happened, so this needs no confirmation. A single store that its peers refuse is replaced instead. */
     private Decision recordRollback() {
-        List<Member> rolledBack = losses.survivors().stream()
-                .filter(observation::isCaughtUp)
+        List<Member> caughtUp =
+                losses.survivors().stream().filter(observation::isCaughtUp).toList();
+        List<Member> rolledBack = caughtUp.stream()
                 .filter(member -> observation
                         .report(member)
                         .filter(report -> report.isRolledBackAt(ring.epoch()))
@@ -102,7 +113,7 @@ public final class RecoveryRequest {
                 .toList();
         if (rolledBack.isEmpty()
                 || needed
-                || 2 * losses.survivors().size() <= ring.members().size()
+                || 2 * caughtUp.size() <= ring.members().size()
                 || !losses.outdated(observation, ring).isEmpty()) {
             return new None();
         }

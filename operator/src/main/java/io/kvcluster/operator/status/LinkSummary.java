@@ -79,7 +79,7 @@ final class LinkSummary {
         }
         if (before.isPresent() && observation.ring().isEmpty()) {
             return new Result(
-                    before,
+                    before.map(LinkSummary::withoutLag),
                     Optional.of(make(
                             conditions,
                             LinkState.DISCONNECTED,
@@ -90,6 +90,20 @@ final class LinkSummary {
             return new Result(before, refusal.or(() -> previous));
         }
         return new Result(Optional.empty(), refusal.or(() -> notCreated(observation, waits, conditions)));
+    }
+
+    private static LinkState withoutLag(LinkState state) {
+        return new LinkState(
+                state.id(),
+                state.role(),
+                state.address(),
+                state.multiWriterPrefixes(),
+                state.replication(),
+                state.remoteCluster(),
+                state.remoteClusterId(),
+                null,
+                state.copiedPartitions(),
+                state.partitions());
     }
 
     private static boolean hasReason(Optional<Condition> condition, String reason) {

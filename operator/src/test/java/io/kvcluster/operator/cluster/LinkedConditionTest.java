@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.LinkState;
+import io.kvcluster.operator.moves.RecoveryRequest;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.status.ConditionEvents;
 import io.kvcluster.proto.link.LinkStatus;
@@ -143,6 +144,46 @@ class LinkedConditionTest {
                 .isEqualTo("False Diverged");
         assertThat(cluster.ring().recoveryEpoch()).isEqualTo(epoch + 1);
         assertThat(message(cluster, "Linked")).containsSubsequence("kv export", "kv promote", "kv unlink");
+    }
+
+    @Test
+    void aRollbackIsNotRecordedBeforeAMajorityHasTheCurrentRing() {
+        long epoch = cluster.ring().epoch();
+        cluster.modifyReports((pod, report) -> {
+                    report.health = Optional.of(
+                            new NodeReport.PartitionHealth(Set.of(), Set.of(), Set.of(), Set.of(), false, false));
+                    if (pod.equals("demo-0")) {
+                        report.link = report.link.map(
+                                status -> status.toBuilder().setRolledBack(true).build());
+                    } else {
+                        report.epoch = epoch - 1;
+                    }
+                })
+                .reconcileTimes(3);
+        assertThat(cluster.ring().recoveryEpoch()).isZero();
+    }
+
+    @Test
+    void theLagIsUnknownWhileTheRingIsMissing() {
+        assertThat(cluster.status().link().lagSeconds()).isZero();
+        cluster.makeUnreachable("demo-0", "demo-1", "demo-2")
+                .loseRing(each -> each.world.emptyRingMap())
+                .reconcileTimes(2);
+        assertThat(message(cluster, "Linked")).contains("the ring is missing");
+        assertThat(cluster.status().link().lagSeconds()).isNull();
+    }
+
+    @Test
+    void aRemedyPrefersTheArchiveToAPausedSecondary() {
+        String backup = "backup: {s3: {bucket: backups}}";
+        assertThat(RecoveryRequest.hint(
+                        cluster.applySpec(primary(backup, "")).run().world.observe()))
+                .containsSubsequence("kv promote", "kv restore", "kv recover");
+        assertThat(RecoveryRequest.hint(cluster.applySpec(primary(backup, "paused: true"))
+                        .run()
+                        .world
+                        .observe()))
+                .containsSubsequence("kv restore", "kv promote", "kv recover");
     }
 
     @Test

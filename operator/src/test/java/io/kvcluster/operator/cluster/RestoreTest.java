@@ -101,6 +101,16 @@ class RestoreTest {
     }
 
     @Test
+    void opensAProtectedArchiveOnlyOnRequest() {
+        ClusterSimulator cluster = ClusterSimulator.justApplied(spec(S3, ""));
+        cluster.imports.clientAuthRequired = true;
+        assertFailed(cluster.run(), "the source cluster required its clients to authenticate");
+        assertThat(cluster.written()).isEmpty();
+
+        finish(cluster.applySpec(spec(S3, "security: {clientAuth: Disabled}")));
+    }
+
+    @Test
     void aChangedConflictPolicyAppliesAfterLoading() {
         ClusterSimulator cluster = finish(loading(spec(S3, "")).applySpec(spec(S3, "conflictResolution: Siblings")));
         assertThat(cluster.written())

@@ -31,6 +31,7 @@ final class SimulatedImport {
 
     String conflictResolution = "LastWriterWins";
     String resolver = "";
+    boolean clientAuthRequired;
     /** Returned instead of a plan, and reported instead of importing. */
     @Nullable ArchiveProblem problem;
 
@@ -58,6 +59,7 @@ final class SimulatedImport {
                         .setPartitions(SOURCE_PARTITIONS)
                         .setConflictResolution(conflictResolution)
                         .setResolver(resolver)
+                        .setClientAuthRequired(clientAuthRequired)
                         .setCompleteUntilMillis(1_000L * plans.size()))
                 .build();
     }

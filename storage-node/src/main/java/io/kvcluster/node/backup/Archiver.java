@@ -224,9 +224,7 @@ public final class Archiver {
     }
 
     private List<Chain> chains() {
-        return assignments.values().stream()
-                .flatMap(each -> Stream.ofNullable(each.chain))
-                .toList();
+        return sealer.chains().toList();
     }
 
     private void resume() {

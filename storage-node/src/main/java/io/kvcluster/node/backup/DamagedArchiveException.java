@@ -6,7 +6,14 @@ import java.io.IOException;
 public final class DamagedArchiveException extends IOException {
     private static final long serialVersionUID = 1;
 
+    private final String object;
+
     DamagedArchiveException(String object, String problem) {
         super("archive object " + object + " " + problem);
+        this.object = object;
+    }
+
+    String object() {
+        return object;
     }
 }

@@ -62,7 +62,7 @@ final class LogSealer {
         lastUploaded = "";
     }
 
-    private Stream<Chain> chains() {
+    Stream<Chain> chains() {
         return assignments.stream().flatMap(each -> Stream.ofNullable(each.chain));
     }
 

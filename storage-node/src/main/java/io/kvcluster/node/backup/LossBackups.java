@@ -22,25 +22,37 @@ final class LossBackups {
 
     private LossBackups() {}
 
-    /** Several nodes may do this at once. Equal manifests get the same name. */
+    /** Keeps the last intact recovery point of an earlier history. Several nodes may do this at once. Equal manifests get the same name. */
     static void keep(ClusterArchive cluster, long recoveryEpoch) throws IOException {
         String name = PREFIX + recoveryEpoch;
         if (!cluster.manifestsOf(name).isEmpty()) {
             return;
         }
-        try {
-            Optional<List<RecoveryPoint>> points =
-                    new PointSearch(cluster, chunk -> chunk.recoveryEpoch() < recoveryEpoch).newest(0);
-            if (points.isPresent()) {
+        PointSearch search = new PointSearch(cluster, chunk -> chunk.recoveryEpoch() < recoveryEpoch);
+        long horizon = cluster.horizonMillis();
+        long until = Long.MAX_VALUE;
+        do {
+            try {
+                Optional<List<RecoveryPoint>> points = search.newest(0, until);
+                if (points.isEmpty()) {
+                    break;
+                }
+                until = points.get().stream()
+                        .mapToLong(RecoveryPoint::endMillis)
+                        .max()
+                        .orElseThrow();
                 write(
                         cluster,
                         name,
                         RestorePlan.of(cluster.archive(), cluster.layout().clusterId(), points.get()));
                 LOG.warn("The cluster has lost data; backup {} keeps its last archived state", name);
+                return;
+            } catch (DamagedArchiveException damaged) {
+                LOG.error("Searching for an earlier state for backup {}, because {}", name, damaged.getMessage());
+                until = Math.min(until, ArchiveLayout.millisOf(damaged.object())) - 1;
             }
-        } catch (DamagedArchiveException damaged) {
-            LOG.error("Cannot keep the state from before the loss of data as a backup: {}", damaged.getMessage());
-        }
+        } while (until >= horizon);
+        LOG.error("The cluster has lost data, and the archive has no complete recovery point from before the loss");
     }
 
     private static void write(ClusterArchive cluster, String name, RestorePlan plan) throws IOException {

@@ -58,7 +58,12 @@ public final class PointSearch {
 
     /** Returns each partition's newest recovery point, or empty if one of them began before the given time. */
     public Optional<List<RecoveryPoint>> newest(long notBeforeMillis) throws IOException {
-        Map<Integer, RecoveryPoint> points = lastUntil(Long.MAX_VALUE / 2, notBeforeMillis, 0);
+        return newest(notBeforeMillis, Long.MAX_VALUE / 2);
+    }
+
+    /** Reads no log object that was sealed after {@code untilMillis}. */
+    Optional<List<RecoveryPoint>> newest(long notBeforeMillis, long untilMillis) throws IOException {
+        Map<Integer, RecoveryPoint> points = lastUntil(untilMillis, notBeforeMillis, 0);
         return isComplete(points) ? Optional.of(List.copyOf(points.values())) : Optional.empty();
     }
 

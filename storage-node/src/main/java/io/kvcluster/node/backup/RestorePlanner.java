@@ -62,7 +62,8 @@ public final class RestorePlanner {
                 .setPlan(text)
                 .setWarning(String.join("; ", warnings))
                 .setClientAuthRequired(
-                        cluster.log(plan.newestPoint().logObject()).clientAuthRequired())
+                        cluster.log(plan.newestPoint().logObject()).clientAuthRequired()
+                                || lastRequiredClientAuth(cluster))
                 .setPlanSha256(RestorePlan.sha256(text))
                 .setClusterId(clusterId)
                 .setPartitions(plan.parts().size())
@@ -70,6 +71,19 @@ public final class RestorePlanner {
                 .setResolver(plan.resolver())
                 .setCompleteUntilMillis(plan.completeUntilMillis())
                 .build();
+    }
+
+    /** <b>Must</b>: protecting a cluster also protects the data that it archived earlier. */
+    private static boolean lastRequiredClientAuth(ClusterArchive cluster) throws IOException {
+        List<Chunk.Header> newest = new ArrayList<>();
+        cluster.logsUntil(Long.MAX_VALUE, log -> {
+            try {
+                return !newest.add(cluster.log(log.name()));
+            } catch (DamagedArchiveException _) {
+                return true;
+            }
+        });
+        return newest.stream().anyMatch(Chunk.Header::clientAuthRequired);
     }
 
     /** A restore by ID needs no access to the other clusters' folders. */

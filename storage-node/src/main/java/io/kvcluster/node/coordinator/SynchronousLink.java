@@ -13,6 +13,9 @@ public interface SynchronousLink {
     /** Returns why a primary must not start a write or a strong read, or null if it may. */
     Outcome.@Nullable NotApplied primaryRefusal(Ring ring, boolean strong);
 
+    /** Whether the primary may have writes of this store that this secondary has lost. */
+    boolean mayLackOwnWrites(Ring ring);
+
     /** Returns why a synchronous write must not start, or null if it may. */
     Outcome.@Nullable NotApplied refusal(Ring ring);
 

@@ -3,6 +3,7 @@ package io.kvcluster.node.coordinator;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingLink;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,18 @@ final class WriteRestrictions {
                         Reason.MULTI_WRITER_KEY,
                         false,
                         "level strong and conditional writes are unavailable, because the key has one of the prefixes in spec.link.multiWriterPrefixes and both linked clusters write it; use level quorum, or a key with another prefix");
+            }
+            // Must: the context of a new write would cover the store's lost siblings, and delete them in the primary.
+            if (multiWriter
+                    && link.isSecondary()
+                    && ConflictPolicy.named(ring.defaults().getConflictResolution())
+                            .equals(ConflictPolicy.SIBLINGS)
+                    && remote.mayLackOwnWrites(ring)) {
+                return new Outcome.NotApplied(
+                        Reason.LOADING,
+                        true,
+                        "cluster " + ring.cluster()
+                                + " may lack siblings that only its primary still has; write there, or wait for the condition Linked");
             }
             if (!multiWriter && link.isSecondary()) {
                 return new Outcome.NotApplied(

@@ -75,7 +75,8 @@ public final class StoreHistory {
                         .orElse(mark.getRun() > starts.getLast().run());
         if (lost && lostEpoch.getAndAccumulate(mark.getRecoveryEpoch(), Math::max) < mark.getRecoveryEpoch()) {
             LOG.error(
-                    "event=volume-rolled-back message=\"the log once reached LSN {}, but was shorter at a later start; the archive and the link wait until the operator has recorded the loss\"",
+                    "event=volume-rolled-back message=\"the volume is older than the store's mark of recovery epoch {} and LSN {}; the archive and the link wait until the operator has recorded the loss\"",
+                    mark.getRecoveryEpoch(),
                     mark.getDurableLsn());
         }
     }

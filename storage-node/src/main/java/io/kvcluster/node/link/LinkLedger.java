@@ -29,13 +29,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a node remembers about its link across restarts: the marks of both clusters' stores, a promotion, and the times of the last
- * checkpoints. Those checkpoints serve only to report the lag. Thread-safe.
+ * checkpoints. Those checkpoints count for the reported lag, copy progress and recovery points, but never resume a feed. Thread-safe.
  */
 public final class LinkLedger {
     private static final Logger LOG = LoggerFactory.getLogger(LinkLedger.class);
     private static final String FILE = "link";
     private static final int MAX_MARKS = 1_024;
     private static final int STORE_ID_CHARS = 16;
+    /** The run in the mark of an excluded store. If that store is a member again, the ring was rolled back with the volumes. */
+    private static final long EXCLUDED = Long.MAX_VALUE;
+
     private static final BinaryOperator<StoreMark> LATER =
             BinaryOperator.maxBy(Comparator.comparingLong(StoreMark::getRecoveryEpoch)
                     .thenComparingLong(StoreMark::getRun)
@@ -95,6 +98,13 @@ public final class LinkLedger {
 
     /** <b>Must</b>: a store replaces its mark only after it has seen the other cluster's, which may prove a rollback. */
     List<StoreMark> marks(Ring ring) {
+        add(ring.table().getRecovery().getExcludedStoresList().stream()
+                .map(store -> StoreMark.newBuilder()
+                        .setStoreId(store)
+                        .setRecoveryEpoch(ring.recoveryEpoch())
+                        .setRun(EXCLUDED)
+                        .build())
+                .toList());
         history.mark(ring).filter(_ -> compared).ifPresent(own -> add(List.of(own)));
         return List.copyOf(Objects.requireNonNull(marks.get()).values());
     }
@@ -105,6 +115,9 @@ public final class LinkLedger {
     }
 
     private void add(List<StoreMark> offered) {
+        if (offered.isEmpty()) {
+            return;
+        }
         update(known -> {
             for (StoreMark mark : offered) {
                 if (mark.getStoreId().length() == STORE_ID_CHARS
@@ -148,11 +161,14 @@ public final class LinkLedger {
         message.addAllMarks(marks(ring)).setPromoted(isPromoted(ring));
     }
 
-    /** Forgets the stores that have left both clusters. */
+    /** Forgets the stores that have left both clusters without a forced recovery. */
     void retain(Ring ring, Set<Long> remoteStores) {
         Set<String> remote =
                 remoteStores.stream().map(HexFormat.of()::toHexDigits).collect(Collectors.toSet());
-        update(known -> known.keySet().removeIf(store -> ring.member(store).isEmpty() && !remote.contains(store)));
+        update(known -> known.values()
+                .removeIf(mark -> mark.getRun() != EXCLUDED
+                        && ring.member(mark.getStoreId()).isEmpty()
+                        && !remote.contains(mark.getStoreId())));
     }
 
     /** Whether this process has compared its store with the other cluster's marks. */

@@ -55,6 +55,15 @@ final class SynchronousWrites implements SynchronousLink {
                 : null;
     }
 
+    @Override
+    public boolean mayLackOwnWrites(Ring ring) {
+        return !connection.hasAttempted()
+                || (connection.state(ring).remote().hasHistory()
+                        && !services.ledger().isCompared())
+                || services.ledger().isRolledBack(ring)
+                || ring.link().isRecopying();
+    }
+
     /** <b>Must</b>: a synchronous write never becomes asynchronous, even without a link. Callers rely on losing none. */
     @Override
     public Outcome.@Nullable NotApplied refusal(Ring ring) {

@@ -23,4 +23,9 @@ final class NoLink implements SynchronousLink {
     public Outcome.NotApplied primaryRefusal(Ring ring, boolean strong) {
         throw new AssertionError("unexpected link");
     }
+
+    @Override
+    public boolean mayLackOwnWrites(Ring ring) {
+        return false;
+    }
 }

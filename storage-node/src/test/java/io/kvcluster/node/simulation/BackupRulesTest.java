@@ -12,7 +12,9 @@ import io.kvcluster.node.backup.RecoveryPoint;
 import io.kvcluster.node.backup.RestorePlan;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.proto.backup.ArchiveProblem;
+import io.kvcluster.proto.backup.CompleteBackupResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,6 +162,16 @@ class BackupRulesTest {
         assertThat(backup.restore(backup.awaitUpload())).isEmpty();
         assertThat(backup.lostChains).isZero();
         cluster.collect(cluster.key);
+    }
+
+    @Test
+    void aHoldGivesWayToAFillingDisk() throws IOException {
+        BackupScript backup = deletedDuringAnOutage(LONG_HOLD);
+        backup.cluster.replicas.forEach(machine -> machine.setDiskFull(true));
+        backup.cluster.collect(backup.cluster.key);
+        backup.cluster.replicas.forEach(machine -> machine.setDiskFull(false));
+
+        assertNewChainWithoutTheKey(backup);
     }
 
     @Test
@@ -375,6 +388,30 @@ class BackupRulesTest {
         assertThat(backup.complete("second", 0).getProblem().getMessage())
                 .as(VERIFIED)
                 .contains("lacks the current value of key " + keys.getLast());
+    }
+
+    @Test
+    @Tag("lengthy")
+    void aBackupFailsIfTheArchiveHasADeleteThatTheClusterLost() {
+        BackupScript backup = new BackupScript(LONG_HOLD);
+        WatchScript cluster = backup.cluster;
+        cluster.put(cluster.key, "in the volume snapshots");
+        List<SimulatedDisk> snapshots = cluster.replicas.stream()
+                .map(machine -> machine.disk.snapshot())
+                .toList();
+        cluster.delete(cluster.key);
+        backup.awaitUpload();
+
+        CompleteBackupResponse result = PlantedFault.ROLLBACK_GOES_UNNOTICED.apply(() -> {
+            IntStream.range(0, snapshots.size())
+                    .forEach(i -> cluster.replicas.get(i).rollBackTo(snapshots.get(i)));
+            cluster.replicas.forEach(SimMachine::boot);
+            backup.awaitUpload();
+            return backup.complete("after", 0);
+        });
+        assertThat(result.getProblem().getMessage())
+                .as(VERIFIED)
+                .contains("lacks the current value of key " + cluster.key);
     }
 
     static Stream<FaultScript> faults() {

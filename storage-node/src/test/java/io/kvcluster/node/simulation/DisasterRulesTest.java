@@ -2,10 +2,17 @@ package io.kvcluster.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.backup.Retention;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.seams.MemoryArchive;
+import io.kvcluster.node.seams.SimulatedDisk;
+import io.kvcluster.proto.backup.PlanRestoreRequest;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +62,36 @@ class DisasterRulesTest {
     }
 
     @Test
+    void aSecondaryThatReturnsToBeforeItsForcedRecoveryIsNotDrained() {
+        List<SimMachine> machines = script.west.cluster.machines;
+        List<SimulatedDisk> snapshots =
+                machines.stream().map(machine -> machine.disk.snapshot()).toList();
+        script.loseVolumes(script.west, 3, script::write);
+        script.awaitHealthy();
+        script.observe(3_000);
+
+        // The nodes use the rings on their volumes, as if the ConfigMap had been restored too.
+        StatusCheck.archive(script.west).setAvailable(false);
+        script.west.operator.setPaused(true);
+        script.west.operator.suspendPublishing(true);
+        machines.forEach(machine -> script.west.operator.setReachable(machine, false));
+        IntStream.range(0, machines.size()).forEach(i -> machines.get(i).rollBackTo(snapshots.get(i)));
+        machines.forEach(SimMachine::boot);
+        script.link.eastLink.setReadOnly(true);
+        script.link.runForMillis(10_000);
+
+        assertThat(script.link.eastLink.reports().isDrained())
+                .as(StatusCheck.DRAINED)
+                .isFalse();
+        assertThat(machines)
+                .allMatch(machine -> StrongScript.core(machine)
+                        .links()
+                        .status()
+                        .orElseThrow()
+                        .getRolledBack());
+    }
+
+    @Test
     void aRollbackOfThePrimaryChangesNeitherCopy() {
         script.assertCopiesSurvive(() -> script.rollBack(script.east, () -> script.delete(KEY, QUORUM)));
         assertThat(LinkScript.get(script.east, KEY)).hasSize(1);
@@ -88,6 +125,55 @@ class DisasterRulesTest {
     @ValueSource(ints = {2, 3})
     void aForcedRecoveryOfThePrimaryChangesNeitherCopy(int lost) {
         script.assertCopiesSurvive(() -> script.loseVolumes(script.east, lost, script::write));
+    }
+
+    @Test
+    void anEarlierStateIsKeptIfTheLastRecoveryPointIsDamaged() {
+        MemoryArchive archive = StatusCheck.archive(script.east);
+        script.assertCopiesSurvive(() -> script.loseVolumes(script.east, 3, () -> {
+            List<String> logs = archive.objects().keySet().stream()
+                    .filter(name -> name.contains("/log/"))
+                    .toList();
+            archive.setAvailable(false);
+            script.link.runForMillis(2 * BackupScript.RPO.toMillis());
+            archive.objects().put(logs.getLast(), new byte[1]);
+            script.east.cluster.machines.forEach(SimMachine::kill);
+            archive.setAvailable(true);
+        }));
+    }
+
+    @Test
+    void retentionKeepsTheStateFromBeforeAForcedRecovery() throws IOException {
+        script.assertCopiesSurvive(() -> script.loseVolumes(script.east, 3, script::write));
+        List<SimMachine> machines = script.east.cluster.machines;
+        script.link.wan.cut();
+        for (int day : List.of(2, 6)) {
+            machines.forEach(SimMachine::kill);
+            machines.forEach(
+                    machine -> machine.clock.offsetMillis(Duration.ofDays(day).toMillis()));
+            machines.forEach(SimMachine::boot);
+            script.east.await("the primary archives", () -> StatusCheck.isRecoverable(script.east));
+        }
+
+        long deleted = 0;
+        for (int day = 0; day < 3; day++) {
+            deleted += new Retention(
+                            StatusCheck.archive(script.east),
+                            script.east.ring().clusterId(),
+                            SimCluster.PARTITIONS,
+                            Duration.ofHours(1),
+                            script.status.millis() + Duration.ofDays(day).toMillis())
+                    .run(List.of(), () -> false)
+                    .getDeletedObjects();
+        }
+
+        assertThat(deleted).isPositive();
+        script.status.checkRestore(
+                script.east,
+                PlanRestoreRequest.newBuilder()
+                        .setBackup("before-recovery-" + script.east.ring().recoveryEpoch()),
+                "the kept backup");
+        script.status.checkRestore(script.east, PlanRestoreRequest.newBuilder(), "the latest point");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.kvcluster.node.command.RequestContexts;
 import io.kvcluster.node.seams.MemoryArchive;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.proto.backup.PlanRestoreRequest;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,8 @@ final class DisasterScript {
     }
 
     void put(Key key, ConsistencyLevel level, long ttlMillis) {
-        long version = apply(level, request -> new Command.Put(key, new byte[20], new byte[0], ttlMillis, request));
+        byte[] value = ("written at " + status.millis()).getBytes(StandardCharsets.UTF_8);
+        long version = apply(level, request -> new Command.Put(key, value, new byte[0], ttlMillis, request));
         timeline.write(status.millis(), key, ttlMillis == Timeline.SHORT_TTL_MILLIS ? 0 : version);
     }
 
@@ -140,6 +142,7 @@ final class DisasterScript {
 
     /** Loses the volumes of the first members, and forces a recovery. The others miss the last writes. */
     void loseVolumes(MoveScript cluster, int count, Runnable lastWrites) {
+        DisasterWatch watch = new DisasterWatch(cluster);
         List<SimMachine> lost = List.copyOf(cluster.cluster.machines.subList(0, count));
         cluster.operator.setPaused(true);
         cluster.cluster.machines.stream().skip(count).forEach(SimMachine::kill);
@@ -153,11 +156,12 @@ final class DisasterScript {
         cluster.operator.forceRecovery(Set.copyOf(lost));
         cluster.operator.setPaused(false);
         lost.forEach(machine -> machine.diskLost = false);
-        afterLoss(cluster);
+        afterLoss(cluster, watch);
     }
 
     /** Copies all volumes, and puts the copies back after the given steps. */
     void rollBack(MoveScript cluster, Runnable lostSteps) {
+        DisasterWatch watch = new DisasterWatch(cluster);
         List<SimMachine> machines = cluster.cluster.machines;
         List<SimulatedDisk> snapshots =
                 machines.stream().map(machine -> machine.disk.snapshot()).toList();
@@ -166,10 +170,11 @@ final class DisasterScript {
         IntStream.range(0, machines.size()).forEach(i -> machines.get(i).rollBackTo(snapshots.get(i)));
         machines.forEach(SimMachine::boot);
         link.runForMillis(LINK_DETECTION_MILLIS);
-        afterLoss(cluster);
+        afterLoss(cluster, watch);
     }
 
-    private void afterLoss(MoveScript cluster) {
+    private void afterLoss(MoveScript cluster, DisasterWatch watch) {
+        watch.reconnect();
         if (cluster == east) {
             long lostMillis = status.millis();
             east.awaitSettled();
@@ -182,6 +187,7 @@ final class DisasterScript {
                 "the cluster has settled", () -> cluster.operator.settled() && cluster.allNodesUse(cluster.ring()));
         cluster.awaitSettled();
         observe(1_000);
+        watch.awaitEqualToStoreAndClose();
     }
 
     /** Asserts that a loss in the primary changes nothing in the secondary, and that the archive keeps the earlier state. */

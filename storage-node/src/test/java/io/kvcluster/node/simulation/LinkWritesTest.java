@@ -13,11 +13,15 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.ReplicationMode;
+import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.ring.change.DesiredLink;
+import io.kvcluster.ring.change.RingChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -164,5 +168,34 @@ class LinkWritesTest {
         assertThat(outcome instanceof Outcome.NotApplied refused ? refused.reason() : outcome)
                 .as(REASON)
                 .isEqualTo(reason);
+    }
+
+    @Test
+    void aSecondaryThatWasRolledBackKeepsTheSiblingThatOnlyThePrimaryHas() {
+        LinkScript link = new LinkScript(
+                3, 3, LinkScript.SHARED, west -> west.with(Defaults.newBuilder().setConflictResolution("Siblings")));
+        link.east.operator.install(
+                "keeps siblings",
+                RingChange.next(
+                        link.east.ring(), table -> table.getDefaultsBuilder().setConflictResolution("Siblings")));
+        link.link();
+        List<SimMachine> machines = link.west.cluster.machines;
+        machines.forEach(SimMachine::kill);
+        List<SimulatedDisk> snapshots =
+                machines.stream().map(machine -> machine.disk.snapshot()).toList();
+        for (String value : List.of("before", "after")) {
+            IntStream.range(0, machines.size())
+                    .forEach(i -> machines.get(i).rollBackTo(snapshots.get(i).snapshot()));
+            machines.forEach(SimMachine::boot);
+            link.runForMillis(300);
+            link.west.await(
+                    "the secondary accepts a write",
+                    () -> link.west.put(machines.getFirst(), LinkScript.SHARED_KEY, value, ConsistencyLevel.QUORUM)
+                            instanceof Outcome.Applied);
+            link.runForMillis(10_000);
+        }
+
+        assertThat(LinkScript.get(link.east, LinkScript.SHARED_KEY)).containsExactlyInAnyOrder("before", "after");
+        assertThat(LinkScript.get(link.west, LinkScript.SHARED_KEY)).containsExactlyInAnyOrder("before", "after");
     }
 }

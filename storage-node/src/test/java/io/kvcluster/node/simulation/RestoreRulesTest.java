@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -216,6 +217,30 @@ class RestoreRulesTest {
         content[content.length - 1] ^= 1;
         restore.finish();
         assertThat(values(restore)).isEqualTo(SampleArchive.LATEST);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,5", "5,3"})
+    void scalingDuringTheImportLosesNothing(int before, int after) throws IOException {
+        RestoreScript restore = new RestoreScript(before, 3, setup());
+        SimMachine full = restore.machines().getFirst();
+        full.setDiskFull(true);
+        restore.script.cluster.world.runForMillis(2_000);
+        assertThat(restore.load(1)).as(LOADED).isFalse();
+        restore.script.operator.setDesired(after, 3, 2, 2);
+        assertThat(restore.load(2)).as(LOADED).isFalse();
+        full.setDiskFull(false);
+        assertThat(restore.load(60)).as(LOADED).isTrue();
+        restore.script.operator.finishLoading();
+        restore.script.awaitSettled();
+
+        assertThat(restore.script.ring().members()).hasSize(after);
+        assertThat(values(restore)).as(VALUES).isEqualTo(SampleArchive.LATEST);
+        SampleArchive.LATEST
+                .keySet()
+                .forEach(key -> assertThat(restore.records(Key.of(key)))
+                        .hasSize(3)
+                        .noneMatch(record -> record.siblings().isEmpty()));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.kvcluster.node.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.WatchEvent;
@@ -94,6 +95,16 @@ final class WatchProbe implements KeyWatcher.Sink {
     }
 
     // --- actions
+
+    /** Returns a listing watch that continues from this one's cache and token. */
+    WatchProbe reconnect(SimMachine machine, KeyRange range) {
+        WatchProbe next = new WatchProbe(script);
+        next.cache.putAll(cache);
+        next.unconfirmed.addAll(unconfirmed);
+        next.token = cancel();
+        next.subscription = StrongScript.core(machine).watcher().watch(new KeyWatcher.Query(range, true, token), next);
+        return next;
+    }
 
     void pause() {
         ready = false;

@@ -124,10 +124,15 @@ final class LinkRemoval {
         out.println("  link   " + (cluster.linkId().isEmpty() ? "not created yet" : cluster.linkId()));
         out.println("  state  " + cluster.state() + ": " + cluster.stateMessage());
         out.println("  lag    " + cluster.lag());
+        out.println("The state and the lag are the operator's last report, so make sure that the operator is running.");
         if (side == Side.SECONDARY && cluster.state().equals("Recopying")) {
             out.println(
                     "WARNING: " + cluster.name()
                             + " has lost data. A promotion loses every key that was not copied again, and can bring back deleted ones.");
+        } else if (side == Side.SECONDARY && !cluster.hasLag()) {
+            out.println(
+                    "WARNING: " + cluster.name()
+                            + " may have lost data, including acknowledged synchronous writes. Check its Available condition first.");
         } else if (side == Side.SECONDARY) {
             out.println(
                     "Asynchronous writes that have not arrived are lost. Acknowledged synchronous writes are not, and nothing is");

@@ -78,10 +78,14 @@ record LinkedCluster(JsonNode object) {
         return Statuses.condition(object, "Linked").path("message").asText("not reported by the operator");
     }
 
+    boolean hasLag() {
+        return link().path("lagSeconds").isNumber();
+    }
+
     /** The status rounds the lag down, so the next step is its upper bound. */
     String lag() {
         JsonNode seconds = link().path("lagSeconds");
-        if (!seconds.isNumber()) {
+        if (!hasLag()) {
             return "unknown";
         }
         return seconds.asLong() == 0

@@ -24,10 +24,6 @@ final class GrpcReplication extends ReplicationServiceGrpc.ReplicationServiceImp
     private final ReplicationEndpoint endpoint;
     private final Supplier<Optional<List<String>>> trustedCas;
 
-    GrpcReplication(ReplicationEndpoint endpoint) {
-        this(endpoint, NodeSecurity.none());
-    }
-
     GrpcReplication(ReplicationEndpoint endpoint, NodeSecurity security) {
         this.endpoint = endpoint;
         this.trustedCas = security.derive(volume -> volume.link().stream()

@@ -105,7 +105,7 @@ class GrpcRemoteClusterTlsTest {
 
     private Server serve(ServerCredentials credentials) throws IOException {
         return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)
-                .addService(new GrpcReplication(endpoint))
+                .addService(new GrpcReplication(endpoint, NodeSecurity.none()))
                 .intercept(new ServerInterceptor() {
                     @Override
                     public <Q, A> ServerCall.Listener<Q> interceptCall(
