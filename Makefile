@@ -397,7 +397,7 @@ e2e-backup: jdk ## Run only the backup and restore scenarios
 .PHONY: e2e-link
 e2e-link: jdk ## Run only the scenarios of linked clusters
 #> KUBECTL=kubectl  kubectl binary, for the runbooks
-	$(E2E) -Dit.test=LinkE2E,LinkOutagesE2E,LinkFullDiskE2E,FailoverE2E -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) \
+	$(E2E) -Dit.test=LinkE2E,LinkOutagesE2E,LinkFullDiskE2E,FailoverE2E,DisasterE2E -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) \
 	  -De2e.kubectl=$(or $(KUBECTL),kubectl) -De2e.results=$(E2E_RESULTS)
 
 SECURITY_SCENARIOS = io/kvcluster/e2e/security/*E2E,ProtectedRestoreE2E,ProtectedLinkE2E,TracedSecretsE2E

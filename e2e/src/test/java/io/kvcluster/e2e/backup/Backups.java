@@ -58,7 +58,7 @@ public final class Backups implements AutoCloseable {
                 .with("mode", "SingleLeader");
     }
 
-    Spec archiving(Spec spec) {
+    public Spec archiving(Spec spec) {
         return spec.with("backup", with(location, Map.of("rpo", RPO.toSeconds() + "s", "retention", "1h")));
     }
 
@@ -143,7 +143,7 @@ public final class Backups implements AutoCloseable {
     }
 
     /** Completes a backup, and returns the time up to which it contains all writes. */
-    Instant backUp(Cluster cluster, String name) {
+    public Instant backUp(Cluster cluster, String name) {
         Instant requested = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         startBackup(cluster, name);
         Instant time = Instant.parse(awaitBackup(name, "Completed").path("time").asText());

@@ -42,7 +42,7 @@ public final class Regions implements AutoCloseable {
         this.proxyRoundTrip = proxyRoundTrip;
     }
 
-    private Regions(Cluster east, Cluster west) {
+    Regions(Cluster east, Cluster west) {
         this.secondNamespace = Optional.empty();
         this.east = east;
         this.west = west;
@@ -59,7 +59,7 @@ public final class Regions implements AutoCloseable {
         return regions;
     }
 
-    private Map<String, Object> adminLink(String role, Cluster remote) {
+    Map<String, Object> adminLink(String role, Cluster remote) {
         return Map.of(
                 "role", role, "address", addressOf(remote).toString(), "credentialsSecret", remote.name() + "-admin");
     }

@@ -9,6 +9,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -16,9 +17,9 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Executes the numbered steps of docs/guides/regions.md in bash. */
+/** Executes the numbered steps of the documentation in bash. */
 final class Runbooks {
-    private static final Path GUIDE = Path.of("../docs/guides/regions.md");
+    private static final String REGIONS = "guides/regions.md";
     private static final Pattern COMMANDS = Pattern.compile("(?s)```sh\n(.*?)```");
     private static final Pattern NAMES = Pattern.compile("east|west|EAST|WEST");
     private static final Map<String, String> OTHER_NAME =
@@ -27,6 +28,7 @@ final class Runbooks {
     private final Regions regions;
     private final Path directory;
     private final Path kubeconfig;
+    private final Map<String, String> variables = new HashMap<>();
 
     /** @param directory the working directory of the commands */
     Runbooks(Regions regions, Path directory) throws IOException {
@@ -39,22 +41,36 @@ final class Runbooks {
     /** Runs steps of the section with this heading, each of which must succeed. */
     void run(String heading, int... steps) throws IOException, InterruptedException {
         for (int step : steps) {
-            execute(commands(heading, step));
+            execute(commands(REGIONS, heading, step));
         }
     }
 
     /** Runs the steps with the names of the two clusters exchanged. */
     void runExchanged(String heading, int... steps) throws IOException, InterruptedException {
         for (int step : steps) {
-            execute(NAMES.matcher(commands(heading, step))
+            execute(NAMES.matcher(commands(REGIONS, heading, step))
                     .replaceAll(name -> Objects.requireNonNull(OTHER_NAME.get(name.group()))));
         }
     }
 
-    private static String commands(String heading, int step) throws IOException {
+    /** Runs a step of another page for the given cluster instead of {@code demo}, and returns its output. */
+    String runFor(Cluster cluster, String page, String heading, int step) throws IOException, InterruptedException {
+        return execute(commands(page, heading, step)
+                .replace(
+                        " demo",
+                        " " + cluster.name() + " --namespace="
+                                + cluster.target().namespace()));
+    }
+
+    /** Sets a shell variable for the later steps. */
+    void set(String variable, String value) {
+        variables.put(variable, value);
+    }
+
+    private static String commands(String page, String heading, int step) throws IOException {
         String section = find(
                 Pattern.compile("(?ms)^#+ " + Pattern.quote(heading) + "$(.*?)(?=^#|\\z)"),
-                Files.readString(GUIDE),
+                Files.readString(Path.of("../docs", page)),
                 "the section " + heading);
         String name = "step " + step + " of " + heading;
         String text = find(Pattern.compile("(?ms)^" + step + "\\. (.*?)(?=^\\S|\\z)"), section, name);
@@ -63,7 +79,7 @@ final class Runbooks {
 
     private static String find(Pattern pattern, String text, String description) {
         Matcher matcher = pattern.matcher(text);
-        assertThat(matcher.find()).as("%s has %s", GUIDE, description).isTrue();
+        assertThat(matcher.find()).as("the documentation has %s", description).isTrue();
         return matcher.group(1);
     }
 
@@ -79,7 +95,7 @@ final class Runbooks {
                         regions.proxyTo(regions.west()).address().toString());
     }
 
-    private void execute(String commands) throws IOException, InterruptedException {
+    private String execute(String commands) throws IOException, InterruptedException {
         Path log = directory.resolve("output");
         ProcessBuilder bash = new ProcessBuilder("bash", "-euo", "pipefail", "-c", adapt(commands))
                 .directory(directory.toFile())
@@ -96,6 +112,7 @@ final class Runbooks {
                             + regions.east().status() + "\nwest: "
                             + regions.west().status())
                     .isTrue();
+            return Files.readString(log);
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
@@ -103,6 +120,7 @@ final class Runbooks {
     }
 
     private void setVariables(Map<String, String> environment) {
+        environment.putAll(variables);
         environment.put("KUBECONFIG", kubeconfig.toString());
         environment.merge("PATH", Kubectl.programDirectories(), (path, first) -> first + File.pathSeparator + path);
         for (Cluster cluster : List.of(regions.east(), regions.west())) {
