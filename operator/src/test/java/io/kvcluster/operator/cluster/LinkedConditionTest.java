@@ -195,7 +195,24 @@ class LinkedConditionTest {
         assertThat(cluster.ring().isReadOnly()).isFalse();
     }
 
+    @Test
+    void afterALossInBothClustersTheRemedyNamesTheArchiveFirst() {
+        ClusterSimulator secondary = LinkFixture.linkedSecondary("", "");
+        long epoch = secondary.ring().epoch();
+        secondary.link.fail(Connection.REFUSED, "the primary has lost data");
+        assertThat(linkedWith(
+                        secondary,
+                        status -> status.setRemoteDataLost(true).setRolledBack(status.getRingEpoch() == epoch)))
+                .isEqualTo("False Diverged");
+        assertThat(message(secondary, "Linked"))
+                .containsSubsequence("the secondary has lost data too", "before-recovery-", "kv promote");
+    }
+
     private String linkedWith(UnaryOperator<LinkStatus.Builder> edit) {
+        return linkedWith(cluster, edit);
+    }
+
+    private static String linkedWith(ClusterSimulator cluster, UnaryOperator<LinkStatus.Builder> edit) {
         return linked(cluster.modifyReports((_, report) -> {
                     report.health = Optional.of(
                             new NodeReport.PartitionHealth(Set.of(), Set.of(), Set.of(), Set.of(), false, false));

@@ -37,10 +37,7 @@ final class LossBackups {
                 if (points.isEmpty()) {
                     break;
                 }
-                until = points.get().stream()
-                        .mapToLong(RecoveryPoint::endMillis)
-                        .max()
-                        .orElseThrow();
+                until = PointSearch.latestEnd(points.get());
                 write(
                         cluster,
                         name,

@@ -6,6 +6,7 @@ import io.kvcluster.proto.backup.ArchiveProblem;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,7 @@ public final class PointSearch {
             if (!isComplete(points)) {
                 return OptionalLong.empty();
             }
-            long end = latestEnd(points);
+            long end = latestEnd(points.values());
             long rpo = rpoNear(end);
             if (earliestBegin(points) >= end - rpo) {
                 return OptionalLong.of(end);
@@ -89,7 +90,7 @@ public final class PointSearch {
             if (!isComplete(points)) {
                 break;
             }
-            long end = latestEnd(points);
+            long end = latestEnd(points.values());
             long rpo = rpoNear(end);
             if (earliestBegin(points) >= end - rpo) {
                 return OptionalLong.of(end);
@@ -188,11 +189,8 @@ public final class PointSearch {
                 .orElseThrow();
     }
 
-    private static long latestEnd(Map<Integer, RecoveryPoint> points) {
-        return points.values().stream()
-                .mapToLong(RecoveryPoint::endMillis)
-                .max()
-                .orElseThrow();
+    static long latestEnd(Collection<RecoveryPoint> points) {
+        return points.stream().mapToLong(RecoveryPoint::endMillis).max().orElseThrow();
     }
 
     private static String text(long millis) {

@@ -68,6 +68,21 @@ final class LinkConnection {
         return attempted;
     }
 
+    /** Whether the other cluster's marks have not been compared yet, but can be expected soon. Thread-safe. */
+    boolean awaitsMarks(Ring ring) {
+        if (!attempted) {
+            return true;
+        }
+        ClusterDescription remote = state(ring).remote();
+        return remote.hasHistory()
+                && isBoundTo(ring, remote)
+                && !services.ledger().isCompared();
+    }
+
+    private static boolean isBoundTo(Ring ring, ClusterDescription remote) {
+        return remote.getLink().getRemoteClusterId().equals(ring.clusterId());
+    }
+
     /** Whether a store is known to belong to the other cluster. */
     boolean isRemoteStore(long storeId) {
         return remoteStores.contains(storeId);
@@ -116,7 +131,7 @@ final class LinkConnection {
     private void updateLedger(Ring ring, ClusterDescription remote) {
         if (HandshakeRules.showsPromotion(ring, remote)) {
             services.ledger().onPromoted(ring);
-        } else if (remote.getLink().getRemoteClusterId().equals(ring.clusterId())) {
+        } else if (isBoundTo(ring, remote)) {
             services.ledger().mergeFromRemote(remote.getHistory(), ring);
             services.ledger().retain(ring, Set.copyOf(remote.getStoresList()));
         }

@@ -57,9 +57,7 @@ final class SynchronousWrites implements SynchronousLink {
 
     @Override
     public boolean mayLackOwnWrites(Ring ring) {
-        return !connection.hasAttempted()
-                || (connection.state(ring).remote().hasHistory()
-                        && !services.ledger().isCompared())
+        return connection.awaitsMarks(ring)
                 || services.ledger().isRolledBack(ring)
                 || ring.link().isRecopying();
     }

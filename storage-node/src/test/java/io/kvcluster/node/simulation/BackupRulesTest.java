@@ -12,7 +12,6 @@ import io.kvcluster.node.backup.RecoveryPoint;
 import io.kvcluster.node.backup.RestorePlan;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.proto.backup.ArchiveProblem;
 import io.kvcluster.proto.backup.CompleteBackupResponse;
 import java.io.IOException;
@@ -29,7 +28,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -396,16 +394,12 @@ class BackupRulesTest {
         BackupScript backup = new BackupScript(LONG_HOLD);
         WatchScript cluster = backup.cluster;
         cluster.put(cluster.key, "in the volume snapshots");
-        List<SimulatedDisk> snapshots = cluster.replicas.stream()
-                .map(machine -> machine.disk.snapshot())
-                .toList();
+        Runnable rollBack = cluster.script.cluster.snapshotVolumes();
         cluster.delete(cluster.key);
         backup.awaitUpload();
 
         CompleteBackupResponse result = PlantedFault.ROLLBACK_GOES_UNNOTICED.apply(() -> {
-            IntStream.range(0, snapshots.size())
-                    .forEach(i -> cluster.replicas.get(i).rollBackTo(snapshots.get(i)));
-            cluster.replicas.forEach(SimMachine::boot);
+            rollBack.run();
             backup.awaitUpload();
             return backup.complete("after", 0);
         });

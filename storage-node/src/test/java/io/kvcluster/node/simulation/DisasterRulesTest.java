@@ -6,13 +6,11 @@ import io.kvcluster.node.backup.Retention;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.MemoryArchive;
-import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.proto.backup.PlanRestoreRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,19 +62,25 @@ class DisasterRulesTest {
     @Test
     void aSecondaryThatReturnsToBeforeItsForcedRecoveryIsNotDrained() {
         List<SimMachine> machines = script.west.cluster.machines;
-        List<SimulatedDisk> snapshots =
-                machines.stream().map(machine -> machine.disk.snapshot()).toList();
+        Runnable rollBack = script.west.cluster.snapshotVolumes();
         script.loseVolumes(script.west, 3, script::write);
         script.awaitHealthy();
         script.observe(3_000);
+
+        // Without gossip and incoming handshakes, the primary's nodes forget the stores that have left.
+        script.link.wan.detach(Site.address("east"));
+        script.east.cluster.machines.forEach(machine -> script.east.cut(machine, script.east.othersThan(machine)));
+        script.link.runForMillis(3_000);
+        machines.forEach(SimMachine::kill);
+        script.link.wan.attach(Site.address("east"), script.east.cluster);
+        script.east.heal();
 
         // The nodes use the rings on their volumes, as if the ConfigMap had been restored too.
         StatusCheck.archive(script.west).setAvailable(false);
         script.west.operator.setPaused(true);
         script.west.operator.suspendPublishing(true);
         machines.forEach(machine -> script.west.operator.setReachable(machine, false));
-        IntStream.range(0, machines.size()).forEach(i -> machines.get(i).rollBackTo(snapshots.get(i)));
-        machines.forEach(SimMachine::boot);
+        rollBack.run();
         script.link.eastLink.setReadOnly(true);
         script.link.runForMillis(10_000);
 

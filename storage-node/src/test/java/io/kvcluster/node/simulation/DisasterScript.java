@@ -10,7 +10,6 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.command.RequestContexts;
 import io.kvcluster.node.seams.MemoryArchive;
-import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.proto.backup.PlanRestoreRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -162,13 +161,10 @@ final class DisasterScript {
     /** Copies all volumes, and puts the copies back after the given steps. */
     void rollBack(MoveScript cluster, Runnable lostSteps) {
         DisasterWatch watch = new DisasterWatch(cluster);
-        List<SimMachine> machines = cluster.cluster.machines;
-        List<SimulatedDisk> snapshots =
-                machines.stream().map(machine -> machine.disk.snapshot()).toList();
+        Runnable rollBack = cluster.cluster.snapshotVolumes();
         lostSteps.run();
         observe(2_000);
-        IntStream.range(0, machines.size()).forEach(i -> machines.get(i).rollBackTo(snapshots.get(i)));
-        machines.forEach(SimMachine::boot);
+        rollBack.run();
         link.runForMillis(LINK_DETECTION_MILLIS);
         afterLoss(cluster, watch);
     }

@@ -13,7 +13,6 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.ReplicationMode;
-import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.ring.change.DesiredLink;
@@ -21,7 +20,6 @@ import io.kvcluster.ring.change.RingChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -170,8 +168,7 @@ class LinkWritesTest {
                 .isEqualTo(reason);
     }
 
-    @Test
-    void aSecondaryThatWasRolledBackKeepsTheSiblingThatOnlyThePrimaryHas() {
+    private static LinkScript linkedWithSiblings() {
         LinkScript link = new LinkScript(
                 3, 3, LinkScript.SHARED, west -> west.with(Defaults.newBuilder().setConflictResolution("Siblings")));
         link.east.operator.install(
@@ -179,14 +176,32 @@ class LinkWritesTest {
                 RingChange.next(
                         link.east.ring(), table -> table.getDefaultsBuilder().setConflictResolution("Siblings")));
         link.link();
+        return link;
+    }
+
+    @Test
+    void aRestartedSecondaryAcceptsSiblingsIfItsAddressLeadsToAnotherLinkedCluster() {
+        LinkScript link = linkedWithSiblings();
+        MoveScript other = LinkScript.start(new Site(link.wan, "east").recreated(), 1);
+        LinkScript.operate(other, Site.linkTo("north", LinkScript.SHARED)).create();
+        link.east.cluster.machines.forEach(SimMachine::kill);
+        link.deliver();
+
+        LinkScript.restart(link.west);
+        link.deliver();
+
+        LinkScript.put(link.west, LinkScript.SHARED_KEY, "accepted");
+        assertThat(LinkScript.get(link.west, LinkScript.SHARED_KEY)).containsExactly("accepted");
+    }
+
+    @Test
+    void aSecondaryThatWasRolledBackKeepsTheSiblingThatOnlyThePrimaryHas() {
+        LinkScript link = linkedWithSiblings();
         List<SimMachine> machines = link.west.cluster.machines;
         machines.forEach(SimMachine::kill);
-        List<SimulatedDisk> snapshots =
-                machines.stream().map(machine -> machine.disk.snapshot()).toList();
+        Runnable rollBack = link.west.cluster.snapshotVolumes();
         for (String value : List.of("before", "after")) {
-            IntStream.range(0, machines.size())
-                    .forEach(i -> machines.get(i).rollBackTo(snapshots.get(i).snapshot()));
-            machines.forEach(SimMachine::boot);
+            rollBack.run();
             link.runForMillis(300);
             link.west.await(
                     "the secondary accepts a write",

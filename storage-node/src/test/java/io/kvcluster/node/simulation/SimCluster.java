@@ -12,6 +12,7 @@ import io.kvcluster.node.repair.RepairConfig;
 import io.kvcluster.node.seams.SimEnvironment;
 import io.kvcluster.node.seams.SimNetwork;
 import io.kvcluster.node.seams.SimWorld;
+import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.StoreConfig;
 import io.kvcluster.node.storage.hints.HintBounds;
 import io.kvcluster.node.storage.index.IndexFactory;
@@ -27,6 +28,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The simulated machines and network, with the marks and the first violation of the run. */
@@ -54,7 +56,7 @@ final class SimCluster {
     final List<SimMachine> machines = new ArrayList<>();
     final Set<Mark> marks;
     final PossibleLeaders possibleLeaders = new PossibleLeaders();
-    private final SimRun run;
+    final SimRun run;
     private final FrameObserver wire;
     private final RandomGenerator resolverRandom;
     /** Whether unreachable members and failed disks are replaced. A replaced member that returns joins again. */
@@ -99,6 +101,17 @@ final class SimCluster {
         return Integer.parseInt(machineName.substring(machineName.indexOf('-') + 1));
     }
 
+    /** Copies all volumes. The result kills all processes, puts the copies in place and starts the machines. */
+    Runnable snapshotVolumes() {
+        List<SimulatedDisk> snapshots =
+                machines.stream().map(machine -> machine.disk.snapshot()).toList();
+        return () -> {
+            IntStream.range(0, snapshots.size())
+                    .forEach(i -> machines.get(i).rollBackTo(snapshots.get(i).snapshot()));
+            machines.forEach(SimMachine::boot);
+        };
+    }
+
     SimMachine anyMachine() {
         return machines.get(random.nextInt(machines.size()));
     }
@@ -113,7 +126,7 @@ final class SimCluster {
     NodeCore.Dependencies dependencies(String machine, SimEnvironment environment, Consumer<Runnable> door) {
         return new NodeCore.Dependencies(
                 environment,
-                IndexFactory.of(4 << 10, 64 << 20),
+                IndexFactory.of((4L << 10) * run.sizeFactor, 64 << 20),
                 network.join(machine, door),
                 Map.of(UnionResolver.NAME, new UnionResolver(resolverRandom)),
                 setup.backup(),
@@ -133,7 +146,7 @@ final class SimCluster {
                 new StoreConfig(
                         setup.partitions(),
                         setup.durability(),
-                        SEGMENT_BYTES,
+                        SEGMENT_BYTES * run.sizeFactor,
                         16 << 10,
                         1_024,
                         1 << 20,

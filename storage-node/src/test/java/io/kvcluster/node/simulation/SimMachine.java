@@ -108,7 +108,9 @@ final class SimMachine {
         this.cluster = cluster;
         this.name = name;
         this.clock = new SimClock(cluster.world);
-        cluster.setup.restore().ifPresent(source -> clock.offsetMillis(source.clockMillis() - SimClock.START_MILLIS));
+        clock.offsetMillis(
+                cluster.setup.restore().map(RestoreScript.Source::clockMillis).orElse(cluster.run.startMillis)
+                        - SimClock.START_MILLIS);
         int drift = cluster.plan.driftPerMillion();
         clock.driftPerMillion(drift == 0 ? 0 : cluster.random.nextInt(-drift, drift + 1));
         this.disk = new SimulatedDisk(cluster.world.newRandom(name + " disk"));

@@ -1,5 +1,6 @@
 package io.kvcluster.node.simulation;
 
+import io.kvcluster.node.seams.SimClock;
 import io.kvcluster.node.seams.SimWorld;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -11,6 +12,12 @@ final class SimRun {
     final Trace trace;
     final Set<Mark> marks = EnumSet.noneOf(Mark.class);
     Optional<String> violation = Optional.empty();
+
+    /** The wall-clock time at which virtual time starts. */
+    long startMillis = SimClock.START_MILLIS;
+
+    /** Multiplies the sizes of segments and memtables, for a run with many keys. */
+    int sizeFactor = 1;
 
     SimRun(long seed, boolean traced) {
         this.world = new SimWorld(seed);

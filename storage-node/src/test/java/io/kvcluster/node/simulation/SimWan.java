@@ -75,6 +75,11 @@ final class SimWan {
 
     // --- faults
 
+    /** Refuses connections to the address. */
+    void detach(String address) {
+        clusters.remove(address);
+    }
+
     /** Each message takes between this time and twice as long. */
     void setLatencyMillis(int millis) {
         latencyMillis = millis;

@@ -100,7 +100,7 @@ record BackupList(List<JsonNode> clusters, List<JsonNode> backups) {
         if (Statuses.isTrue(cluster, "Recoverable")) {
             return earliest.isTextual()
                     ? "recovery window from " + earliest.asText() + " to now"
-                    : "recent writes are recoverable; the start of the recovery window is not known yet, or the archive is damaged (see kubectl describe kvc)";
+                    : "recent writes are recoverable; the start of the recovery window is not known yet (if this lasts ten minutes, see the events in kubectl describe kvc)";
         }
         return (earliest.isTextual() ? "recovery window from " + earliest.asText() + ", but " : "")
                 + "recent writes may not be recoverable: "
