@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 
 /**
  * Issues one loop's timestamps below a durably reserved ceiling. The reservation is renewed in advance, so a write
- * waits for it only after startup or when the disk stalls.
+ * waits for it only after startup or idle time, or when the disk stalls.
  */
 public final class ReservedTimestamps implements TimestampSource {
     private final HlcClock clock;
@@ -81,6 +81,7 @@ public final class ReservedTimestamps implements TimestampSource {
 
     private void observe(long floor) {
         clock.observe(Math.max(floor, node.lowerBound()));
+
         var wanted = clock.reservationWanted();
         if (wanted.isPresent()) {
             long upTo = wanted.getAsLong();

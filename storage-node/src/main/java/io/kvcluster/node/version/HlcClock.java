@@ -32,6 +32,8 @@ public final class HlcClock {
     private long last;
     private long ceiling;
     private long requested;
+    /** The wall time at which the latest reservation became durable. */
+    private long reservedAt;
 
     /**
      * @param wallMillis epoch milliseconds; may jump, stall or go backward
@@ -74,6 +76,15 @@ public final class HlcClock {
         last = Math.max(last, timestamp);
     }
 
+    /** Discards the rest of a reservation that ran out while the clock was idle. Its timestamps would lose conflicts with earlier writes. */
+    private void catchUp(long wall) {
+        if (requested <= ceiling
+                && wall > ceiling
+                && wall - Math.max(last, reservedAt) > RESERVE_MILLIS << Hlc.COUNTER_BITS) {
+            last = wall - 1;
+        }
+    }
+
     /** The current HLC time, without issuing a timestamp. No issued or observed timestamp is higher. */
     public long now() {
         return Math.max(last, wall());
@@ -93,6 +104,7 @@ public final class HlcClock {
         if (Math.max(ceiling, requested) - now >= RENEW_MILLIS << Hlc.COUNTER_BITS) {
             return OptionalLong.empty();
         }
+        catchUp(wall());
         requested = now + (RESERVE_MILLIS << Hlc.COUNTER_BITS);
         return OptionalLong.of(requested);
     }
@@ -101,6 +113,7 @@ public final class HlcClock {
     public void reserved(long upTo) {
         requireTimestamp(upTo);
         ceiling = Math.max(ceiling, upTo);
+        reservedAt = wall();
     }
 
     private long wall() {

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -254,5 +255,22 @@ class HlcClockTest {
         HlcClock clock = new HlcClock(() -> wall, floor);
         clock.reserved(Math.max(floor, Hlc.of(NOW, 0)) + (HlcClock.RESERVE_MILLIS << Hlc.COUNTER_BITS));
         return clock;
+    }
+
+    @Test
+    void firstTimestampAfterIdleTimeIsCurrentEvenIfItsReservationIsSlow() {
+        AtomicLong millis = new AtomicLong(1_000_000);
+        HlcClock idle = new HlcClock(millis::get, 0);
+        idle.reserved(idle.reservationWanted().orElseThrow());
+        assertThat(idle.next(0)).isPresent();
+
+        long requestMillis = millis.addAndGet(60_000);
+        long wanted = idle.reservationWanted().orElseThrow();
+        assertThat(idle.next(0)).as("a timestamp from the old reservation").isEmpty();
+
+        millis.addAndGet(3_000);
+        idle.reserved(wanted);
+        assertThat(idle.reservationWanted()).isPresent();
+        assertThat(Hlc.millis(idle.next(0).orElseThrow())).isEqualTo(requestMillis);
     }
 }
