@@ -74,8 +74,9 @@ final class ClusterBackups {
         if (source instanceof Source.Ready ready) {
             effects.repeatRenewal(ready, now);
             next = retention.run(observation, spec, ready, listing, next.withRetentionProgress(null), now);
-            if (ready.isRecoverable()) {
-                next = next.withEarlierData(earlierData(observation));
+            List<String> earlier = earlierData(observation);
+            if (ready.isRecoverable() || !earlier.isEmpty()) {
+                next = next.withEarlierData(earlier);
             }
         }
         status = next;

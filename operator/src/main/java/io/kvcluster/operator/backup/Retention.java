@@ -33,6 +33,7 @@ record Retention(
     /** The interval after a run that found damage or had to defer deletion. New snapshots need time to finish. */
     static final Duration INTERVAL_AFTER_OBSTACLE = Duration.ofHours(6);
 
+    static final Duration INTERVAL_AFTER_NEW_CHAIN = Duration.ofSeconds(30);
     static final Duration FIRST_BACKOFF = Duration.ofSeconds(5);
     /** A run lists the whole archive, so failed runs are not repeated often. */
     static final Duration MAX_BACKOFF = Duration.ofHours(1);
@@ -49,6 +50,7 @@ record Retention(
     /**
      * @param annotation the current value of the annotation that requests a run
      * @param mayDelete whether a run would be allowed to delete
+     * @param newChain whether a chain has started since the last run
      * @param previous the findings of the last runs
      */
     boolean isDue(
@@ -56,6 +58,7 @@ record Retention(
             @Nullable String annotation,
             boolean recoverable,
             boolean mayDelete,
+            boolean newChain,
             Findings previous,
             Instant now) {
         if (running) {
@@ -75,7 +78,9 @@ record Retention(
             return recoverable;
         }
         Duration interval = INTERVAL;
-        if (status.earliestRecoveryTime() == null && recoverable && previous.equals(Findings.NONE)) {
+        if (newChain && recoverable) {
+            interval = INTERVAL_AFTER_NEW_CHAIN;
+        } else if (status.earliestRecoveryTime() == null && recoverable && previous.equals(Findings.NONE)) {
             interval = INTERVAL_WITHOUT_WINDOW;
         } else if (!previous.equals(Findings.NONE)) {
             interval = INTERVAL_AFTER_OBSTACLE;

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -66,11 +67,14 @@ final class RetentionRunner {
             Listing cached,
             BackupStatus before,
             Instant now) {
-        BackupStatus status = withoutOutdatedWindow(before, observation);
+        String last = before.lastRetentionTime();
+        boolean newChain = last != null && hasChainSince(Instant.parse(last), observation);
+        BackupStatus status =
+                newChain ? before.withRetention(null, Objects.requireNonNull(last), before.retentionRequest()) : before;
         Map<String, String> annotations = observation.cluster().getMetadata().getAnnotations();
         String annotation = annotations == null ? null : annotations.get(Labels.APPLY_RETENTION);
         boolean mayDelete = !observation.spec().paused() && !cached.mayHaveRunningBackup(cluster);
-        if (!state.isDue(status, annotation, source.isRecoverable(), mayDelete, findings, now)) {
+        if (!state.isDue(status, annotation, source.isRecoverable(), mayDelete, newChain, findings, now)) {
             return status;
         }
         if (mayDelete && !state.running()) {
@@ -105,18 +109,12 @@ final class RetentionRunner {
         return status;
     }
 
-    /** A new chain may mean that the archive was emptied or changed, so the window is determined again. */
-    private static BackupStatus withoutOutdatedWindow(BackupStatus status, Observation observation) {
-        String last = status.lastRetentionTime();
-        return last != null
-                        && new Archives(observation)
-                                .reports().values().stream()
-                                        .anyMatch(report -> report.getChainStartedMillis()
-                                                > Instant.parse(last)
-                                                        .plusSeconds(1)
-                                                        .toEpochMilli())
-                ? status.withRetention(null, last, status.retentionRequest())
-                : status;
+    /** A new chain may mean that the archive was emptied or changed, so the window and the backups are checked again. */
+    private static boolean hasChainSince(Instant time, Observation observation) {
+        return new Archives(observation)
+                .reports().values().stream()
+                        .anyMatch(report -> report.getChainStartedMillis()
+                                > time.plusSeconds(1).toEpochMilli());
     }
 
     private void failed(String why, Instant now) {

@@ -41,7 +41,7 @@ final class DecisionRecorder {
         metrics.step(step.name(), "done");
         log(Level.INFO, cluster, step.name(), step.describe());
         if (step.isEvent()) {
-            event(cluster, "Normal", step.name(), step.describe());
+            event(cluster, step instanceof Step.ForcedRecovery ? "Warning" : "Normal", step.name(), step.describe());
         }
     }
 

@@ -157,8 +157,8 @@ public final class RecoveryRequest {
             return refuse(value, "it must be the ring epoch, optionally followed by a colon and the lost members");
         }
         Confirmation confirmation = parsed.get();
-        if (confirmation.epoch() > 0 && confirmation.epoch() + 1 == ring.recoveryEpoch()) {
-            return new None(); // already applied
+        if (confirmation.epoch() > 0 && confirmation.epoch() < ring.recoveryEpoch()) {
+            return new None(); // already applied, or superseded by a later recovery
         }
         if (confirmation.epoch() != ring.epoch()) {
             return refuse(value, "the current ring epoch is " + ring.epoch());

@@ -20,7 +20,8 @@ final class RecoveryText {
                 .toList();
         return "Surviving members: " + names(preview.survivors())
                 + ". Members to exclude permanently: " + orNone(String.join(", ", excluded))
-                + ". Partitions that may lose acknowledged writes: " + ranges(preview.mayLoseWrites())
+                + ". Partitions with a surviving replica that may lose acknowledged writes: "
+                + ranges(preview.mayLoseWrites())
                 + ". Partitions without a surviving replica, which restart empty: "
                 + ranges(preview.withoutSurvivor())
                 + (!ring.link().isBound()

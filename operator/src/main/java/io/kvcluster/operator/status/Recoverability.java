@@ -97,7 +97,7 @@ final class Recoverability {
             return unmet(
                     "LinkBehind",
                     count + " lack recent writes of the linked cluster, and so do their recovery points",
-                    "see the Linked condition; meanwhile, back up the other cluster");
+                    "see the Linked condition; until the link recovers, only the other cluster and its archive can have those writes");
         }
         boolean starting =
                 before.filter(old -> !SNAPSHOT_PENDING.equals(old.getReason())).isEmpty();

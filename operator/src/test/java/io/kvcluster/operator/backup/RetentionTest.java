@@ -10,12 +10,14 @@ import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.proto.backup.ApplyRetentionRequest;
 import io.kvcluster.proto.backup.ApplyRetentionResponse;
 import io.kvcluster.proto.backup.ArchiveProblem;
+import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.ArchivedBackup;
 import io.kvcluster.proto.backup.CompletedBackup;
 import io.kvcluster.proto.backup.RenewSnapshotsRequest;
 import io.kvcluster.proto.backup.RetentionReport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RetentionTest {
@@ -62,6 +64,36 @@ class RetentionTest {
         assertThat(calls()).containsExactly(false);
         fixture.run(1, HOUR);
         assertThat(calls()).containsExactly(false, false);
+    }
+
+    @Test
+    void aNewChainHasTheBackupsAndTheWindowCheckedSoon() {
+        completeBackup();
+        fixture.manifests.clear();
+        ArchiveStatus restarted = ArchiveStatus.newBuilder()
+                .setChainStartedMillis(fixture.now.toEpochMilli())
+                .build();
+        fixture.world.edit("demo-0", node -> node.archive = Optional.of(restarted));
+
+        fixture.run(40);
+
+        assertThat(fixture.status("b").state()).isEqualTo(BackupState.DAMAGED);
+        assertThat(fixture.summary().earliestRecoveryTime()).isNotNull();
+        int made = calls().size();
+        fixture.run(120);
+        assertThat(calls()).hasSize(made);
+    }
+
+    @Test
+    void aKeptBackupIsNamedWhileTheClusterIsNotRecoverable() {
+        fixture.recoverable = BackupFixture.recoverable("False", "LinkBehind", "");
+        fixture.world.edit(
+                "demo-0",
+                node -> node.archive = Optional.of(ArchiveStatus.newBuilder()
+                        .addLosses("before-recovery-4")
+                        .build()));
+        fixture.run(1);
+        assertThat(fixture.summary().earlierData()).containsExactly("before-recovery-4");
     }
 
     @Test

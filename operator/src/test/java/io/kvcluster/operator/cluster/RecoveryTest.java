@@ -59,6 +59,17 @@ class RecoveryTest {
     }
 
     @Test
+    void theConfirmationOfAnEarlierRecoveryIsNotReportedAsRefused() {
+        ClusterSimulator stage = settledOnCurrentRelease(THREE);
+        for (int loss = 0; loss < 2; loss++) {
+            stage.losePvc("demo-1").losePvc("demo-2").run();
+            confirm(stage, Long.toString(stage.ring().epoch()));
+        }
+        assertThat(stage.ring().recoveryEpoch()).isGreaterThan(2);
+        assertThat(confirm(stage, "1").waits()).noneMatch(wait -> wait.startsWith("RecoveryRefused"));
+    }
+
+    @Test
     void rebuildSurvivesOperatorCrashAtAnyWrite() {
         for (int writes = 0; ; writes++) {
             ClusterSimulator stage = settledOnCurrentRelease(THREE)

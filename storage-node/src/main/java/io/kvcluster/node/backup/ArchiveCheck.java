@@ -63,10 +63,10 @@ final class ArchiveCheck {
                 .mapToObj(i -> chains.get(Math.floorMod(number * SNAPSHOTS_PER_CHECK + i, chains.size()))
                         .snapshotName())
                 .toList();
-        ClusterDescriptor descriptor = new ClusterDescriptor(context.target().namespace(), ring.cluster());
+
         context.queue().add(archive -> {
             ClusterArchive cluster = new ClusterArchive(archive, ring.clusterId());
-            descriptor.writeIfMissing(cluster);
+            descriptor(ring).writeIfMissing(cluster);
             return !isIntact(cluster, log, snapshots)
                     ? onDamage
                     : () -> {
@@ -75,10 +75,18 @@ final class ArchiveCheck {
                     };
         });
         if (number % CHECKS_PER_LISTING == 0) {
-            context.queue()
-                    .add(archive -> list(new ArchivedCluster(
-                            new ClusterArchive(archive, ring.clusterId()), Optional.of(descriptor))));
+            requestListing(ring);
         }
+    }
+
+    void requestListing(Ring ring) {
+        context.queue()
+                .add(archive -> list(new ArchivedCluster(
+                        new ClusterArchive(archive, ring.clusterId()), Optional.of(descriptor(ring)))));
+    }
+
+    private ClusterDescriptor descriptor(Ring ring) {
+        return new ClusterDescriptor(context.target().namespace(), ring.cluster());
     }
 
     private boolean isIntact(ClusterArchive cluster, String log, List<String> snapshots) throws IOException {

@@ -49,7 +49,7 @@ record ArchivedCluster(ClusterArchive folder, Optional<ClusterDescriptor> descri
                     && namesakes.size() < MAX_NAMESAKES
                     && (other.descriptor.isEmpty() ? includeUnnamed : other.descriptor.equals(descriptor))) {
                 namesakes.add("the archive also has cluster " + other.describe()
-                        + "; to restore it, use kv restore --cluster-id " + other.id());
+                        + "; to restore it, use kv restore --cluster-id " + other.id() + " --name NEW");
             }
         }
         return namesakes;

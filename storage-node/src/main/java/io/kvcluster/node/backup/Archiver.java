@@ -307,6 +307,9 @@ public final class Archiver {
             return () -> {
                 searching = false;
                 markChecked = true;
+                if (search.foundEarlierHistory()) {
+                    check.requestListing(ring);
+                }
                 if (!history.isRolledBack(ring)) {
                     continueChains(wanted, heads);
                 }

@@ -66,6 +66,10 @@ final class ChainHeads {
         return heads;
     }
 
+    boolean foundEarlierHistory() {
+        return earlierHistory;
+    }
+
     /** The limit counts from the newest object, because the cluster may have been down for long. */
     private void visitNewest(ClusterArchive.LogVisitor visitor) throws IOException {
         cluster.logsUntil(Long.MAX_VALUE, log -> {

@@ -102,6 +102,20 @@ class DisasterRulesTest {
     }
 
     @Test
+    void theKeptBackupIsReportedIfTheLinkRevealsTheRollbackFirst() {
+        script.assertCopiesSurvive(() -> {
+            MemoryArchive archive = StatusCheck.archive(script.east);
+            archive.setAvailable(false);
+            script.rollBack(script.east, () -> {
+                script.write();
+                script.link.deliver();
+                script.link.wan.setLatencyMillis(150);
+            });
+            archive.setAvailable(true);
+        });
+    }
+
+    @Test
     void theArchiveAloneRevealsARollback() {
         script.link.disconnect();
         script.assertCopiesSurvive(() -> script.rollBack(script.east, script::write));

@@ -196,6 +196,9 @@ final class DisasterScript {
         status.checkNewBackup(east);
         assertThat(StatusCheck.contents(west)).as("the secondary's copy").isEqualTo(standby);
         String kept = "before-recovery-" + east.ring().recoveryEpoch();
+        assertThat(StatusCheck.reports(east).flatMap(report -> report.getLossesList().stream()))
+                .as("the reported losses")
+                .anyMatch(note -> note.contains(kept));
         status.checkRestore(east, PlanRestoreRequest.newBuilder().setBackup(kept), "the kept backup");
         assertThat(status.checkRestore(east, PlanRestoreRequest.newBuilder(), "the latest point")
                         .toString())

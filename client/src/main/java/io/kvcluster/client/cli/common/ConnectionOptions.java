@@ -108,7 +108,7 @@ public final class ConnectionOptions {
     public String noRing(KvClient client) {
         return client.accessError()
                 .map(error -> unreachable(error.message(), error.reason()))
-                .orElseGet(() -> unreachable("no ring", "NO_RING"));
+                .orElseGet(() -> unreachable("no ring was received within --timeout", "NO_RING"));
     }
 
     /** Returns the error message for a cluster that does not respond or rejects the client. */
