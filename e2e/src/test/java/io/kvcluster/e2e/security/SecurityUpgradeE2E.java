@@ -2,18 +2,15 @@ package io.kvcluster.e2e.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.crd.SecurityState.PeerTlsStage;
 import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.Rollout;
 import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Installation;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Ability.NEEDS_HELM)
 @Tag(Ability.NEEDS_EARLIER_IMAGES)
 final class SecurityUpgradeE2E {
-    private static final Duration ROLLOUT_LIMIT = Duration.ofMinutes(15);
 
     private final Target target;
 
@@ -41,7 +37,7 @@ final class SecurityUpgradeE2E {
             Cluster cluster = new Cluster(upgraded, "upgraded");
             SecuredCluster secured = new SecuredCluster(cluster);
             cluster.apply(Spec.of(upgraded).with("partitions", 16));
-            awaitImage(cluster, earlier.nodeImage());
+            Rollout.awaitImage(cluster, earlier.nodeImage());
 
             try (LeakCheck leaks = new LeakCheck(cluster);
                     MixedLoad load = new MixedLoad(upgraded, "security-upgrade", cluster::connect)) {
@@ -57,13 +53,13 @@ final class SecurityUpgradeE2E {
 
                 load.during("nodeUpgrade", () -> {
                     upgraded.upgradeOperator(current);
-                    setImage(cluster, current.nodeImage());
+                    Rollout.setImage(cluster, current.nodeImage());
                 });
                 load.during("strict", () -> secured.awaitStage(PeerTlsStage.STRICT));
                 leaks.collect();
 
                 load.during("rollback", () -> {
-                    setImage(cluster, earlier.nodeImage());
+                    Rollout.setImage(cluster, earlier.nodeImage());
                     secured.awaitStage(PeerTlsStage.ACCEPT);
                 });
                 load.assertNoFailure();
@@ -86,25 +82,5 @@ final class SecurityUpgradeE2E {
         assertThat(secured.condition().getStatus()).isEqualTo("False");
         assertThat(secured.condition().getMessage()).contains("image");
         cluster.delete();
-    }
-
-    private static void setImage(Cluster cluster, String image) {
-        cluster.patchSpec(Serialization.asJson(Map.of("image", image)));
-        awaitImage(cluster, image);
-    }
-
-    private static void awaitImage(Cluster cluster, String image) {
-        cluster.awaitStatus("running " + image, ROLLOUT_LIMIT, _ -> {
-            List<Pod> pods = cluster.pods();
-            return pods.size() == 3
-                    && pods.stream()
-                            .allMatch(pod -> Cluster.isReady(pod)
-                                    && pod.getSpec()
-                                            .getContainers()
-                                            .getFirst()
-                                            .getImage()
-                                            .equals(image));
-        });
-        cluster.awaitSettled();
     }
 }

@@ -30,25 +30,33 @@ public record Installation(Path chart, String operatorImage, String nodeImage, L
      * @param directory receives the chart from the Git history
      */
     public static Installation earlier(Path directory) {
+        return release(EARLIER_COMMIT, Settings.text("earlierTag").orElseThrow(), directory);
+    }
+
+    /** Returns release 1c97c0a2, the first with links. Its images have that tag. Requires {@link Ability#EARLIER_IMAGES}. */
+    public static Installation firstWithLinks(Path directory) {
+        return release("1c97c0a2", "1c97c0a2", directory);
+    }
+
+    private static Installation release(String commit, String tag, Path directory) {
         Path chart = directory.resolve("chart.tar");
         Hook.run(
-                List.of("git", "-C", "..", "archive", "--output", chart.toString(), EARLIER_COMMIT, "helm/kvcluster"),
+                List.of("git", "-C", "..", "archive", "--output", chart.toString(), commit, "helm/kvcluster"),
                 Map.of());
         Hook.run(List.of("tar", "-xf", chart.toString(), "-C", directory.toString()), Map.of());
         return new Installation(
                 directory.resolve("helm/kvcluster"),
-                earlierImage(Settings.operatorImage()),
-                earlierNodeImage(),
+                tagged(Settings.operatorImage(), tag),
+                tagged(Settings.nodeImage(), tag),
                 List.of());
     }
 
     /** Requires {@link Ability#EARLIER_IMAGES}. */
     public static String earlierNodeImage() {
-        return earlierImage(Settings.nodeImage());
+        return tagged(Settings.nodeImage(), Settings.text("earlierTag").orElseThrow());
     }
 
-    private static String earlierImage(String current) {
-        return current.replaceFirst(":[^:/]*$", "") + ":"
-                + Settings.text("earlierTag").orElseThrow();
+    private static String tagged(String image, String tag) {
+        return image.replaceFirst(":[^:/]*$", "") + ":" + tag;
     }
 }
