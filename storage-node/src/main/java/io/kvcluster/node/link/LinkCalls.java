@@ -86,10 +86,11 @@ final class LinkCalls {
     }
 
     private ImportRequest.Builder newRequest(Ring ring) {
-        return ImportRequest.newBuilder()
-                .setLinkId(ring.link().id())
-                .setClusterId(ring.clusterId())
-                .setRecoveryEpoch(connection.state(ring).remoteRecoveryEpoch());
+        ImportRequest.Builder request =
+                ImportRequest.newBuilder().setLinkId(ring.link().id()).setClusterId(ring.clusterId());
+        LinkConnection.State state = connection.state(ring);
+        boolean earlierRelease = state.isConnected() && !state.remote().hasHistory();
+        return earlierRelease ? request : request.setRecoveryEpoch(state.remoteRecoveryEpoch());
     }
 
     private static Result result(List<ImportedRecord> records, RemoteCluster.Reply<ImportResponse> reply) {

@@ -115,8 +115,9 @@ final class Receiver {
         if (!services.ledger().isCompared() || services.ledger().isRolledBack(ring)) {
             return "the node has not confirmed that its volume is current";
         }
-        if (request.getRecoveryEpoch() > ring.recoveryEpoch()
-                || (link.isRecopying() && request.getRecoveryEpoch() != ring.recoveryEpoch())) {
+        // Must: an import from before a loss is refused after the recopy too. The watermark that would drop it was
+        // lost.
+        if ((request.hasRecoveryEpoch() || link.isRecopying()) && request.getRecoveryEpoch() != ring.recoveryEpoch()) {
             return "the sender or the node does not know of the latest forced recovery yet";
         }
         if (!link.imports() && request.getProbesCount() == 0) {

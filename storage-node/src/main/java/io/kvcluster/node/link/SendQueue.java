@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Sends records over one link in batches, and repeats each until the other cluster has acknowledged it. Confined to the
@@ -33,7 +34,7 @@ final class SendQueue {
 
     private final LinkServices services;
     private final LinkCalls calls;
-    private final String linkId;
+    private final Predicate<Ring> maySend;
     private final Runnable onRoom;
     private final ByteBudget memory;
     /** The batches with unacknowledged records, oldest first. Only the last can be open. */
@@ -49,10 +50,10 @@ final class SendQueue {
     private String failure = "";
 
     /** @param onRoom runs when {@link #hasRoom} may have become true */
-    SendQueue(LinkServices services, LinkCalls calls, String linkId, Runnable onRoom) {
+    SendQueue(LinkServices services, LinkCalls calls, Predicate<Ring> maySend, Runnable onRoom) {
         this.services = services;
         this.calls = calls;
-        this.linkId = linkId;
+        this.maySend = maySend;
         this.onRoom = onRoom;
         this.memory = new ByteBudget(
                 services.node().memory().account(MemoryUse.LINK),
@@ -124,7 +125,7 @@ final class SendQueue {
 
     private void send() {
         Ring ring = services.ring();
-        if (ring == null || !calls.isConnected(ring, linkId)) {
+        if (ring == null || !maySend.test(ring)) {
             return;
         }
         if (bytesPerSecond != ring.link().table().getBytesPerSecond()) {

@@ -52,7 +52,11 @@ final class Sender {
         this.gossip = gossip;
         this.feeds = feeds;
         this.link = link;
-        this.queue = new SendQueue(services, calls, link.id(), this::resume);
+        this.queue = new SendQueue(
+                services,
+                calls,
+                ring -> calls.isConnected(ring, link.id()) && continues(connection.state(ring)),
+                this::resume);
         this.checkpointsDueNanos = services.nanos();
     }
 

@@ -96,6 +96,23 @@ class DisasterRulesTest {
     }
 
     @Test
+    void anImportFromBeforeALossBringsBackNoDeletedKey() {
+        script.rollBack(script.west, () -> {
+            script.put(LinkScript.SHARED_KEY, QUORUM, 0);
+            script.link.deliver();
+            script.delete(LinkScript.SHARED_KEY, QUORUM);
+            script.link.repair();
+            script.link.repair();
+        });
+        script.awaitHealthy();
+
+        script.link.wan.redeliver(script.link.firstImportOf(LinkScript.SHARED_KEY), _ -> {});
+        script.link.deliver();
+
+        assertThat(LinkScript.get(script.west, LinkScript.SHARED_KEY)).isEmpty();
+    }
+
+    @Test
     void aRollbackOfThePrimaryChangesNeitherCopy() {
         script.assertCopiesSurvive(() -> script.rollBack(script.east, () -> script.delete(KEY, QUORUM)));
         assertThat(LinkScript.get(script.east, KEY)).hasSize(1);
