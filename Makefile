@@ -226,6 +226,13 @@ bench-backup: linux jdk ## Measure the cost of archiving and the speed of a rest
 	$(E2E) -q '-Dit.test=$(foreach part,$(or $(BACKUP_PARTS),none),$(or $(BACKUP_BENCH_$(part)),$(error BACKUP_PARTS has "$(part)", but each part must be throughput or restore)),)' \
 	  -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)' '-De2e.bench.keys=$(KEYS)'
 
+.PHONY: bench-archive-age
+bench-archive-age: linux node-classes ## Measure retention and restore of an old archive (docs/results/backup.md)
+#> MINIO=PATH  use this MinIO server binary instead of S3Proxy
+	@$(NODE_JAVA) -Xmx4g io.kvcluster.node.simulation.AgedArchive
+	@$(NODE_JAVA) -Xmx4g io.kvcluster.node.simulation.AgedArchive storage-node/target/aged-archive
+	$(E2E) -q -Dit.test=ArchiveAgeBench -Dfailsafe.failIfNoSpecifiedTests=false '-De2e.minio=$(MINIO)'
+
 .PHONY: bench-regions
 bench-regions: linux jdk ## Measure linked and stretched clusters with a 50 ms round trip (docs/results/regions.md)
 #> REGIONS_PARTS="lag sync cpu stretched"  parts to run
@@ -466,7 +473,7 @@ e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
 #> KUBECONFIG=FILE  Kubernetes to use; e2e/README.md lists the fault commands
 #> OPERATOR_IMAGE= NODE_IMAGE=  images available on its machines
 #> S3_HOST=ADDRESS SHARED_STORAGE_CLASS=NAME  also run the backup and link outage scenarios
-#> EARLIER_TAG=b0fcee6 CURL_IMAGE=IMAGE  also run the upgrade to TLS, and ServiceAccount tokens
+#> EARLIER_TAG=b0fcee6 CURL_IMAGE=IMAGE  also run the upgrades (which need images tagged 1c97c0a2 too), and ServiceAccount tokens
 #> SUITE=chaos|overload|security|healing  run the chaos suite (also for e2e-k3d), the overload scenario, the security scenarios or the healing benchmark
 	$(SUITE_$(SUITE))
 

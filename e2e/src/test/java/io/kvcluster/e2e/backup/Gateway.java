@@ -1,15 +1,20 @@
 package io.kvcluster.e2e.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A TCP proxy between the nodes and an S3 server on loopback. It injects outages and stalls. */
+/** A TCP proxy between the nodes and an S3 server on loopback. It injects outages, stalls, latency and throttling. */
 final class Gateway implements AutoCloseable {
     private enum State {
         OPEN,
@@ -17,11 +22,17 @@ final class Gateway implements AutoCloseable {
         STALLED
     }
 
+    private static final Executor AFTER_LATENCY = CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS);
+    private static final int READS_PER_SLOW_DOWN = 100;
+    private static final String SLOW_DOWN = "<Error><Code>SlowDown</Code></Error>";
+
     private final ServerSocket listener;
     private final int serverPort;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final AtomicLong responseBudget = new AtomicLong(Long.MAX_VALUE);
+    private final AtomicLong reads = new AtomicLong();
     private volatile State state = State.OPEN;
+    private volatile boolean distant;
 
     Gateway(String host, int serverPort) throws IOException {
         this.listener = new ServerSocket(0, 0, InetAddress.getByName(host));
@@ -42,6 +53,16 @@ final class Gateway implements AutoCloseable {
     /** Discards all traffic once the server has sent this many further bytes, until {@link #open}. */
     void stallAfter(long bytes) {
         responseBudget.set(bytes);
+    }
+
+    /** Delays every further GET request by 30 ms, and responds to 1% of them with 503. */
+    void imitateDistantServer() {
+        distant = true;
+    }
+
+    /** Returns the number of GET requests, including listings, since {@link #imitateDistantServer}. */
+    long reads() {
+        return reads.get();
     }
 
     boolean isStalled() {
@@ -88,6 +109,12 @@ final class Gateway implements AutoCloseable {
                 if (responses && responseBudget.addAndGet(-length) < 0) {
                     state = State.STALLED;
                 }
+                if (distant
+                        && !responses
+                        && new String(buffer, 0, length, UTF_8).startsWith("GET ")
+                        && delayAndThrottle(from)) {
+                    return;
+                }
                 if (state == State.OPEN) {
                     to.getOutputStream().write(buffer, 0, length);
                 }
@@ -95,6 +122,18 @@ final class Gateway implements AutoCloseable {
         } catch (IOException _) {
             // Closing the other socket ends the opposite direction.
         }
+    }
+
+    /** Returns whether it has rejected the request. */
+    private boolean delayAndThrottle(Socket node) throws IOException {
+        if (CompletableFuture.supplyAsync(reads::incrementAndGet, AFTER_LATENCY).join() % READS_PER_SLOW_DOWN != 0) {
+            return false;
+        }
+        node.getOutputStream()
+                .write(("HTTP/1.1 503 Slow Down\r\nConnection: close\r\nContent-Length: " + SLOW_DOWN.length()
+                                + "\r\n\r\n" + SLOW_DOWN)
+                        .getBytes(UTF_8));
+        return true;
     }
 
     private void disconnect(Socket socket) {

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -88,7 +89,7 @@ final class RestoreBench {
             Restored restored = restore(
                     cluster,
                     backups.restoring(BenchNodes.spec(cluster.name()), source, Map.of("backup", "imported-all")));
-            assertSample(cluster, count);
+            assertSample(cluster, count, Documents::of);
             report.line(
                     "| %,d | %.0f | %.0f%% | %.1f | %.1f | %.1f | %.1f (at %d%%) | %.1f |",
                     count,
@@ -140,7 +141,7 @@ final class RestoreBench {
     }
 
     /** Waits until {@code status.restore} meets the condition or the restore has completed. */
-    private static JsonNode awaitProgress(Cluster cluster, Predicate<JsonNode> condition) {
+    static JsonNode awaitProgress(Cluster cluster, Predicate<JsonNode> condition) {
         return await("the restore proceeds")
                 .atMost(LIMIT)
                 .pollDelay(Duration.ZERO)
@@ -151,7 +152,7 @@ final class RestoreBench {
                 });
     }
 
-    private static void assertSample(Cluster cluster, int count) {
+    static void assertSample(Cluster cluster, int count, IntFunction<String> expected) {
         try (KvClient client = cluster.connect()) {
             new Random(1)
                     .ints(SAMPLED_KEYS, 0, count)
@@ -161,7 +162,7 @@ final class RestoreBench {
                             .isInstanceOfSatisfying(
                                     GetOutcome.Found.class,
                                     found -> assertThat(found.value().toStringUtf8())
-                                            .isEqualTo(Documents.of(index))));
+                                            .isEqualTo(expected.apply(index))));
         }
     }
 

@@ -2,6 +2,7 @@ package io.kvcluster.node.seams;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** An archive in memory, which can be switched off. */
 public final class MemoryArchive implements Archive {
     private final TreeMap<String, byte[]> objects = new TreeMap<>();
+    private long gets;
     private @Nullable IOException failure;
     private Predicate<String> unlisted = _ -> false;
     private Predicate<String> refusesPut = _ -> false;
@@ -40,6 +42,10 @@ public final class MemoryArchive implements Archive {
         unlisted = names;
     }
 
+    public long gets() {
+        return gets;
+    }
+
     /** The objects by name. Tests may modify them. */
     public Map<String, byte[]> objects() {
         return objects;
@@ -63,6 +69,7 @@ public final class MemoryArchive implements Archive {
     @Override
     public byte[] get(String name, long offset, int length) throws IOException {
         checkAvailable();
+        gets++;
         byte[] content = objects.get(name);
         if (content == null) {
             throw new NoSuchFileException(name);
@@ -74,8 +81,9 @@ public final class MemoryArchive implements Archive {
     @Override
     public List<Entry> list(String folder, String after) throws IOException {
         checkAvailable();
-        return objects.tailMap(after, false).keySet().stream()
-                .filter(name -> name.startsWith(folder + "/") && name.lastIndexOf('/') == folder.length())
+        return objects.tailMap(folder + "/").keySet().stream()
+                .takeWhile(name -> name.startsWith(folder + "/"))
+                .filter(name -> name.compareTo(after) > 0 && name.lastIndexOf('/') == folder.length())
                 .filter(unlisted.negate())
                 .map(name -> new Entry(name, objects.get(name).length))
                 .toList();
@@ -85,12 +93,15 @@ public final class MemoryArchive implements Archive {
     public List<String> folders(String parent) throws IOException {
         checkAvailable();
         String prefix = parent.isEmpty() ? "" : parent + "/";
-        return objects.keySet().stream()
-                .filter(name -> name.startsWith(prefix) && name.indexOf('/', prefix.length()) >= 0)
-                .map(name -> name.substring(0, name.indexOf('/', prefix.length())))
-                .distinct()
-                .sorted()
-                .toList();
+        List<String> folders = new ArrayList<>();
+        for (String name = objects.ceilingKey(prefix); name != null && name.startsWith(prefix); ) {
+            int slash = name.indexOf('/', prefix.length());
+            if (slash >= 0) {
+                folders.add(name.substring(0, slash));
+            }
+            name = objects.higherKey(slash < 0 ? name : name.substring(0, slash + 1) + Character.MAX_VALUE);
+        }
+        return folders.stream().sorted().toList();
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.MemoryArchive;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -97,8 +98,12 @@ final class SampleArchive {
         cluster.put(Key.of("overwritten"), "after the backup");
         cluster.delete(Key.of("deleted-later"));
         cluster.runForMillis(1_000);
-        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(Path.of(args[0])))) {
-            for (Map.Entry<String, byte[]> object : backup.archive.objects().entrySet()) {
+        zip(backup.archive.objects(), Path.of(args[0]));
+    }
+
+    static void zip(Map<String, byte[]> objects, Path file) throws IOException {
+        try (ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
+            for (Map.Entry<String, byte[]> object : objects.entrySet()) {
                 zip.putNextEntry(new ZipEntry(object.getKey()));
                 zip.write(object.getValue());
             }
