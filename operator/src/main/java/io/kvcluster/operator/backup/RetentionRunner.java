@@ -13,6 +13,7 @@ import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Durations;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.proto.backup.ApplyRetentionResponse;
+import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.RetentionReport;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -32,6 +33,9 @@ final class RetentionRunner {
     private final Effects effects;
     private Retention state = Retention.IDLE;
     private Retention.Findings findings = Retention.Findings.NONE;
+
+    /** By the nodes' clocks, which may be ahead of the operator's. */
+    private long checkedChainMillis;
 
     RetentionRunner(ClusterKey cluster, Effects effects) {
         this.cluster = cluster;
@@ -68,7 +72,12 @@ final class RetentionRunner {
             BackupStatus before,
             Instant now) {
         String last = before.lastRetentionTime();
-        boolean newChain = last != null && hasChainSince(Instant.parse(last), observation);
+        long chainMillis = latestChainMillis(observation);
+        boolean newChain = last != null
+                && chainMillis
+                        > Math.max(
+                                checkedChainMillis,
+                                Instant.parse(last).plusSeconds(1).toEpochMilli());
         BackupStatus status =
                 newChain ? before.withRetention(null, Objects.requireNonNull(last), before.retentionRequest()) : before;
         Map<String, String> annotations = observation.cluster().getMetadata().getAnnotations();
@@ -97,6 +106,7 @@ final class RetentionRunner {
             case CallResult.Failed<ApplyRetentionResponse>(String why) -> failed(why, now);
             case CallResult.Responded<ApplyRetentionResponse>(ApplyRetentionResponse response) -> {
                 if (response.hasReport()) {
+                    checkedChainMillis = chainMillis;
                     return finished(response.getReport(), source, cached.of(cluster), status, now);
                 }
                 if (response.hasProblem()) {
@@ -110,11 +120,12 @@ final class RetentionRunner {
     }
 
     /** A new chain may mean that the archive was emptied or changed, so the window and the backups are checked again. */
-    private static boolean hasChainSince(Instant time, Observation observation) {
+    private static long latestChainMillis(Observation observation) {
         return new Archives(observation)
                 .reports().values().stream()
-                        .anyMatch(report -> report.getChainStartedMillis()
-                                > time.plusSeconds(1).toEpochMilli());
+                        .mapToLong(ArchiveStatus::getChainStartedMillis)
+                        .max()
+                        .orElse(0);
     }
 
     private void failed(String why, Instant now) {

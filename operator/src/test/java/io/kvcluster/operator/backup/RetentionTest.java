@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RetentionTest {
     private static final Duration HOUR = Duration.ofHours(1);
@@ -66,12 +68,14 @@ class RetentionTest {
         assertThat(calls()).containsExactly(false, false);
     }
 
-    @Test
-    void aNewChainHasTheBackupsAndTheWindowCheckedSoon() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3_600})
+    void aNewChainHasTheBackupsAndTheWindowCheckedOnce(int nodeClockAheadSeconds) {
         completeBackup();
         fixture.manifests.clear();
         ArchiveStatus restarted = ArchiveStatus.newBuilder()
-                .setChainStartedMillis(fixture.now.toEpochMilli())
+                .setChainStartedMillis(
+                        fixture.now.plusSeconds(nodeClockAheadSeconds).toEpochMilli())
                 .build();
         fixture.world.edit("demo-0", node -> node.archive = Optional.of(restarted));
 
