@@ -12,6 +12,7 @@ import io.kvcluster.node.backup.RecoveryPoint;
 import io.kvcluster.node.backup.RestorePlan;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.proto.backup.ArchiveProblem;
 import io.kvcluster.proto.backup.CompleteBackupResponse;
 import java.io.IOException;
@@ -203,9 +204,9 @@ class BackupRulesTest {
         }
 
         assertThat(cluster.replicas)
+                .map(machine -> cluster.replica(machine).record(cluster.key))
                 .as(COLLECTED)
-                .allMatch(machine ->
-                        cluster.replica(machine).record(cluster.key).siblings().isEmpty());
+                .allMatch(record -> record.siblings().isEmpty() && record.ownership() == KeyOwnership.LEADERLESS);
     }
 
     private static BackupScript deletedDuringAnOutage(Duration maxHold) {
