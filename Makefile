@@ -245,7 +245,7 @@ bench-security: linux jdk ## Measure the cost of TLS and tokens (docs/results/se
 	  '-De2e.bench.parts=$(SECURITY_PARTS)' '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)'
 
 .PHONY: bench-growth
-bench-growth: package ## Measure CPU time at 3 to 9 nodes and 10k to 1M keys (client/target/growth)
+bench-growth: package ## Measure CPU time at 3 to 9 nodes and 10k to 1M keys (cli/target/growth)
 #> BENCH="600 20 30"  op/s per node, seconds of warm-up per node and of measurement
 	@build/bench-growth $(BENCH)
 

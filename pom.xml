@@ -28,6 +28,7 @@
     <module>storage-node</module>
     <module>operator</module>
     <module>client</module>
+    <module>cli</module>
     <module>local/kube-api</module>
     <module>local</module>
     <module>e2e</module>

@@ -25,12 +25,7 @@
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>local</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>storage-node</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>io.kvcluster</groupId><artifactId>client</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <!-- Runs the kv command inside the test JVM. -->
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.kvcluster</groupId><artifactId>cli</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>history</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>crds</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency>
