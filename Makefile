@@ -54,7 +54,7 @@ dashboards: ## Start Prometheus and Grafana for the cluster of "make run"
 
 .PHONY: java-client
 java-client: jdk ## Install the Java client into ~/.m2 and build examples/java-client
-	$(MVN) -q install -DskipTests -pl client -am
+	$(MVN) -q install -DskipTests -Pjavadoc -pl client -am
 	$(MVN) -q -f examples/java-client package
 
 VERSION = $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)

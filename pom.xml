@@ -37,6 +37,8 @@
   <properties>
     <!-- All dependency versions. Each one builds on JDK 25. -->
     <java.release>25</java.release>
+    <!-- For the client library and the modules that it depends on. Their tests use Java 25. -->
+    <library.java.release>21</library.java.release>
     <javaoperatorsdk.version>5.5.0</javaoperatorsdk.version>
     <fabric8.version>7.9.0</fabric8.version>
     <grpc.version>1.86.0</grpc.version>
@@ -91,6 +93,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>${java.release}</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <runtime.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</runtime.flags>
     <!-- Only "make images" and the e2e module download the agent. -->
     <tracing.agent.skip>true</tracing.agent.skip>
@@ -321,6 +324,19 @@
   </build>
 
   <profiles>
+    <!-- "make java-client". -->
+    <profile>
+      <id>javadoc</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version>
+            <configuration><doclint>all,-missing</doclint><quiet>true</quiet></configuration>
+            <executions><execution><id>javadoc</id><goals><goal>jar</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- "make mutation". Each module lists its target classes, with one execution per separately scored component. -->
     <profile>
       <id>mutation</id>

@@ -9,6 +9,9 @@
   </parent>
   <artifactId>client</artifactId>
   <description>Ring-aware Java client of kvcluster.</description>
+  <properties>
+    <java.release>${library.java.release}</java.release>
+  </properties>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>ring</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>security</artifactId><version>${project.version}</version></dependency>

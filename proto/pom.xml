@@ -9,6 +9,9 @@
   </parent>
   <artifactId>proto</artifactId>
   <description>The wire contracts and their generated stubs. Depends on nothing of ours.</description>
+  <properties>
+    <java.release>${library.java.release}</java.release>
+  </properties>
   <dependencies>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>

@@ -9,6 +9,9 @@
   </parent>
   <artifactId>ring</artifactId>
   <description>Ring logic without I/O: key partitioning, validation, the JSON form, placement and ring changes.</description>
+  <properties>
+    <java.release>${library.java.release}</java.release>
+  </properties>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>

@@ -9,6 +9,9 @@
   </parent>
   <artifactId>security</artifactId>
   <description>Certificates, tokens, and the file formats of the security volume and of client credentials.</description>
+  <properties>
+    <java.release>${library.java.release}</java.release>
+  </properties>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>

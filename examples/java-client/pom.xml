@@ -8,7 +8,7 @@
   <version>1</version>
   <properties>
     <kvcluster.version>0.1.0-SNAPSHOT</kvcluster.version>
-    <maven.compiler.release>25</maven.compiler.release>
+    <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencies>

@@ -44,18 +44,18 @@ public final class Counter {
                     next = Long.parseLong(found.value().toStringUtf8()) + 1;
                     unchanged = new Condition.Version(found.version());
                 }
-                case GetOutcome.NotFound _ -> {
+                case GetOutcome.NotFound unused -> {
                     next = 1;
                     unchanged = new Condition.Absent();
                 }
                 case GetOutcome.Failed failed -> throw new IllegalStateException(failed.message());
             }
             switch (client.putIf(unchanged, key, ByteString.copyFromUtf8(Long.toString(next)), STRONG)) {
-                case ConditionalOutcome.Ended(WriteOutcome.Applied _) -> {
+                case ConditionalOutcome.Ended(WriteOutcome.Applied unused) -> {
                     return next;
                 }
                 case ConditionalOutcome.Ended(WriteOutcome outcome) -> throw new IllegalStateException(outcome.toString());
-                case ConditionalOutcome.Mismatch _ -> {} // Another client wrote first; retry.
+                case ConditionalOutcome.Mismatch unused -> {} // Another client wrote first; retry.
             }
         }
     }

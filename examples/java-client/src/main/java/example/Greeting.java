@@ -47,7 +47,7 @@ public final class Greeting {
             };
             switch (client.get(key, quorum)) {
                 case GetOutcome.Found found -> System.out.println(found.value().toStringUtf8());
-                case GetOutcome.NotFound _ -> System.out.println("key not found");
+                case GetOutcome.NotFound unused -> System.out.println("key not found");
                 case GetOutcome.Failed failed -> System.out.println("read failed: " + failed.message());
             }
         }

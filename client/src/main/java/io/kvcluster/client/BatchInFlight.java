@@ -135,7 +135,7 @@ final class BatchInFlight {
                             () -> sendRound(retries),
                             retries.size() == waiting.size() ? 0 : backoffNanos,
                             TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException _) {
+        } catch (RejectedExecutionException unused) {
             CallFailure closed = CallFailure.of(ClientReason.CLIENT_CLOSED, "the client was closed");
             retries.forEach(index -> outcomes.set(index, failedOutcome(index, closed)));
             finish();
@@ -198,7 +198,7 @@ final class BatchInFlight {
         }
 
         private static long size(BatchItem item) {
-            BatchItem plain = item instanceof BatchItem.If(Condition _, BatchItem write) ? write : item;
+            BatchItem plain = item instanceof BatchItem.If(Condition unused, BatchItem write) ? write : item;
             return item.key().size()
                     + 32L
                     + (plain instanceof BatchItem.Put put ? put.value().size() : 0);

@@ -43,7 +43,7 @@ final class CallerTrace {
                     getter(context, "getTraceId", String.class),
                     getter(context, "getSpanId", String.class),
                     getter(context, "isSampled", boolean.class));
-        } catch (ClassNotFoundException _) {
+        } catch (ClassNotFoundException unused) {
             return null;
         } catch (ReflectiveOperationException | LinkageError e) {
             LoggerFactory.getLogger(CallerTrace.class)

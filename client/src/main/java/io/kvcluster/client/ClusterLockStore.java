@@ -94,7 +94,8 @@ final class ClusterLockStore implements LockStore {
     private Owner ownerOf(GetOutcome read) {
         return switch (read) {
             case GetOutcome.Found found when found.value().equals(value) -> new Owner.Self(found.version());
-            case GetOutcome.Found _, GetOutcome.NotFound _ -> new Owner.NotSelf();
+            case GetOutcome.Found unused -> new Owner.NotSelf();
+            case GetOutcome.NotFound unused -> new Owner.NotSelf();
             case GetOutcome.Failed failed -> new Owner.Unknown(failed.reason(), failed.message());
         };
     }
@@ -105,7 +106,7 @@ final class ClusterLockStore implements LockStore {
         RequestOptions timed = STRONG.within(Duration.ofNanos(Math.max(MIN_TIMEOUT_NANOS, timeoutNanos)));
         try {
             return Optional.of(request.apply(timed).get(timeoutNanos + LATE_RESULT_NANOS, TimeUnit.NANOSECONDS));
-        } catch (TimeoutException _) {
+        } catch (TimeoutException unused) {
             return Optional.empty();
         } catch (ExecutionException e) {
             throw new IllegalStateException("internal error in the client", e.getCause());
@@ -147,9 +148,10 @@ final class ClusterLockStore implements LockStore {
     private boolean isVacancy(WatchEvent event) {
         boolean vacancy = switch (event) {
             case WatchEvent.Put put -> put.value().equals(value);
-            case WatchEvent.Delete _ -> true;
-            case WatchEvent.Synced _ -> unlisted;
-            case WatchEvent.Reset _, WatchEvent.Progress _ -> false;
+            case WatchEvent.Delete unused -> true;
+            case WatchEvent.Synced unused -> unlisted;
+            case WatchEvent.Reset unused -> false;
+            case WatchEvent.Progress unused -> false;
         };
         if (!(event instanceof WatchEvent.Progress)) {
             unlisted = event instanceof WatchEvent.Reset;

@@ -22,7 +22,7 @@ final class CredentialReloader implements CredentialChanges, AutoCloseable {
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> requested = new AtomicReference<>();
 
     private final AtomicLong generation = new AtomicLong();
-    private volatile Listener listener = _ -> {};
+    private volatile Listener listener = unused -> {};
 
     interface Listener {
         /** @param newCertificate whether existing connections have an outdated client certificate */
@@ -48,7 +48,7 @@ final class CredentialReloader implements CredentialChanges, AutoCloseable {
     public CompletableFuture<Boolean> changedSince(long used) {
         return generation() != used
                 ? CompletableFuture.completedFuture(true)
-                : requestReload().thenApply(_ -> generation() != used);
+                : requestReload().thenApply(unused -> generation() != used);
     }
 
     private CompletableFuture<Boolean> requestReload() {

@@ -127,8 +127,8 @@ final class Discovery {
                 TIMEOUT_NANOS,
                 response -> node.onProbeResult(
                         switch (response) {
-                            case UnaryCall.CallResult.Success<GetResponse> _ -> true;
-                            case UnaryCall.CallResult.Failed<GetResponse>(CallFailure failure, Node _) ->
+                            case UnaryCall.CallResult.Success<GetResponse> unused -> true;
+                            case UnaryCall.CallResult.Failed<GetResponse>(CallFailure failure, Node unused) ->
                                 failure.isNotFound() || failure.isAccessError();
                         }));
     }

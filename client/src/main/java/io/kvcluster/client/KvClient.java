@@ -328,7 +328,7 @@ public final class KvClient implements AutoCloseable {
      * lock before this client, or it blocks others until its lease expires.
      */
     public LockOutcome lock(ByteString name, LockOptions options) {
-        return lock(name, options, _ -> {});
+        return lock(name, options, unused -> {});
     }
 
     /**
@@ -357,7 +357,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Waits for the ring, but not for connections to its members. Returns empty on timeout or an {@link #accessError}. */
     public Optional<Ring> awaitRing(Duration timeout) {
-        boolean _ = awaitTopology(topology -> topology.ring().isPresent(), timeout);
+        boolean unused = awaitTopology(topology -> topology.ring().isPresent(), timeout);
         return ring();
     }
 
@@ -366,7 +366,7 @@ public final class KvClient implements AutoCloseable {
      * calling thread if that ring has arrived. Otherwise it runs on a network thread and must not block.
      */
     public void onFirstRing(Consumer<Ring> action) {
-        var _ = engine.nodes().firstRing().thenAccept(action);
+        var unused = engine.nodes().firstRing().thenAccept(action);
     }
 
     /**
@@ -383,7 +383,7 @@ public final class KvClient implements AutoCloseable {
     private boolean awaitTopology(Predicate<Topology> condition, Duration timeout) {
         long startNanos = engine.nanoTime();
         // An earlier error may be outdated, so only a new one ends the wait.
-        engine.discovery().accessError().ifPresent(_ -> engine.discovery().requestRefresh());
+        engine.discovery().accessError().ifPresent(unused -> engine.discovery().requestRefresh());
         CountDownLatch connected = new CountDownLatch(1);
         var check = engine.timer()
                 .scheduleWithFixedDelay(
@@ -402,7 +402,7 @@ public final class KvClient implements AutoCloseable {
         try {
             return connected.await(timeout.toNanos(), TimeUnit.NANOSECONDS)
                     && (accessError().isEmpty() || condition.test(engine.nodes().topology()));
-        } catch (InterruptedException _) {
+        } catch (InterruptedException unused) {
             Thread.currentThread().interrupt();
             return false;
         } finally {
@@ -412,7 +412,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Returns the address that this client uses for each member, by name. Empty until the client has a ring. */
     public Map<String, Address> addresses() {
-        return engine.nodes().topology().addresses(_ -> true);
+        return engine.nodes().topology().addresses(unused -> true);
     }
 
     /** Returns the entries of {@link #addresses} that are currently not connected. */
@@ -437,7 +437,7 @@ public final class KvClient implements AutoCloseable {
                                 KvServiceGrpc.getListKeysMethod(),
                                 member.get(),
                                 timeout,
-                                _ -> ListKeysRequest.newBuilder()
+                                unused -> ListKeysRequest.newBuilder()
                                         .setPartition(partition)
                                         .setAfter(after)
                                         .build(),
@@ -533,7 +533,7 @@ public final class KvClient implements AutoCloseable {
                         method,
                         target,
                         timeout,
-                        _ -> request,
+                        unused -> request,
                         KvClient::success,
                         KvClient::<R>failure)
                 .start();
@@ -671,7 +671,7 @@ public final class KvClient implements AutoCloseable {
                     false)));
         }
         CompletableFuture<O> outcome = operation.get();
-        outcome.whenComplete((_, _) -> inFlightPermits.release());
+        outcome.whenComplete((unusedResult, unusedFailure) -> inFlightPermits.release());
         return outcome;
     }
 
@@ -694,7 +694,7 @@ public final class KvClient implements AutoCloseable {
     private static <T> T await(CompletableFuture<T> future, Supplier<T> interrupted) {
         try {
             return future.get();
-        } catch (InterruptedException _) {
+        } catch (InterruptedException unused) {
             Thread.currentThread().interrupt();
             return interrupted.get();
         } catch (ExecutionException e) {

@@ -79,7 +79,7 @@ final class Lease {
                 loss = renew();
             } while (loss.isEmpty());
             cause = loss.get();
-        } catch (InterruptedException _) {
+        } catch (InterruptedException unused) {
             cause = "the renewal thread was interrupted";
         } finally {
             if (end()) {
@@ -116,7 +116,7 @@ final class Lease {
                                 return Optional.empty();
                             }
                         }
-                        case LockStore.Owner.NotSelf _ -> {
+                        case LockStore.Owner.NotSelf unused -> {
                             return Optional.of("the lock's key was deleted or overwritten");
                         }
                         case LockStore.Owner.Unknown(String reason, String message) ->

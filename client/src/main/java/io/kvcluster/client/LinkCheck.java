@@ -44,7 +44,7 @@ final class LinkCheck {
                         ClusterServiceGrpc.getGetRingMethod(),
                         targets.any(),
                         options.timeout().dividedBy(2),
-                        _ -> Discovery.RING_REQUEST,
+                        unused -> Discovery.RING_REQUEST,
                         this::refusal,
                         failure -> Optional.of(
                                 new CallFailure(failure.reason(), failure.message(), true, failure.retryable(), false)))

@@ -50,7 +50,7 @@ final class LockAcquisition {
         Result result;
         try {
             result = acquire();
-        } catch (InterruptedException _) {
+        } catch (InterruptedException unused) {
             Thread.currentThread().interrupt();
             mayHaveWritten = true;
             result = new Result.NotHeld(
@@ -96,13 +96,13 @@ final class LockAcquisition {
                     failure = new LockOutcome.Failed(
                             Reason.VERSION_MISMATCH.name(), "the lease expired before it was confirmed");
                 }
-                case ConditionalOutcome.Mismatch _ -> {
+                case ConditionalOutcome.Mismatch unused -> {
                     expected = 0;
                     switch (mayHaveWritten ? store.owner(times.acquireTimeoutNanos()) : new LockStore.Owner.NotSelf()) {
                         case LockStore.Owner.Self(long version) -> expected = version;
                         case LockStore.Owner.Unknown(String reason, String message) ->
                             failure = new LockOutcome.Failed(reason, message);
-                        case LockStore.Owner.NotSelf _ -> {
+                        case LockStore.Owner.NotSelf unusedOwner -> {
                             Optional<LockOutcome> ended = awaitVacancy();
                             if (ended.isPresent()) {
                                 return new Result.NotHeld(ended.get());

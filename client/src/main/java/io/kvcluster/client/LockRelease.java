@@ -18,7 +18,7 @@ final class LockRelease {
         boolean interrupted = Thread.interrupted();
         try {
             release(store, version);
-        } catch (InterruptedException _) {
+        } catch (InterruptedException unused) {
             interrupted = true;
         }
         if (interrupted) {
@@ -34,7 +34,7 @@ final class LockRelease {
             if (version == 0) {
                 switch (store.owner(timeoutNanos)) {
                     case LockStore.Owner.Self(long current) -> version = current;
-                    case LockStore.Owner.NotSelf _ -> {
+                    case LockStore.Owner.NotSelf unused -> {
                         return;
                     }
                     case LockStore.Owner.Unknown unknown -> {
@@ -51,7 +51,7 @@ final class LockRelease {
                 case ConditionalOutcome.Mismatch(long current)
                 when current != 0 ->
                     version = 0; // A renewal with an unknown outcome, or the next holder, has written the key.
-                case ConditionalOutcome.Ended(WriteOutcome.Unknown _) ->
+                case ConditionalOutcome.Ended(WriteOutcome.Unknown unused) ->
                     store.sleep(LeaseTimes.backoffNanos(++failures));
                 case ConditionalOutcome.Ended(WriteOutcome.NotApplied refused)
                 when refused.retryable() -> store.sleep(LeaseTimes.backoffNanos(++failures));

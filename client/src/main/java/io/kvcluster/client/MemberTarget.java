@@ -58,13 +58,13 @@ final class MemberTarget implements RetryingCall.Target {
                 .build();
         relay.send(RelayServiceGrpc.getRelayMethod(), relayed, timeoutNanos, traceparent, answer -> {
             switch (answer) {
-                case UnaryCall.CallResult.Success(RelayResponse response, Node _) ->
+                case UnaryCall.CallResult.Success(RelayResponse response, Node unused) ->
                     callback.accept(parsed(method, response, member));
                 // Earlier releases have no RelayService.
-                case UnaryCall.CallResult.Failed(CallFailure failure, Node _)
+                case UnaryCall.CallResult.Failed(CallFailure failure, Node unused)
                 when failure.reason().equals(ClientReason.PROTOCOL.name()) ->
                     member.send(method, request, timeoutNanos, traceparent, callback);
-                case UnaryCall.CallResult.Failed(CallFailure failure, Node _) ->
+                case UnaryCall.CallResult.Failed(CallFailure failure, Node unused) ->
                     callback.accept(new UnaryCall.CallResult.Failed<>(toMemberFailure(failure, member, relay), member));
             }
         });

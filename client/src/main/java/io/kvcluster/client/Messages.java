@@ -126,8 +126,8 @@ final class Messages {
     private static OptionalLong expectedVersion(Condition condition) {
         return switch (condition) {
             case Condition.Version(long version) -> OptionalLong.of(version);
-            case Condition.Absent _ -> OptionalLong.of(0);
-            case Condition.Present _ -> OptionalLong.empty();
+            case Condition.Absent unused -> OptionalLong.of(0);
+            case Condition.Present unused -> OptionalLong.empty();
         };
     }
 

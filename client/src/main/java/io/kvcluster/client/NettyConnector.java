@@ -5,11 +5,10 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
@@ -42,15 +41,16 @@ final class NettyConnector implements Function<Address, Connection>, AutoCloseab
     private final Class<? extends Channel> channelType;
 
     /** @param security null for plaintext */
+    @SuppressWarnings("deprecation") // The replacements need Netty 4.2, and the application may choose an older gRPC.
     NettyConnector(int networkThreads, boolean sessions, @Nullable ChannelSecurity security) {
         this.security = security;
         this.sessions = sessions;
         boolean epoll = Epoll.isAvailable();
         this.channelType = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
-        this.threads = new MultiThreadIoEventLoopGroup(
-                networkThreads,
-                new DefaultThreadFactory("kv-client-network", true),
-                epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        DefaultThreadFactory factory = new DefaultThreadFactory("kv-client-network", true);
+        this.threads = epoll
+                ? new EpollEventLoopGroup(networkThreads, factory)
+                : new NioEventLoopGroup(networkThreads, factory);
     }
 
     @Override

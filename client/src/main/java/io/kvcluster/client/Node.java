@@ -112,7 +112,7 @@ final class Node {
             Consumer<UnaryCall.CallResult<R>> callback,
             BiConsumer<Long, Consumer<UnaryCall.CallResult<R>>> send) {
         long deadlineNanos = nanoTime.getAsLong() + timeoutNanos;
-        var _ = window.enter(bytes, timeoutNanos / 2).thenAccept(admitted -> {
+        var unused = window.enter(bytes, timeoutNanos / 2).thenAccept(admitted -> {
             if (admitted) {
                 send.accept(deadlineNanos - nanoTime.getAsLong(), result -> {
                     window.leave(bytes);
@@ -147,7 +147,7 @@ final class Node {
             UnaryCall.CallResult<R> result, long generation, Consumer<UnaryCall.CallResult<R>> callback) {
         if (result instanceof UnaryCall.CallResult.Failed<R>(CallFailure failure, Node node)
                 && failure.concernsCredentials()) {
-            var _ = credentials
+            var unused = credentials
                     .changedSince(generation)
                     .thenAccept(changed -> callback.accept(
                             changed ? new UnaryCall.CallResult.Failed<>(failure.withRetryable(true), node) : result));
@@ -283,7 +283,7 @@ final class Node {
     /** Waits after {@link #close} for the channels to terminate, up to the given time for each. */
     void awaitClosed(long nanos) throws InterruptedException {
         for (NodeChannel lane : channels) {
-            boolean _ = lane.channel().awaitTermination(nanos, TimeUnit.NANOSECONDS);
+            boolean unused = lane.channel().awaitTermination(nanos, TimeUnit.NANOSECONDS);
         }
     }
 

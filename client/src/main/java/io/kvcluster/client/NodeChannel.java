@@ -71,7 +71,7 @@ final class NodeChannel {
             channel().enterIdle();
             // gRPC runs both calls in order, possibly later and on another thread. A live channel calls back at once.
             channel().notifyWhenStateChanged(ConnectivityState.SHUTDOWN, pendingResets::decrementAndGet);
-            var _ = channel().getState(true);
+            var unused = channel().getState(true);
         }
         Session outdated = session.getAndSet(null);
         if (outdated != null) {

@@ -281,7 +281,7 @@ final class NodePool implements AutoCloseable {
             for (Node node : byAddress.values()) {
                 node.awaitClosed(CLOSE_NANOS);
             }
-        } catch (InterruptedException _) {
+        } catch (InterruptedException unused) {
             Thread.currentThread().interrupt();
         }
     }

@@ -79,7 +79,7 @@ final class PrefixReads {
                         items.add(new KeyValue(batch.get(i), reading));
                         bytes += size(value);
                     }
-                    case GetOutcome.NotFound _ -> {} // Deleted or expired since the listing.
+                    case GetOutcome.NotFound unused -> {} // Deleted or expired since the listing.
                     case GetOutcome.Failed failed -> {
                         return new Answer.Failed<>(failed.reason(), failed.message());
                     }

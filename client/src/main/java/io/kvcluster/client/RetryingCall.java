@@ -199,7 +199,7 @@ final class RetryingCall<Q, R, O> {
         }
         try {
             engine.timer().schedule(this::attempt, pauseNanos, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException _) {
+        } catch (RejectedExecutionException unused) {
             outcome.complete(mapFailure.apply(new CallFailure(
                     ClientReason.CLIENT_CLOSED.name(), "the client was closed", last.nothingApplied(), false, false)));
         }

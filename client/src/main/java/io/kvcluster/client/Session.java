@@ -83,7 +83,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     /** Stops accepting requests. The stream closes after the pending requests have completed. Thread-safe. */
     void closeGracefully() {
-        boolean _ = onNetworkThread(() -> {
+        boolean unused = onNetworkThread(() -> {
             switch (state) {
                 case OPENING -> {
                     state = State.ENDING;

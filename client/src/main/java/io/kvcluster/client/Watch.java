@@ -51,7 +51,7 @@ public final class Watch implements AutoCloseable {
     private final CompletableFuture<WatchException> end = new CompletableFuture<>();
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile String token;
-    private volatile Consumer<WatchException> reconnectListener = _ -> {};
+    private volatile Consumer<WatchException> reconnectListener = unused -> {};
 
     /** Guards the remaining fields after {@link #establish}. Network threads never take it. */
     private final ReentrantLock consumer = new ReentrantLock();
@@ -84,7 +84,7 @@ public final class Watch implements AutoCloseable {
                 throwIfEnded();
                 advance(Long.MAX_VALUE);
             }
-        } catch (InterruptedException _) {
+        } catch (InterruptedException unused) {
             Thread.currentThread().interrupt();
             close();
             throw new WatchException.Failed(ClientReason.INTERRUPTED.name(), "interrupted while waiting", true);
@@ -176,7 +176,7 @@ public final class Watch implements AutoCloseable {
         }
         long backoffNanos = connectAtNanos - engine.nanoTime();
         if (backoffNanos > 0) {
-            boolean _ = ended.await(Math.min(backoffNanos, maxWaitNanos), TimeUnit.NANOSECONDS);
+            boolean unused = ended.await(Math.min(backoffNanos, maxWaitNanos), TimeUnit.NANOSECONDS);
         } else {
             connect();
         }

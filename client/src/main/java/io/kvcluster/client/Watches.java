@@ -56,7 +56,7 @@ final class Watches implements AutoCloseable {
     }
 
     synchronized void release(Node node) {
-        callsByNode.computeIfPresent(node, (_, calls) -> calls == 1 ? null : calls - 1);
+        callsByNode.computeIfPresent(node, (unused, calls) -> calls == 1 ? null : calls - 1);
     }
 
     @Override
