@@ -1,11 +1,8 @@
 package io.kvcluster.node;
 
-import io.kvcluster.node.command.Command;
-import io.kvcluster.node.command.CommandHandler;
+import io.kvcluster.node.command.ClientRequest;
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.command.KeyFinder;
-import io.kvcluster.node.command.KeyLister;
-import io.kvcluster.node.command.KeyWatcher;
+import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.ClusterView;
@@ -17,14 +14,13 @@ import io.kvcluster.proto.ring.RingTable;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The backend of the HTTP server, which starts before the store is recovered so that probes get a response. It refuses
  * operations until {@link #open}, then delegates to the core. Thread-safe.
  */
-final class ClientAccess implements CommandHandler, KeyLister, KeyFinder, KeyWatcher, ClusterView {
+final class ClientAccess implements KeyService, ClusterView {
     private static final Outcome.NotApplied STILL_STARTING =
             new Outcome.NotApplied(Reason.STARTING, true, "the node is recovering its store");
 
@@ -36,43 +32,13 @@ final class ClientAccess implements CommandHandler, KeyLister, KeyFinder, KeyWat
     }
 
     @Override
-    public void handle(Command command, Consumer<Outcome> done) {
+    public void submit(ClientRequest request) {
         NodeCore core = recovered;
         if (core == null) {
-            done.accept(STILL_STARTING);
+            request.refuse(STILL_STARTING);
         } else {
-            core.handler().handle(command, done);
+            core.clients().submit(request);
         }
-    }
-
-    @Override
-    public void list(KeyLister.Query request, Consumer<KeyLister.Result> done) {
-        NodeCore core = recovered;
-        if (core == null) {
-            done.accept(new KeyLister.Result.Refused(STILL_STARTING));
-        } else {
-            core.keys().list(request, done);
-        }
-    }
-
-    @Override
-    public void find(KeyFinder.Query request, Consumer<KeyFinder.Result> done) {
-        NodeCore core = recovered;
-        if (core == null) {
-            done.accept(new KeyFinder.Result.Refused(STILL_STARTING));
-        } else {
-            core.finder().find(request, done);
-        }
-    }
-
-    @Override
-    public Subscription watch(KeyWatcher.Query query, Sink sink) {
-        NodeCore core = recovered;
-        if (core == null) {
-            sink.fail(STILL_STARTING);
-            return Subscription.ENDED;
-        }
-        return core.watcher().watch(query, sink);
     }
 
     @Override

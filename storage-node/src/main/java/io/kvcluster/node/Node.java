@@ -126,7 +126,7 @@ final class Node {
         RpcLimits rpcLimits = RpcLimits.of(memory, environment.clock());
         Tracing tracing = new Tracing(GlobalOpenTelemetry.get(), info.name());
         RpcBackend httpBackend = new RpcBackend(
-                info, access, access, access, access, access, health::forClients, page, tracing.requests());
+                info, access, access, health::forClients, page, tracing.requests());
         EventLoops eventLoops = environment.network(config.loops());
         ListenAddresses httpAddresses = listenAddresses(config.httpPort(), config.leaderHttpPort());
         SecurityComponents security = SecurityComponents.load(
@@ -202,10 +202,7 @@ final class Node {
                 eventLoops,
                 new RpcBackend(
                         info,
-                        core.handler(),
-                        core.keys(),
-                        core.finder(),
-                        core.watcher(),
+                        core.clients(),
                         access,
                         health::forClients,
                         page,

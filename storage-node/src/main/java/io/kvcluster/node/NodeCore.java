@@ -1,5 +1,6 @@
 package io.kvcluster.node;
 
+import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.admin.MoveReport;
 import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.backup.BackupServices;
@@ -227,7 +228,7 @@ public final class NodeCore {
         coordination = new Coordination(coordinationSetup(node, world.resolvers()), listeners.operations());
         watches = newWatches(unlessExcluded);
         backups = new Backups(backupServices(unlessExcluded), world.backup(), world.restore(), repair::hold);
-        clients = new RingGate(settings.name(), keeper, coordination, watches);
+        clients = new RingGate(settings.name(), keeper, KeyService.of(coordination.handler(), coordination.keys(), coordination.finder(), watches));
 
         // 4. The handlers of peer requests.
         requests = new RequestTable(new RequestTable.Setup(node, replicas.size(), listeners.operations()::overloaded));
@@ -429,7 +430,7 @@ public final class NodeCore {
     private void resolveFence(int partition, Key key) {
         long deadline = environment.clock().nanos() + FENCE_NANOS;
         RequestContext request = new RequestContext(ConsistencyLevel.STRONG, deadline, "", false, null);
-        handler().handle(new Command.Get(key, request), _ -> {});
+        clients.handle(new Command.Get(key, request), _ -> {});
     }
 
     private static MissedWrites missedWrites(NodeRepair repair) {
@@ -502,18 +503,6 @@ public final class NodeCore {
         store.close(done);
     }
 
-    public KeyLister keys() {
-        return clients;
-    }
-
-    public KeyFinder finder() {
-        return clients;
-    }
-
-    public KeyWatcher watcher() {
-        return clients;
-    }
-
     public Backups backups() {
         return backups;
     }
@@ -526,7 +515,7 @@ public final class NodeCore {
         return watches;
     }
 
-    public CommandHandler handler() {
+    public KeyService clients() {
         return clients;
     }
 

@@ -1,12 +1,9 @@
 package io.kvcluster.e2e.drain;
 
+import io.kvcluster.node.command.ClientRequest;
 import io.kvcluster.node.command.Command;
-import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.command.KeyFinder;
-import io.kvcluster.node.command.KeyLister;
-import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.ClientSecurity;
@@ -71,14 +68,12 @@ final class StoppingNode implements AutoCloseable {
                 eventLoops,
                 new RpcBackend(
                         new NodeInfo("drained", name, "test"),
-                        (CommandHandler) this::handle,
-                        (_, done) -> done.accept(new KeyLister.Result.Refused(
-                                new Outcome.NotApplied(Reason.NOT_A_REPLICA, false, "no keys to list"))),
-                        (_, done) -> done.accept(new KeyFinder.Result.Refused(
-                                new Outcome.NotApplied(Reason.NO_RING, true, "no keys to find"))),
-                        (_, sink) -> {
-                            sink.fail(new Outcome.NotApplied(Reason.NO_RING, true, "no keys to watch"));
-                            return KeyWatcher.Subscription.ENDED;
+                        request -> {
+                            if (request instanceof ClientRequest.Execute(var command, var done)) {
+                                handle(command, done);
+                            } else {
+                                request.refuse(new Outcome.NotApplied(Reason.NO_RING, true, "no keys"));
+                            }
                         },
                         new NoRing(),
                         () -> new HealthView.Health(NodeStatus.Phase.SERVING, ""),

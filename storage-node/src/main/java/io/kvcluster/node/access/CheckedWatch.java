@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Checks a watch before each event and while it is idle, and ends it when its caller may no longer read its range. */
 final class CheckedWatch implements KeyWatcher.Sink, KeyWatcher.Subscription {
-    private static final String OPERATION = "watch";
+    static final String OPERATION = "watch";
 
     private final Caller caller;
     private final byte[] prefix;
@@ -24,11 +24,6 @@ final class CheckedWatch implements KeyWatcher.Sink, KeyWatcher.Subscription {
 
     static KeyWatcher.Subscription start(
             Caller caller, KeyWatcher watcher, KeyWatcher.Query query, KeyWatcher.Sink sink) {
-        Outcome.NotApplied denial = caller.authorize(Need.READ, query.range().prefix(), OPERATION, true);
-        if (denial != null) {
-            sink.fail(denial);
-            return KeyWatcher.Subscription.ENDED;
-        }
         CheckedWatch watch = new CheckedWatch(caller, query.range().prefix(), sink);
         watch.subscription = watcher.watch(query, watch);
         watch.stopMonitoring = caller.monitor(watch::endIfDenied);

@@ -2,63 +2,37 @@ package io.kvcluster.node.access;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.kvcluster.node.command.ClientRequest;
 import io.kvcluster.node.command.Command;
-import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.ConsistencyLevel;
-import io.kvcluster.node.command.KeyFinder;
-import io.kvcluster.node.command.KeyLister;
 import io.kvcluster.node.command.KeyRange;
-import io.kvcluster.node.command.KeyWatcher;
+import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.command.Outcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps the node's key operations so that each checks one caller's permissions, after the request was decoded. */
+/** Checks one caller's permissions for each request, after it was decoded. */
 public record KeyAccess(Caller caller) {
     /** The Java client reads these keys to find out whether a node can serve requests. */
     private static final KeyRange PROBE_KEYS = KeyRange.withPrefix("kvcluster.probe.".getBytes(US_ASCII));
 
     private static final byte[] EMPTY = {};
 
-    public CommandHandler guard(CommandHandler handler) {
-        return (command, done) -> {
-            if (isProbeWithoutPermission(command)) {
-                handler.handle(command, caller.isEnforced() ? outcome -> done.accept(withoutValue(outcome)) : done);
+    public KeyService guard(KeyService next) {
+        return request -> {
+            if (request instanceof ClientRequest.Execute(var command, var done) && isProbeWithoutPermission(command)) {
+                next.handle(command, caller.isEnforced() ? outcome -> done.accept(withoutValue(outcome)) : done);
                 return;
             }
-            Outcome.NotApplied denial = check(command);
-            if (denial == null) {
-                handler.handle(command, done);
+            Outcome.NotApplied denial = check(request);
+            if (denial != null) {
+                request.refuse(denial);
+            } else if (request instanceof ClientRequest.Watch watch) {
+                watch.started().accept(CheckedWatch.start(caller, next, watch.query(), watch.sink()));
             } else {
-                done.accept(denial);
+                next.submit(request);
             }
         };
-    }
-
-    public KeyLister guard(KeyLister keys) {
-        return (query, done) -> {
-            Outcome.NotApplied denial = checkListPartition();
-            if (denial == null) {
-                keys.list(query, done);
-            } else {
-                done.accept(new KeyLister.Result.Refused(denial));
-            }
-        };
-    }
-
-    public KeyFinder guard(KeyFinder finder) {
-        return (query, done) -> {
-            Outcome.NotApplied denial = caller.authorize(Need.READ, query.prefix(), "list", true);
-            if (denial == null) {
-                finder.find(query, done);
-            } else {
-                done.accept(new KeyFinder.Result.Refused(denial));
-            }
-        };
-    }
-
-    public KeyWatcher guard(KeyWatcher watcher) {
-        return (query, sink) -> CheckedWatch.start(caller, watcher, query, sink);
     }
 
     /** Returns the error for the client, or null if the caller may read the key. */
@@ -69,6 +43,18 @@ public record KeyAccess(Caller caller) {
     /** Returns the error for the client, or null if the caller may list a partition. */
     public Outcome.@Nullable NotApplied checkListPartition() {
         return caller.authorize(Need.READ_ALL, EMPTY, "list partition", true);
+    }
+
+    /** <b>Must</b> have no default case, so that a new kind of request without a permission does not compile. */
+    private Outcome.@Nullable NotApplied check(ClientRequest request) {
+        return switch (request) {
+            case ClientRequest.Execute execute -> check(execute.command());
+            case ClientRequest.ListPartition _ -> checkListPartition();
+            case ClientRequest.Find find ->
+                caller.authorize(Need.READ, find.query().prefix(), "list", true);
+            case ClientRequest.Watch watch ->
+                caller.authorize(Need.READ, watch.query().range().prefix(), CheckedWatch.OPERATION, true);
+        };
     }
 
     private Outcome.@Nullable NotApplied check(Command command) {

@@ -12,10 +12,12 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import io.kvcluster.node.command.KeyRange;
+import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.WatchEvent;
+import io.kvcluster.node.rpc.MapHandler;
 import io.kvcluster.node.rpc.ScriptedWatcher;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SimClock;
@@ -372,8 +374,9 @@ class AccessControlTest {
         Watch(Caller caller) throws InterruptedException {
             ScriptedWatcher watcher = new ScriptedWatcher();
             watcher.onOpen(_ -> {});
+            MapHandler store = new MapHandler();
             new KeyAccess(caller)
-                    .guard(watcher)
+                    .guard(KeyService.of(store, store, store, watcher))
                     .watch(new KeyWatcher.Query(KeyRange.withPrefix("shop/".getBytes(UTF_8)), false, ""), this);
             feed = watcher.next();
         }

@@ -225,7 +225,7 @@ final class RepairCluster {
     /** Runs one command to completion. */
     Outcome run(Machine at, Command command) {
         Outcome[] got = new Outcome[1];
-        at.core().handler().handle(command, outcome -> got[0] = outcome);
+        at.core().clients().handle(command, outcome -> got[0] = outcome);
         world.runUntil("an outcome of " + command, 5_000, () -> got[0] != null);
         return got[0];
     }
@@ -252,7 +252,7 @@ final class RepairCluster {
             world.newRandom(key + world.nanos()).nextBytes(value);
             bytes += key.length() + valueBytes;
             at.core()
-                    .handler()
+                    .clients()
                     .handle(
                             new Command.Put(
                                     Key.of(key),

@@ -1,6 +1,7 @@
 package io.kvcluster.node.rpc;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.rpc.grpc.GrpcApiServer;
 import io.kvcluster.node.rpc.http.HttpOrigins;
 import io.kvcluster.node.rpc.http.HttpServer;
@@ -86,10 +87,7 @@ public final class RpcFixture implements AutoCloseable {
     public RpcFixture(RpcLimits limits, ClientSecurity security) throws Exception {
         RpcBackend backend = new RpcBackend(
                 new NodeInfo("demo", "demo-0", "0.1.0"),
-                store,
-                store,
-                store,
-                watcher,
+                KeyService.of(store, store, store, watcher),
                 new FixedCluster(),
                 () -> health,
                 accept -> new MetricsView.Page("text/plain", ("accept=" + accept).getBytes(StandardCharsets.UTF_8)));

@@ -33,7 +33,7 @@ record ReplicaProbe(MoveScript script, SimMachine machine, int partition) {
     }
 
     KeyLister.Result list(KeyLister.Query question) {
-        return call(done -> core().keys().list(question, done));
+        return call(done -> core().clients().list(question, done));
     }
 
     KeyLister.Result listKeys() {

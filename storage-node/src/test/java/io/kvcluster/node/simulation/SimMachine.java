@@ -519,7 +519,7 @@ final class SimMachine {
         NodeProcess mine = Objects.requireNonNull(process);
         NodeCore core = Objects.requireNonNull(mine.core);
         mine.frontendLoop.post(() ->
-                core.finder().find(question, answer -> cluster.world.at(0, () -> done.accept(answer))));
+                core.clients().find(question, answer -> cluster.world.at(0, () -> done.accept(answer))));
     }
 
     /** Submits a client command to the process. The response is lost if the process exits. */
@@ -530,7 +530,7 @@ final class SimMachine {
             return;
         }
         NodeCore core = mine.core;
-        mine.frontendLoop.post(() -> core.handler()
+        mine.frontendLoop.post(() -> core.clients()
                 .handle(
                         command,
                         outcome -> cluster.world.at(0, () -> {

@@ -98,7 +98,7 @@ final class SimWatcher {
         cluster.trace.log(name, () -> "connects to " + machine.name + (token.isEmpty() ? "" : " with a token"));
         Connection opened = new Connection(machine, core);
         connection = opened;
-        opened.subscription = core.watcher().watch(new KeyWatcher.Query(range, list, token), opened);
+        opened.subscription = core.clients().watch(new KeyWatcher.Query(range, list, token), opened);
         disturb(opened);
     }
 

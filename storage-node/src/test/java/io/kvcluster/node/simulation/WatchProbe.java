@@ -41,7 +41,7 @@ final class WatchProbe implements KeyWatcher.Sink {
     /** Opens a watch without advancing the time, so no event has arrived yet. */
     static WatchProbe open(MoveScript script, SimMachine machine, KeyWatcher.Query query) {
         WatchProbe probe = new WatchProbe(script);
-        probe.subscription = StrongScript.core(machine).watcher().watch(query, probe);
+        probe.subscription = StrongScript.core(machine).clients().watch(query, probe);
         return probe;
     }
 
@@ -102,7 +102,7 @@ final class WatchProbe implements KeyWatcher.Sink {
         next.cache.putAll(cache);
         next.unconfirmed.addAll(unconfirmed);
         next.token = cancel();
-        next.subscription = StrongScript.core(machine).watcher().watch(new KeyWatcher.Query(range, true, token), next);
+        next.subscription = StrongScript.core(machine).clients().watch(new KeyWatcher.Query(range, true, token), next);
         return next;
     }
 

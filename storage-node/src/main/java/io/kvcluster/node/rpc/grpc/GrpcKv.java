@@ -64,26 +64,26 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> client) {
         Command.Get get = RequestCodec.decode(request, deadline(), false);
-        backend().handler().handle(get, outcome -> respondToRead(outcome, request.getRingEpoch(), client));
+        backend().keys().handle(get, outcome -> respondToRead(outcome, request.getRingEpoch(), client));
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<WriteResponse> client) {
         Command.Put put = RequestCodec.decode(request, deadline(), false);
-        backend().handler().handle(put, outcome -> respondToWrite(outcome, request.getRingEpoch(), client));
+        backend().keys().handle(put, outcome -> respondToWrite(outcome, request.getRingEpoch(), client));
     }
 
     @Override
     public void delete(DeleteRequest request, StreamObserver<WriteResponse> client) {
         Command.Delete delete = RequestCodec.decode(request, deadline(), false);
-        backend().handler().handle(delete, outcome -> respondToWrite(outcome, request.getRingEpoch(), client));
+        backend().keys().handle(delete, outcome -> respondToWrite(outcome, request.getRingEpoch(), client));
     }
 
     @Override
     public void batch(BatchRequest request, StreamObserver<BatchResponse> client) {
         List<Command> commands = RequestCodec.decode(request, deadline());
         GatedCall.current().reserve((long) commands.size() * RpcLimits.BATCH_OPERATION_BYTES);
-        BatchExecution.start(backend().handler(), commands, GatedCall.current().memory(), outcomes -> {
+        BatchExecution.start(backend().keys(), commands, GatedCall.current().memory(), outcomes -> {
             BatchResponse.Builder response = BatchResponse.newBuilder();
             outcomes.forEach(outcome -> response.addResults(result(outcome, request.getRingEpoch())));
             client.onNext(response.build());
@@ -145,7 +145,7 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
             findValues(query, RequestRules.requestId(request.getRequestId()), client);
             return;
         }
-        backend().finder().find(query, answer -> {
+        backend().keys().find(query, answer -> {
             switch (answer) {
                 case KeyFinder.Result.Page page -> {
                     FindKeysResponse.Builder response =
@@ -162,7 +162,7 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
     private void findValues(KeyFinder.Query query, String requestId, StreamObserver<FindKeysResponse> client) {
         MemoryLease memory = GatedCall.current().memory();
         RpcBackend backend = backend();
-        ValuePageRead.start(backend.finder(), backend.handler(), query, requestId, memory, result -> {
+        ValuePageRead.start(backend.keys(), backend.keys(), query, requestId, memory, result -> {
             switch (result) {
                 case ValuePageRead.Result.Page page -> complete(client, encodeValues(page));
                 case ValuePageRead.Result.Failed failed -> fail(client, failed.problem());
@@ -186,7 +186,7 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
                         eventLoops.current(),
                         GatedCall.current().gate().beginWatch(),
                         !request.getOmitValues())
-                .start(backend().watcher(), query);
+                .start(backend().keys(), query);
     }
 
     private static Optional<Key> after(ByteString key) {

@@ -79,7 +79,7 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
                 eventLoops.current(),
                 admission,
                 GatedCall.current().gate().connection().responses(),
-                backend.forCaller(caller).handler(),
+                backend.forCaller(caller).keys(),
                 deadlines,
                 backend.tracing(),
                 this::onSessionClosed);

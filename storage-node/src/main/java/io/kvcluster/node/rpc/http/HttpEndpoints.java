@@ -10,7 +10,7 @@ final class HttpEndpoints {
 
     HttpEndpoints(RpcBackend unchecked, HttpOperations shared, Caller caller) {
         backend = unchecked.forCaller(caller);
-        operations = shared.withHandler(backend.handler());
+        operations = shared.withHandler(backend.keys());
     }
 
     HttpKv kv() {
@@ -26,11 +26,11 @@ final class HttpEndpoints {
     }
 
     HttpKeys keys() {
-        return new HttpKeys(backend.keys(), backend.finder(), operations);
+        return new HttpKeys(backend.keys(), operations);
     }
 
     HttpWatch watch() {
-        return new HttpWatch(backend.watcher(), operations);
+        return new HttpWatch(backend.keys(), operations);
     }
 
     HttpCluster cluster() {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
+import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.Problem;
@@ -27,13 +28,11 @@ final class HttpKeys {
     private static final List<String> PARAMETERS =
             List.of(PREFIX, PARTITION, AFTER, NEXT, LIMIT, VALUES, HttpParameters.TIMEOUT, HttpParameters.KEY_ENCODING);
 
-    private final KeyLister keys;
-    private final KeyFinder finder;
+    private final KeyService keys;
     private final HttpOperations operations;
 
-    HttpKeys(KeyLister keys, KeyFinder finder, HttpOperations operations) {
+    HttpKeys(KeyService keys, HttpOperations operations) {
         this.keys = keys;
-        this.finder = finder;
         this.operations = operations;
     }
 
@@ -50,8 +49,8 @@ final class HttpKeys {
             Optional<Key> from = query.text(NEXT).map(HttpKeys::decodePageToken).or(() -> after);
             KeyFinder.Query request = new KeyFinder.Query(prefix, from, limit, deadline);
             return values
-                    ? valuesResponse(operations.findValues(finder, request, call))
-                    : prefixResponse(operations.find(finder, request, call.results()));
+                    ? valuesResponse(operations.findValues(keys, request, call))
+                    : prefixResponse(operations.find(keys, request, call.results()));
         }
         if (values) {
             throw HttpParameters.refusal(Reason.INVALID_PARAMETER, VALUES, "true", "omitted when partition is set");

@@ -48,7 +48,7 @@ public final class HttpServer {
         admission = new AdmissionControl(limits);
         responses = ResponseMemory.start(limits.memory().account(MemoryUse.RESPONSES), clock, loops);
         watchEvents = ResponseMemory.start(limits.memory().account(MemoryUse.WATCH_EVENTS), clock, loops);
-        operations = new HttpOperations(backend.handler(), new Deadlines(clock), limits.memory());
+        operations = new HttpOperations(backend.keys(), new Deadlines(clock), limits.memory());
     }
 
     /**

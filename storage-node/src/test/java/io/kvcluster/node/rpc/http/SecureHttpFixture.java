@@ -6,6 +6,7 @@ import io.kvcluster.node.access.AccessControl;
 import io.kvcluster.node.access.AuditLog;
 import io.kvcluster.node.access.TestIssuer;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.WatchEvent;
@@ -81,10 +82,7 @@ final class SecureHttpFixture implements AutoCloseable {
 
     final RpcBackend backend = new RpcBackend(
             new NodeInfo("demo", "demo-0", "0.1.0"),
-            store,
-            store,
-            store,
-            watcher,
+            KeyService.of(store, store, store, watcher),
             new OneNode(),
             () -> new HealthView.Health(NodeStatus.Phase.SERVING, ""),
             _ -> new MetricsView.Page("text/plain", new byte[0]));
