@@ -8,12 +8,6 @@ import java.util.Arrays;
 
 /** What a ring's link to another cluster permits and requires (ADR 38). Immutable. */
 public final class RingLink {
-    /** The first peer protocol version whose nodes accept a ring that has a link or is read-only. */
-    public static final int PROTOCOL = 10;
-
-    /** The first peer protocol version whose nodes accept a link that records a loss of data. */
-    public static final int LOSS_PROTOCOL = 11;
-
     private final ClusterLink table;
     private final byte[][] prefixes;
 

@@ -1,17 +1,13 @@
 package io.kvcluster.node;
 
-import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.admin.MoveReport;
 import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.backup.BackupServices;
 import io.kvcluster.node.backup.Backups;
 import io.kvcluster.node.command.Command;
-import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.command.KeyFinder;
-import io.kvcluster.node.command.KeyLister;
-import io.kvcluster.node.command.KeyWatcher;
+import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.consensus.GroupEvents;
@@ -74,6 +70,7 @@ import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.resolver.ConflictResolver;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.util.List;
@@ -228,7 +225,10 @@ public final class NodeCore {
         coordination = new Coordination(coordinationSetup(node, world.resolvers()), listeners.operations());
         watches = newWatches(unlessExcluded);
         backups = new Backups(backupServices(unlessExcluded), world.backup(), world.restore(), repair::hold);
-        clients = new RingGate(settings.name(), keeper, KeyService.of(coordination.handler(), coordination.keys(), coordination.finder(), watches));
+        clients = new RingGate(
+                settings.name(),
+                keeper,
+                KeyService.of(coordination.handler(), coordination.keys(), coordination.finder(), watches));
 
         // 4. The handlers of peer requests.
         requests = new RequestTable(new RequestTable.Setup(node, replicas.size(), listeners.operations()::overloaded));
@@ -391,7 +391,7 @@ public final class NodeCore {
     }
 
     private void requireRaftSupport() {
-        self.requireProtocol(PeerNetwork.PROTOCOL_RAFT);
+        self.requireProtocol(PeerProtocol.RAFT);
         peers.enforceMinProtocol();
     }
 

@@ -9,7 +9,7 @@ public enum PlantedFault {
 
     // --- leaderless replication
     READ_BEFORE_FSYNC(patch("replica.KeyChanges", "if (state == null || state.loading) {", "if (true) {")),
-    ANNOUNCE_PROTOCOL_10(patch("peer.Handshake", ".setProtocolMax(PROTOCOL_MAX)", ".setProtocolMax(10)")),
+    ANNOUNCE_PROTOCOL_10(patch("peer.Handshake", ".setProtocolMax(PeerProtocol.NEWEST)", ".setProtocolMax(10)")),
     DROP_HINTS(patch("NodeCore", "repair.storeHint(partition, key, record, timestamp, storeId);", "")),
     SHARE_ONE_ACTOR(patch(
             "NodeCore", "new Actor(store.identity().storeId(), store.identity().incarnation())", "new Actor(1, 1)")),

@@ -4,8 +4,8 @@ import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
-import io.kvcluster.ring.RingLink;
 import io.kvcluster.ring.change.ForcedRecovery;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,7 +111,7 @@ record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unrea
                         .report(member)
                         .filter(report -> report.ringEpoch() > 0
                                 && (report.health().isEmpty()
-                                        || (ring.link().isBound() && report.protocolMax() < RingLink.LOSS_PROTOCOL)))
+                                        || (ring.link().isBound() && report.protocolMax() < PeerProtocol.LINK_LOSSES)))
                         .isPresent())
                 .toList();
     }

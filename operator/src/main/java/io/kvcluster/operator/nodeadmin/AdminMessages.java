@@ -12,7 +12,7 @@ import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.admin.PeerView;
 import io.kvcluster.proto.admin.PushRingRequest;
 import io.kvcluster.proto.admin.PushRingResponse;
-import io.kvcluster.ring.RingLink;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.change.CopyProof;
 import io.kvcluster.ring.change.DrainProof;
 import io.kvcluster.ring.change.GroupReport;
@@ -23,9 +23,6 @@ import java.util.stream.Collectors;
 
 /** Translates between the admin protocol and the operator's records. No other class interprets a NodeStatus. */
 final class AdminMessages {
-    /** The first peer protocol version with Raft support. */
-    private static final int PROTOCOL_WITH_GROUPS = 5;
-
     private AdminMessages() {}
 
     static NodeReport report(NodeStatus status, boolean overTls) {
@@ -73,7 +70,7 @@ final class AdminMessages {
                 status.hasArchive() ? Optional.of(status.getArchive()) : Optional.empty(),
                 status.hasRestore() ? Optional.of(status.getRestore()) : Optional.empty(),
                 new LinkReport(
-                        status.getProtocolMax() >= RingLink.PROTOCOL,
+                        status.getProtocolMax() >= PeerProtocol.LINKS,
                         status.hasLink() ? Optional.of(status.getLink()) : Optional.empty()),
                 new SecurityReport(status.getSecurity(), overTls));
     }
@@ -93,7 +90,7 @@ final class AdminMessages {
     }
 
     private static Optional<List<GroupReport>> groups(NodeStatus status) {
-        return status.getProtocolMax() < PROTOCOL_WITH_GROUPS
+        return status.getProtocolMax() < PeerProtocol.RAFT
                 ? Optional.empty()
                 : Optional.of(status.getGroupsList().stream()
                         .map(group -> new GroupReport(group.getPartition(), group.getChangedEpoch(), group.getWaits()))

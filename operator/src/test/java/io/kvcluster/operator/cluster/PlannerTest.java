@@ -20,8 +20,8 @@ import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.PodSettings;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
-import io.kvcluster.ring.RingLink;
 import io.kvcluster.ring.change.RingChange.NewMember;
 import java.util.List;
 import java.util.Map;
@@ -488,9 +488,9 @@ class PlannerTest {
         assertThat(((Step.PushRing) plan.steps().getFirst()).publication().protocols())
                 .isEqualTo(Map.of(
                         FakeKubernetes.storeId("demo-0"),
-                        RingLink.LOSS_PROTOCOL,
+                        PeerProtocol.LINK_LOSSES,
                         FakeKubernetes.storeId("demo-1"),
-                        RingLink.LOSS_PROTOCOL));
+                        PeerProtocol.LINK_LOSSES));
     }
 
     @Test

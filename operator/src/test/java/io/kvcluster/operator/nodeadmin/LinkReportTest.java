@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.link.LinkStatus;
-import io.kvcluster.ring.RingLink;
+import io.kvcluster.ring.PeerProtocol;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +23,7 @@ class LinkReportTest {
 
     @Test
     void supportFollowsThePeerProtocol() {
-        assertThat(List.of(RingLink.PROTOCOL - 1, RingLink.PROTOCOL))
+        assertThat(List.of(PeerProtocol.LINKS - 1, PeerProtocol.LINKS))
                 .map(protocol -> AdminMessages.report(
                                 NodeStatus.newBuilder().setProtocolMax(protocol).build(), false)
                         .link()

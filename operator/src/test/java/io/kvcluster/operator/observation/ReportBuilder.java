@@ -10,7 +10,7 @@ import io.kvcluster.operator.nodeadmin.SecurityReport;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.RestoreStatus;
 import io.kvcluster.proto.link.LinkStatus;
-import io.kvcluster.ring.RingLink;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.change.CopyProof;
 import io.kvcluster.ring.change.DrainProof;
 import io.kvcluster.ring.change.GroupReport;
@@ -47,7 +47,7 @@ public final class ReportBuilder {
     public Optional<ArchiveStatus> archive = Optional.empty();
     public Optional<RestoreStatus> restore = Optional.empty();
 
-    public int protocol = RingLink.LOSS_PROTOCOL;
+    public int protocol = PeerProtocol.LINK_LOSSES;
     public boolean supportsLinks = true;
     public Optional<LinkStatus> link = Optional.empty();
 

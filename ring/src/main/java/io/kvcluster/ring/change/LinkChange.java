@@ -4,9 +4,9 @@ import io.kvcluster.proto.link.LinkStatus;
 import io.kvcluster.proto.ring.ClusterLink;
 import io.kvcluster.proto.ring.LinkRole;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
-import io.kvcluster.ring.RingLink;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -31,7 +31,7 @@ public final class LinkChange {
     public record Step(Kind kind, RingCheck next) {}
 
     /**
-     * Makes the cluster the primary of a new link. Every member must support {@link RingLink#PROTOCOL}.
+     * Makes the cluster the primary of a new link. Every member must support {@link PeerProtocol#LINKS}.
      *
      * @param linkId 16 random lower-case hex digits
      */

@@ -14,6 +14,7 @@ import io.kvcluster.node.storage.Store;
 import io.kvcluster.node.storage.log.LogReport;
 import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.security.SecurityStatus;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.function.Supplier;
 
@@ -68,8 +69,8 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
                 .setDiskFull(log.diskFull())
                 .addAllPeers(components.members().peers())
                 .setVersion(info.version())
-                .setProtocolMin(PeerNetwork.PROTOCOL_MIN)
-                .setProtocolMax(PeerNetwork.PROTOCOL_MAX)
+                .setProtocolMin(PeerProtocol.OLDEST)
+                .setProtocolMax(PeerProtocol.NEWEST)
                 .setClockEpochMillis(clock.wallMillis())
                 .setClockOutOfStep(clocks.skewed())
                 .setClockOffsetMillis(clocks.offsetMillis())

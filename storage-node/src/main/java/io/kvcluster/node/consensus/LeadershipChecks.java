@@ -9,6 +9,7 @@ import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.raft.ConfirmAnswer;
 import io.kvcluster.proto.raft.ConfirmRequest;
 import io.kvcluster.raft.Term;
+import io.kvcluster.ring.PeerProtocol;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,9 +21,6 @@ import java.util.Objects;
  * message per event-loop iteration, so the cost per read falls as load rises.
  */
 final class LeadershipChecks {
-    /** The first peer protocol version with batched checks. Older peers are queried by each group separately. */
-    private static final int PROTOCOL = 7;
-
     /** Between one and two Raft ticks. After this timeout, the Raft core queries all members. */
     private static final long TIMEOUT_NANOS = 75_000_000;
 
@@ -54,7 +52,7 @@ final class LeadershipChecks {
     }
 
     void request(String peer, int partition, Term term, Listener listener) {
-        if (peers.protocol(peer) < PROTOCOL) {
+        if (peers.protocol(peer) < PeerProtocol.BATCHED_READ_INDEX) {
             listener.notConfirmed(peer);
             return;
         }

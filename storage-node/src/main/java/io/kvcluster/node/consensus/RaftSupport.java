@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.peer.Peers;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -17,11 +18,6 @@ import org.jspecify.annotations.Nullable;
  * may start while such a member exists, and once this store is in a group, it refuses connections from such members.
  */
 final class RaftSupport {
-    /** The first peer protocol version with Raft. */
-    private static final int PROTOCOL = 5;
-    /** The first peer protocol version with key release. */
-    private static final int RELEASE_PROTOCOL = 6;
-
     private final String storeId;
     private final Supplier<@Nullable Ring> rings;
     private final Peers peers;
@@ -59,7 +55,7 @@ final class RaftSupport {
         return ring != null
                 && ring.members().stream()
                         .filter(member -> !member.getStoreId().equals(storeId) && !member.getDiskGone())
-                        .allMatch(member -> peers.protocol(member.getStoreId()) >= RELEASE_PROTOCOL);
+                        .allMatch(member -> peers.protocol(member.getStoreId()) >= PeerProtocol.KEY_RELEASE);
     }
 
     /** Returns the reason why groups cannot start, or null if they can. */
@@ -71,14 +67,15 @@ final class RaftSupport {
         if (ring == null) {
             return null;
         }
-        if (ring.members().stream().anyMatch(member -> peers.requiresProtocol(PROTOCOL, member.getStoreId()))) {
+        if (ring.members().stream()
+                .anyMatch(member -> peers.requiresProtocol(PeerProtocol.RAFT, member.getStoreId()))) {
             return null; // another node has started a group, so it has verified all members
         }
         Outcome.NotApplied unreached = null;
         for (Member member : ring.members()) {
             String other = member.getStoreId();
             int protocol = peers.protocol(other);
-            if (other.equals(storeId) || member.getDiskGone() || protocol >= PROTOCOL) {
+            if (other.equals(storeId) || member.getDiskGone() || protocol >= PeerProtocol.RAFT) {
                 continue;
             }
             if (protocol != 0) {
@@ -88,7 +85,7 @@ final class RaftSupport {
                         "level strong is unavailable until every member supports Raft: " + member.getName()
                                 + " runs an older release; use level quorum until then");
             }
-            if (reportedProtocol.applyAsInt(other) < PROTOCOL) {
+            if (reportedProtocol.applyAsInt(other) < PeerProtocol.RAFT) {
                 unreached = new Outcome.NotApplied(
                         Reason.NOT_ENOUGH_REPLICAS,
                         true,

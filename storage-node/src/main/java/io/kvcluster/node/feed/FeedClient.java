@@ -14,6 +14,7 @@ import io.kvcluster.proto.feed.FeedReadRequest;
 import io.kvcluster.proto.feed.ScanRequest;
 import io.kvcluster.proto.feed.ScanResponse;
 import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.ring.PeerProtocol;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * receives null if the request failed.
  */
 final class FeedClient {
-    /** The first peer protocol version with the change feed. */
-    static final int PROTOCOL = 9;
-
     /** A replica ends a poll up to this much later than requested. */
     private static final long POLL_SLACK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -57,7 +55,7 @@ final class FeedClient {
     boolean canReach(String storeId) {
         Peers peers = node.peers();
         return isLocal(storeId)
-                || (peers.isUp(storeId) && peers.isLinked(storeId) && peers.protocol(storeId) >= PROTOCOL);
+                || (peers.isUp(storeId) && peers.isLinked(storeId) && peers.protocol(storeId) >= PeerProtocol.FEED);
     }
 
     void reportMalformed(String storeId, MalformedMessageException cause) {

@@ -9,6 +9,7 @@ import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -100,7 +101,7 @@ public final class Watches implements KeyWatcher {
     private Outcome.@Nullable NotApplied checkMembers(Ring ring) {
         for (Member member : ring.members()) {
             int protocol = services.node().peers().protocol(member.getStoreId());
-            if (protocol != 0 && protocol < FeedClient.PROTOCOL && !member.getDiskGone()) {
+            if (protocol != 0 && protocol < PeerProtocol.FEED && !member.getDiskGone()) {
                 return new Outcome.NotApplied(
                         Reason.NOT_BUILT,
                         true,

@@ -12,8 +12,8 @@ import io.kvcluster.proto.link.CheckpointExchangeOrBuilder;
 import io.kvcluster.proto.link.LinkCheckpoint;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
-import io.kvcluster.ring.RingLink;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -139,7 +139,7 @@ final class CheckpointGossip {
         messages.keySet()
                 .removeIf(storeId -> storeId.equals(services.node().storeId())
                         || !peers.isUp(storeId)
-                        || peers.protocol(storeId) < RingLink.PROTOCOL);
+                        || peers.protocol(storeId) < PeerProtocol.LINKS);
         int[] pending = {messages.size() + 1};
         Runnable ended = () -> {
             if (--pending[0] == 0) {

@@ -23,6 +23,7 @@ import io.kvcluster.proto.link.ImportedRecord;
 import io.kvcluster.proto.link.LinkCheckpoint;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingLink;
 import java.util.ArrayList;
@@ -217,7 +218,7 @@ final class Receiver {
                 // Must: an earlier release would store a probe.
                 boolean supported = request.getProbesCount() == 0
                         || services.isSelf(replica)
-                        || services.node().peers().protocol(replica.getStoreId()) >= RingLink.LOSS_PROTOCOL;
+                        || services.node().peers().protocol(replica.getStoreId()) >= PeerProtocol.LINK_LOSSES;
                 if (supported && services.isReachable(replica)) {
                     reachable.add(services.isSelf(replica) ? 0 : reachable.size(), replica);
                 }

@@ -4,6 +4,7 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.peer.Heartbeat;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.PeerProtocol;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,7 +88,7 @@ final class FailureDetector {
 
     private void sendHeartbeat(Peer peer, LinkSession session, PeerMessage common) {
         long now = wiring.clock().nanos();
-        if (peer.protocol >= Handshake.PROTOCOL_HEARTBEAT_ECHO) {
+        if (peer.protocol >= PeerProtocol.HEARTBEAT_ECHO) {
             PeerMessage.Builder message = common.toBuilder();
             peer.roundTrip.addTimes(message.getHeartbeatBuilder(), now);
             session.offerSystem(message.build());

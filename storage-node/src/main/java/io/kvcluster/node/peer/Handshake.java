@@ -1,42 +1,13 @@
 package io.kvcluster.node.peer;
 
-import io.kvcluster.node.command.Limits;
 import io.kvcluster.proto.peer.Hello;
 import io.kvcluster.proto.peer.Lane;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.PeerProtocol;
 import java.util.regex.Pattern;
 
 /** Builds and validates the Hello message that each side sends first on a link. */
 final class Handshake {
-    static final int PROTOCOL_MIN = 1;
-    /**
-     * The newest protocol version. Each version added:
-     * <ul>
-     * <li>2: anti-entropy repair
-     * <li>3: messages larger than {@link Limits#PEER_FRAME_BYTES}
-     * <li>4: partition and deadline in the message header
-     * <li>5: Raft groups
-     * <li>6: key release
-     * <li>7: batched ReadIndex across Raft groups
-     * <li>8: forced recovery, and the disk-full flag in heartbeats
-     *   <li>9: the change feed
-     *   <li>10: linked clusters, read-only rings, and the echo in heartbeats
-     *   <li>11: emptied values, and losses of data in linked clusters
-     * </ul>
-     */
-    static final int PROTOCOL_MAX = 11;
-
-    /** First protocol with large messages. Older releases close the link when they receive one. */
-    static final int PROTOCOL_LARGE_MESSAGES = 3;
-
-    /** First protocol with partition and deadline in the header. Requests to older peers repeat both in the body. */
-    static final int PROTOCOL_HEADER_FIELDS = 4;
-    /** First protocol with Raft groups. */
-    static final int PROTOCOL_RAFT = 5;
-
-    /** First protocol in which heartbeats echo each other's send times. */
-    static final int PROTOCOL_HEARTBEAT_ECHO = 10;
-
     private static final Pattern STORE_ID = Pattern.compile("[0-9a-f]{16}");
 
     private static final String WRONG_STORE_FORMAT = "expected store %s at this address, but reached store %s (%s)";
@@ -76,7 +47,7 @@ final class Handshake {
                 .setDurableLsn(self.durableLsn())
                 .setAddress(self.address())
                 .setProtocolMin(self.protocolMin())
-                .setProtocolMax(PROTOCOL_MAX)
+                .setProtocolMax(PeerProtocol.NEWEST)
                 .setRingEpoch(ring == null ? 0 : ring.getEpoch())
                 .setRingHash(ring == null ? "" : ring.getHash())
                 .setExpectedStoreId(expectedStoreId)
@@ -95,14 +66,14 @@ final class Handshake {
         if (!STORE_ID.matcher(hello.getStoreId()).matches()) {
             return rejected("storeId \"%s\" is not 16 lower-case hex digits", hello.getStoreId());
         }
-        if (hello.getProtocolMin() > PROTOCOL_MAX || hello.getProtocolMax() < local.protocolMin()) {
+        if (hello.getProtocolMin() > PeerProtocol.NEWEST || hello.getProtocolMax() < local.protocolMin()) {
             return rejected(
                     "no common protocol version: %3$s supports %1$d..%2$d, %6$s supports %4$d..%5$d; upgrade the older node",
                     hello.getProtocolMin(),
                     hello.getProtocolMax(),
                     hello.getName(),
                     local.protocolMin(),
-                    PROTOCOL_MAX,
+                    PeerProtocol.NEWEST,
                     local.name());
         }
         if (hello.getStoreId().equals(local.storeId())) {

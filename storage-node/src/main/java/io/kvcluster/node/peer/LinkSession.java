@@ -6,6 +6,7 @@ import io.kvcluster.proto.peer.Lane;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.Renewal;
+import io.kvcluster.ring.PeerProtocol;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -190,7 +191,7 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
         establishedNanos = nowNanos;
         lane = peerLane;
         frameBytes = bytes;
-        legacyFormat = established.protocol < Handshake.PROTOCOL_HEADER_FIELDS;
+        legacyFormat = established.protocol < PeerProtocol.HEADER_FIELDS;
         helloDue = !dialled;
         peer = established;
         link.wake();

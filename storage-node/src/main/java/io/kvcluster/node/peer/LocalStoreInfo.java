@@ -1,5 +1,7 @@
 package io.kvcluster.node.peer;
 
+import io.kvcluster.ring.PeerProtocol;
+
 /** The local state that this store reports in Hellos and heartbeats. Thread-safe. */
 public interface LocalStoreInfo {
     /** Returns the pod name. */
@@ -12,7 +14,7 @@ public interface LocalStoreInfo {
 
     /** Returns the oldest protocol version that this store accepts. */
     default int protocolMin() {
-        return Handshake.PROTOCOL_MIN;
+        return PeerProtocol.OLDEST;
     }
 
     /** Returns the cluster ID, or an empty string before the first ring. */

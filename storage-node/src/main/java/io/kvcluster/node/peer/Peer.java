@@ -5,6 +5,7 @@ import io.kvcluster.node.peer.clock.ClockPeer;
 import io.kvcluster.node.peer.clock.ClockSkewMonitor;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.peer.Lane;
+import io.kvcluster.ring.PeerProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -72,7 +73,7 @@ final class Peer implements ClockPeer {
 
     /** Returns the maximum size in bytes of a foreground message to this peer. Thread-safe. */
     int maxMessageBytes() {
-        int limit = protocol >= Handshake.PROTOCOL_LARGE_MESSAGES ? Limits.PEER_MESSAGE_BYTES : Limits.PEER_FRAME_BYTES;
+        int limit = protocol >= PeerProtocol.LARGE_MESSAGES ? Limits.PEER_MESSAGE_BYTES : Limits.PEER_FRAME_BYTES;
         return limit - FRAME_HEADER_BYTES;
     }
 

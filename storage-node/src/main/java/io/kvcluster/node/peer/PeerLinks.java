@@ -6,6 +6,7 @@ import io.kvcluster.node.peer.clock.ClockSkewMonitor;
 import io.kvcluster.proto.peer.Heartbeat;
 import io.kvcluster.proto.peer.Hello;
 import io.kvcluster.proto.peer.Lane;
+import io.kvcluster.ring.PeerProtocol;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -257,7 +258,7 @@ final class PeerLinks {
 
     private void recordHello(Peer peer, Hello hello) {
         peer.clusterId = hello.getClusterId();
-        peer.protocol = Math.min(hello.getProtocolMax(), Handshake.PROTOCOL_MAX);
+        peer.protocol = Math.min(hello.getProtocolMax(), PeerProtocol.NEWEST);
         peer.protocolMin = hello.getProtocolMin();
         peer.progress.update(
                 hello.getIncarnation(), hello.getDurableLsn(), wiring.clock().nanos());

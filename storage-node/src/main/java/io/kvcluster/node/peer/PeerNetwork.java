@@ -14,14 +14,6 @@ import org.slf4j.LoggerFactory;
  * one task. Everything else runs on the peer loop; see {@link PeerLinks} and {@link FailureDetector}.
  */
 public final class PeerNetwork implements Peers {
-    /** The oldest protocol version that this release supports. */
-    public static final int PROTOCOL_MIN = Handshake.PROTOCOL_MIN;
-
-    public static final int PROTOCOL_MAX = Handshake.PROTOCOL_MAX;
-
-    /** First protocol version with Raft groups. */
-    public static final int PROTOCOL_RAFT = Handshake.PROTOCOL_RAFT;
-
     private static final Logger log = LoggerFactory.getLogger(PeerNetwork.class);
 
     private final PeerConfig config;

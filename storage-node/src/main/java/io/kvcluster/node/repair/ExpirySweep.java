@@ -4,14 +4,12 @@ import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.replica.ExpiredValues;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.Hlc;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 
 /** Runs the scans of {@link ExpiredValues} for the partitions of one core loop, one at a time. Runs on that loop. */
 final class ExpirySweep {
-    /** Earlier releases read an emptied value correctly, but report its merge with the full value as dot reuse. */
-    private static final int PROTOCOL = 11;
-
     /** Bounds the appends that are queued ahead of a client's write. */
     private static final int MAX_SLICE_ROWS = 256;
 
@@ -92,6 +90,6 @@ final class ExpirySweep {
         return ring.members().stream()
                 .filter(member -> !member.getDiskGone())
                 .mapToInt(member -> node.peers().protocol(member.getStoreId()))
-                .anyMatch(protocol -> protocol != 0 && protocol < PROTOCOL);
+                .anyMatch(protocol -> protocol != 0 && protocol < PeerProtocol.EMPTIED_VALUES);
     }
 }

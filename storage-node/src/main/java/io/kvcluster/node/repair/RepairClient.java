@@ -8,6 +8,7 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class RepairClient {
     /** Larger messages do not fit into a bulk frame, and use the foreground lane like client traffic. */
     static final int BULK_MESSAGE_BYTES = 60 * 1024;
-
-    /** First protocol version with anti-entropy repair. */
-    static final int MIN_PROTOCOL = 2;
 
     private final RepairContext setup;
     private final RepairEvents events;
@@ -102,7 +100,7 @@ final class RepairClient {
     }
 
     boolean isReachable(String storeId) {
-        return setup.node().peers().isUp(storeId) && setup.node().peers().protocol(storeId) >= MIN_PROTOCOL;
+        return setup.node().peers().isUp(storeId) && setup.node().peers().protocol(storeId) >= PeerProtocol.REPAIR;
     }
 
     @Nullable Ring ring() {

@@ -7,6 +7,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.peer.PeerNetwork;
+import io.kvcluster.ring.PeerProtocol;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,7 @@ class MembersWithoutGroupsTest {
         script.othersThan(unreached).forEach(each -> new ReplicaProbe(script, each, 0).restart());
         assertThat(script.get(coordinator, key, ConsistencyLevel.QUORUM)).isEmpty();
 
-        for (int protocol : List.of(0, PeerNetwork.PROTOCOL_RAFT - 1)) {
+        for (int protocol : List.of(0, PeerProtocol.RAFT - 1)) {
             StrongScript.core(coordinator).addresses().updateProtocol(storeId, protocol);
             script.cluster.world.runForMillis(1_000);
             assertThat(script.put(coordinator, key, "ada", ConsistencyLevel.STRONG))
@@ -66,7 +67,7 @@ class MembersWithoutGroupsTest {
                     });
         }
 
-        StrongScript.core(coordinator).addresses().updateProtocol(storeId, PeerNetwork.PROTOCOL_RAFT);
+        StrongScript.core(coordinator).addresses().updateProtocol(storeId, PeerProtocol.RAFT);
         script.await(
                 "the report has arrived",
                 () -> StrongScript.core(coordinator).groups().obstacle() == null);
@@ -76,7 +77,6 @@ class MembersWithoutGroupsTest {
     /** Whether the machine requires the Raft protocol version from all of its peers. */
     private static boolean requiresRaftFromPeers(SimMachine machine) {
         PeerNetwork peers = Objects.requireNonNull(machine.core()).peers();
-        return peers.reports().stream()
-                .allMatch(peer -> peers.requiresProtocol(PeerNetwork.PROTOCOL_RAFT, peer.storeId()));
+        return peers.reports().stream().allMatch(peer -> peers.requiresProtocol(PeerProtocol.RAFT, peer.storeId()));
     }
 }

@@ -1,0 +1,40 @@
+package io.kvcluster.ring;
+
+/**
+ * The first peer protocol version of each capability, for the node and the operator. docs/development/formats.md
+ * describes every version.
+ */
+public final class PeerProtocol {
+    public static final int OLDEST = 1;
+    public static final int REPAIR = 2;
+
+    /** Messages of more than one frame. Older releases close the link when they receive one. */
+    public static final int LARGE_MESSAGES = 3;
+
+    /** Partition and deadline in the header. Requests to older peers repeat both in the body. */
+    public static final int HEADER_FIELDS = 4;
+
+    public static final int RAFT = 5;
+    public static final int KEY_RELEASE = 6;
+
+    /** One leadership check for many Raft groups. Older peers are queried by each group separately. */
+    public static final int BATCHED_READ_INDEX = 7;
+
+    public static final int FEED = 9;
+
+    /** Rings that have a link or are read-only. */
+    public static final int LINKS = 10;
+
+    /** Heartbeats that echo each other's send times. */
+    public static final int HEARTBEAT_ECHO = 10;
+
+    /** Links that record a loss of data. */
+    public static final int LINK_LOSSES = 11;
+
+    /** Older releases read an emptied value correctly, but report its merge with the full value as dot reuse. */
+    public static final int EMPTIED_VALUES = 11;
+
+    public static final int NEWEST = 11;
+
+    private PeerProtocol() {}
+}
