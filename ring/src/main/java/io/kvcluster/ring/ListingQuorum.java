@@ -28,7 +28,7 @@ public final class ListingQuorum {
     private record ReplicaSet(List<Member> members, int neededWithoutLeader) {
         static ReplicaSet of(List<Member> members, boolean singleLeader, int write) {
             int size = members.size();
-            return new ReplicaSet(members, singleLeader ? QuorumNeeds.votes(size, write) : size / 2 + 1);
+            return new ReplicaSet(members, singleLeader ? QuorumNeeds.votes(size, write) : QuorumNeeds.majority(size));
         }
     }
 
@@ -71,6 +71,6 @@ public final class ListingQuorum {
         long count = set.members().stream()
                 .filter(member -> listed.contains(member.getStoreId()))
                 .count();
-        return count >= (leaderListed ? set.members().size() / 2 + 1 : set.neededWithoutLeader());
+        return count >= (leaderListed ? QuorumNeeds.majority(set.members().size()) : set.neededWithoutLeader());
     }
 }

@@ -19,7 +19,7 @@ public record QuorumNeeds(int barrier, int copy) {
      * @param write write quorum of level eventual, 1..replicas
      */
     public static QuorumNeeds of(int replicas, int read, int write) {
-        int majority = replicas / 2 + 1;
+        int majority = majority(replicas);
         QuorumNeeds quorum = forQuorums(replicas, majority, majority);
         if (read + write <= replicas) {
             return quorum;
@@ -42,14 +42,11 @@ public record QuorumNeeds(int barrier, int copy) {
      * every write quorum.
      */
     public static int votes(int replicas, int writeQuorum) {
-        return Math.max(replicas / 2 + 1, replicas - writeQuorum + 1);
+        return Math.max(majority(replicas), replicas - writeQuorum + 1);
     }
 
-    /**
-     * Returns the number of replicas, including the leader, needed to serve reads and writes with a given write quorum.
-     */
-    public static int underLeader(int replicas, int writeQuorum) {
-        return Math.max(writeQuorum, replicas - votes(replicas, writeQuorum) + 1);
+    public static int majority(int replicas) {
+        return replicas / 2 + 1;
     }
 
     /**
@@ -59,7 +56,7 @@ public record QuorumNeeds(int barrier, int copy) {
      * @param write write quorum of level eventual
      */
     public static int largest(int replicas, int read, int write) {
-        return Math.max(replicas / 2 + 1, Math.max(read, write));
+        return Math.max(majority(replicas), Math.max(read, write));
     }
 
     private static QuorumNeeds forQuorums(int replicas, int read, int write) {

@@ -309,7 +309,7 @@ public final class Ring {
 
     /** Returns the quorum of level {@code quorum}: floor(N / 2) + 1. */
     public int majority(int partition) {
-        return replicasByPartition.get(partition).size() / 2 + 1;
+        return QuorumNeeds.majority(replicasByPartition.get(partition).size());
     }
 
     /** Whether the cluster is importing its initial data, and so serves no clients. */

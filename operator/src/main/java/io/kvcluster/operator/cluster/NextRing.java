@@ -19,6 +19,7 @@ import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Mode;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.RingChange;
@@ -186,7 +187,7 @@ final class NextRing {
         long confirmed = voters.stream()
                 .filter(member -> usesRing(observation, ring, member))
                 .count();
-        return voters.isEmpty() || 2 * confirmed > voters.size()
+        return voters.isEmpty() || confirmed >= QuorumNeeds.majority(voters.size())
                 ? Optional.empty()
                 : Optional.of(new Wait(
                         Check.WAITING_FOR_MAJORITY,

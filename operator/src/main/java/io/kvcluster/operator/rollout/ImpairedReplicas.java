@@ -70,7 +70,7 @@ final class ImpairedReplicas {
     /** Only a leader restores incomplete replicas, so a group that has one must keep it until enough of them are complete. */
     private boolean endangersElection(int replicas) {
         Ring ring = states.ring();
-        int commitQuorum = ring.hasSingleLeader(partition) ? ring.write(partition) : replicas / 2 + 1;
+        int commitQuorum = ring.hasSingleLeader(partition) ? ring.write(partition) : QuorumNeeds.majority(replicas);
         int complete = count(others, member -> !states.isIncomplete(member, partition));
         return states.leader(partition).isPresent()
                 && !states.isIncomplete(restarting, partition)

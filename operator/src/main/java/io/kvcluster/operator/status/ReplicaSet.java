@@ -46,7 +46,7 @@ record ReplicaSet(
     private static int lowestCopies(Ring ring, int partition) {
         int target = ring.targetHasSingleLeader(partition)
                 ? ring.targetWrite(partition)
-                : ring.target(partition).size() / 2 + 1;
+                : QuorumNeeds.majority(ring.target(partition).size());
         return Math.min(ring.write(partition), target);
     }
 
@@ -58,7 +58,7 @@ record ReplicaSet(
     }
 
     private static ReplicaSet leaderless(List<Member> members, int read, int write, boolean servesReads) {
-        int majority = members.size() / 2 + 1;
+        int majority = QuorumNeeds.majority(members.size());
         return new ReplicaSet(
                 members, Math.max(majority, read), Math.max(majority, write), majority, false, servesReads);
     }

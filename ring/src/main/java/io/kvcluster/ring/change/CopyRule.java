@@ -52,13 +52,13 @@ final class CopyRule {
     private static boolean preservesQuorumOverlap(Ring ring, int partition) {
         int before = ring.replicas(partition).size();
         int after = ring.target(partition).size();
-        int majority = before / 2 + 1;
+        int majority = QuorumNeeds.majority(before);
         int read = ring.read(partition);
         int write = ring.write(partition);
         int readAfter = ring.targetRead(partition);
         boolean promisedAfter = readAfter + ring.targetWrite(partition) > after;
         boolean promised = read + write > before;
-        return preservesQuorumOverlap(before, majority, majority, after / 2 + 1)
+        return preservesQuorumOverlap(before, majority, majority, QuorumNeeds.majority(after))
                 && (!promisedAfter || (promised && preservesQuorumOverlap(before, read, write, readAfter)));
     }
 

@@ -67,7 +67,7 @@ final class GroupMembers {
     private static VoterSet voters(List<Member> members, int commitQuorum) {
         Set<String> gone = stores(members.stream().filter(Member::getDiskGone).toList());
         List<String> voters = members.stream().map(Member::getStoreId).toList();
-        return new VoterSet(voters, commitQuorum == 0 ? voters.size() / 2 + 1 : commitQuorum, gone);
+        return new VoterSet(voters, commitQuorum == 0 ? QuorumNeeds.majority(voters.size()) : commitQuorum, gone);
     }
 
     private static Set<String> stores(List<Member> members) {

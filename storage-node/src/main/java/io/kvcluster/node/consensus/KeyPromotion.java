@@ -247,7 +247,7 @@ final class KeyPromotion {
      */
     private boolean isEnough(Predicate<String> chosen, List<Member> replicas, int read, int write) {
         int needed = Math.max(
-                replicas.size() / 2 + 1,
+                QuorumNeeds.majority(replicas.size()),
                 QuorumNeeds.of(replicas.size(), read, write).barrier());
 
         List<Member> left =

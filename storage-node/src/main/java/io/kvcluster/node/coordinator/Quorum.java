@@ -1,6 +1,7 @@
 package io.kvcluster.node.coordinator;
 
 import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.ring.QuorumNeeds;
 
 /**
  * The numbers of replicas that an operation needs.
@@ -24,7 +25,7 @@ record Quorum(int replicas, int reads, int writes, boolean versionQuery, boolean
      * @param ringWrites the partition's write quorum for level eventual
      */
     static Quorum of(ConsistencyLevel level, int replicas, int ringReads, int ringWrites) {
-        int majority = replicas / 2 + 1;
+        int majority = QuorumNeeds.majority(replicas);
         return switch (level) {
             case LOCAL, ONE -> new Quorum(replicas, 1, 1, false, false);
             case EVENTUAL -> new Quorum(replicas, ringReads, ringWrites, false, false);
@@ -40,7 +41,7 @@ record Quorum(int replicas, int reads, int writes, boolean versionQuery, boolean
 
     /** The responses that a version query needs: a majority, which intersects every write at quorum or all. */
     int versionQueryQuorum() {
-        return replicas / 2 + 1;
+        return QuorumNeeds.majority(replicas);
     }
 
     /**

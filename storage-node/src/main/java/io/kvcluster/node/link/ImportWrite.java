@@ -14,6 +14,7 @@ import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.WriteRequest;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,7 +153,7 @@ final class ImportWrite implements ImportedRecords.Listener {
             count += replicas.contains(member) ? 1 : 0;
         }
         // Must: hints and repair cannot complete a recopy, because they drop records below the watermark.
-        return ring.link().isRecopying() ? count == replicas.size() : count > replicas.size() / 2;
+        return ring.link().isRecopying() ? count == replicas.size() : count >= QuorumNeeds.majority(replicas.size());
     }
 
     private void catchUp(Member holder) {

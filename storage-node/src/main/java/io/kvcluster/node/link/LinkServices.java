@@ -9,6 +9,7 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -73,6 +74,6 @@ public record LinkServices(
         for (Member member : members) {
             reachable += isReachable(member) ? 1 : 0;
         }
-        return reachable > members.size() / 2;
+        return reachable >= QuorumNeeds.majority(members.size());
     }
 }

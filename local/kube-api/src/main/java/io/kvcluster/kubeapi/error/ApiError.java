@@ -211,10 +211,6 @@ public final class ApiError extends RuntimeException {
                 Json.object());
     }
 
-    public static ApiError unauthorized() {
-        return new ApiError(401, "Unauthorized", "Unauthorized", Json.object());
-    }
-
     public static ApiError methodNotAllowed() {
         return new ApiError(
                 405,
