@@ -24,11 +24,14 @@ final class StandbyOperatorE2E {
         this.target = target;
     }
 
-    /** The pods are listed by namespace, so the run's own operator, which does not know this cluster, comes first. */
+    /**
+     * Pods are listed in the order of NAMESPACE/NAME, so the run's own operator, which does not know this cluster, comes
+     * first. A suffix that starts with a hyphen would sort before the slash.
+     */
     @Test
     void thePlanComesFromTheLeaderOfTheOperatorThatWatchesTheCluster() {
         try (Target standby =
-                target.openNamespace("-standby", Installation.current().with("replicas=2"))) {
+                target.openNamespace("0-standby", Installation.current().with("replicas=2"))) {
             Cluster cluster = new Cluster(standby, "planned");
             cluster.apply(Spec.single(standby).with("partitions", 8));
             cluster.awaitSettled();
