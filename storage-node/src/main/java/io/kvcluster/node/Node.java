@@ -6,6 +6,9 @@ import io.kvcluster.node.admin.NodeStatusReport;
 import io.kvcluster.node.admin.RepairService;
 import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.config.ArchiveLocation;
+import io.kvcluster.node.config.BackupConfig;
+import io.kvcluster.node.config.NodeConfig;
 import io.kvcluster.node.consensus.GroupEvents;
 import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.coordinator.OperationSettings;
@@ -125,8 +128,7 @@ final class Node {
         ClientAccess access = new ClientAccess();
         RpcLimits rpcLimits = RpcLimits.of(memory, environment.clock());
         Tracing tracing = new Tracing(GlobalOpenTelemetry.get(), info.name());
-        RpcBackend httpBackend = new RpcBackend(
-                info, access, access, health::forClients, page, tracing.requests());
+        RpcBackend httpBackend = new RpcBackend(info, access, access, health::forClients, page, tracing.requests());
         EventLoops eventLoops = environment.network(config.loops());
         ListenAddresses httpAddresses = listenAddresses(config.httpPort(), config.leaderHttpPort());
         SecurityComponents security = SecurityComponents.load(
@@ -200,13 +202,7 @@ final class Node {
         clients = GrpcApiServer.start(
                 listenAddresses(config.clientPort(), config.leaderGrpcPort()),
                 eventLoops,
-                new RpcBackend(
-                        info,
-                        core.clients(),
-                        access,
-                        health::forClients,
-                        page,
-                        tracing.requests()),
+                new RpcBackend(info, core.clients(), access, health::forClients, page, tracing.requests()),
                 repairs,
                 Optional.of(core.links()),
                 environment.clock(),

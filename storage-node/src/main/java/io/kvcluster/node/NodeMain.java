@@ -1,5 +1,6 @@
 package io.kvcluster.node;
 
+import io.kvcluster.node.config.NodeConfig;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.telemetry.Logging;
 import java.io.IOException;

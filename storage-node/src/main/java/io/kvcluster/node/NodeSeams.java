@@ -1,5 +1,6 @@
 package io.kvcluster.node;
 
+import io.kvcluster.node.config.NodeConfig;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SystemEnvironment;

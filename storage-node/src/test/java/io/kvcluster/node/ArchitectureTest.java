@@ -47,6 +47,8 @@ class ArchitectureTest {
      */
     private static final Map<String, Set<String>> MAY_IMPORT = new TreeMap<>(Map.ofEntries(
             Map.entry("seams", Set.of()),
+            Map.entry("archive", Set.of()),
+            Map.entry("config", Set.of("archive", "backup", "storage")),
             Map.entry("command", Set.of()),
             Map.entry("version", Set.of("command")),
             Map.entry("storage", Set.of("command", "version")),
@@ -229,7 +231,7 @@ class ArchitectureTest {
     void onlyS3ImportsTheAwsSdk() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage(packageOf("seams.s3"))
+                .resideOutsideOfPackage(packageOf("archive.s3"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("software.amazon..")
@@ -258,7 +260,7 @@ class ArchitectureTest {
     private static ArchRule timeAndRandomness() {
         return noClasses()
                 .that()
-                .resideOutsideOfPackages(ROOT, ROOT + ".seams..")
+                .resideOutsideOfPackages(ROOT, ROOT + ".seams..", ROOT + ".archive..")
                 .should()
                 .callMethod(System.class, "currentTimeMillis")
                 .orShould()
@@ -283,7 +285,7 @@ class ArchitectureTest {
     void fileAccessGoesThroughDisk() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(ROOT, ROOT + ".seams..", ROOT + ".storage..")
+                .resideOutsideOfPackages(ROOT, ROOT + ".seams..", ROOT + ".archive..", ROOT + ".storage..")
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("java.nio.file.Files")
@@ -302,13 +304,13 @@ class ArchitectureTest {
                                 || type.isEquivalentTo(ConcurrentSkipListMap.class)));
         noClasses()
                 .that()
-                .resideOutsideOfPackages(ROOT, ROOT + ".seams..")
+                .resideOutsideOfPackages(ROOT, ROOT + ".seams..", ROOT + ".archive..")
                 .should()
                 .dependOnClassesThat(locks)
                 .check(NODE);
         classes()
                 .that()
-                .resideOutsideOfPackage(ROOT + ".seams..")
+                .resideOutsideOfPackages(ROOT + ".seams..", ROOT + ".archive..")
                 .should(new ArchCondition<JavaClass>("have no synchronized method") {
                     @Override
                     public void check(JavaClass type, ConditionEvents events) {

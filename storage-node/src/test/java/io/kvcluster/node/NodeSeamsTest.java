@@ -3,6 +3,7 @@ package io.kvcluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvcluster.node.config.NodeConfig;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.SimNetwork;
 import io.kvcluster.node.seams.SimWorld;

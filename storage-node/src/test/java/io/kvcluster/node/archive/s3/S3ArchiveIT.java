@@ -1,4 +1,4 @@
-package io.kvcluster.node.seams.s3;
+package io.kvcluster.node.archive.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,5 +1,6 @@
-package io.kvcluster.node.seams;
+package io.kvcluster.node.archive;
 
+import io.kvcluster.node.seams.ArchiveDeniedException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;

@@ -1,4 +1,4 @@
-package io.kvcluster.node.seams.s3;
+package io.kvcluster.node.archive.s3;
 
 import io.kvcluster.node.seams.ArchiveDeniedException;
 import java.io.IOException;

@@ -1,8 +1,11 @@
-package io.kvcluster.node.seams;
+package io.kvcluster.node.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvcluster.node.seams.Archive;
+import io.kvcluster.node.seams.ArchiveContract;
+import io.kvcluster.node.seams.ArchiveDeniedException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;

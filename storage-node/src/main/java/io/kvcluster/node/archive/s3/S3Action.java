@@ -1,4 +1,4 @@
-package io.kvcluster.node.seams.s3;
+package io.kvcluster.node.archive.s3;
 
 /** The kinds of request that an archive sends. */
 enum S3Action {

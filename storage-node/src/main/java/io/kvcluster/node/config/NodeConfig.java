@@ -1,4 +1,4 @@
-package io.kvcluster.node;
+package io.kvcluster.node.config;
 
 import io.kvcluster.node.storage.log.Durability;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param backup where and how the node archives its partitions
  * @param restore the archive from which a new cluster is loaded
  */
-record NodeConfig(
+public record NodeConfig(
         String cluster,
         String name,
         String zone,
@@ -55,13 +55,13 @@ record NodeConfig(
         Optional<ArchiveLocation> restore) {
 
     /** Lists every invalid setting, each with the variable, the value and the rule. */
-    static final class Invalid extends Exception {
+    public static final class Invalid extends Exception {
         Invalid(List<String> problems) {
             super(String.join("\n", problems));
         }
     }
 
-    static NodeConfig from(Map<String, String> environment) throws Invalid {
+    public static NodeConfig from(Map<String, String> environment) throws Invalid {
         Variables read = new Variables(environment);
         NodeConfig config = new NodeConfig(
                 read.name("KV_CLUSTER"),

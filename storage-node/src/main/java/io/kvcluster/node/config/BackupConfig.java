@@ -1,4 +1,4 @@
-package io.kvcluster.node;
+package io.kvcluster.node.config;
 
 import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.backup.BackupEvents;
@@ -12,7 +12,8 @@ import java.util.Optional;
  *
  * @param namespace the cluster's Kubernetes namespace, which identifies the cluster in the archive; may be empty
  */
-record BackupConfig(ArchiveLocation location, String namespace, Duration rpo, long bytesPerSecond, Duration maxHold) {
+public record BackupConfig(
+        ArchiveLocation location, String namespace, Duration rpo, long bytesPerSecond, Duration maxHold) {
     private static final Duration ROUND_INTERVAL = Duration.ofSeconds(1);
     private static final Duration SNAPSHOT_INTERVAL = Duration.ofHours(24);
     private static final long MAX_BUFFER_BYTES = 32L << 20;
@@ -37,7 +38,7 @@ record BackupConfig(ArchiveLocation location, String namespace, Duration rpo, lo
                                 Duration.ofDays(30))));
     }
 
-    Archiver.Target target(long heapBytes, BackupEvents events) {
+    public Archiver.Target target(long heapBytes, BackupEvents events) {
         long bufferBytes = Math.min(MAX_BUFFER_BYTES, heapBytes / BUFFER_SHARE_OF_HEAP);
         return new Archiver.Target(
                 new CountingArchive(location.open(), events::uploaded),

@@ -1,12 +1,12 @@
-package io.kvcluster.node;
+package io.kvcluster.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvcluster.node.archive.s3.S3Bucket;
 import io.kvcluster.node.backup.BackupEvents;
 import io.kvcluster.node.backup.BackupSettings;
 import io.kvcluster.node.seams.Archive;
-import io.kvcluster.node.seams.s3.S3Bucket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.kvcluster.node.seams.s3;
+package io.kvcluster.node.archive.s3;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

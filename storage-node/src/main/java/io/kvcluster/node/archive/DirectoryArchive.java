@@ -1,5 +1,6 @@
-package io.kvcluster.node.seams;
+package io.kvcluster.node.archive;
 
+import io.kvcluster.node.seams.Archive;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

@@ -1,14 +1,14 @@
-package io.kvcluster.node;
+package io.kvcluster.node.config;
 
+import io.kvcluster.node.archive.DirectoryArchive;
+import io.kvcluster.node.archive.s3.S3Archive;
+import io.kvcluster.node.archive.s3.S3Bucket;
 import io.kvcluster.node.seams.Archive;
-import io.kvcluster.node.seams.DirectoryArchive;
-import io.kvcluster.node.seams.s3.S3Archive;
-import io.kvcluster.node.seams.s3.S3Bucket;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /** The directory or bucket of an archive. */
-sealed interface ArchiveLocation {
+public sealed interface ArchiveLocation {
     /** Does no I/O and never fails, so that an unavailable archive cannot keep a node from starting. */
     Archive open();
 

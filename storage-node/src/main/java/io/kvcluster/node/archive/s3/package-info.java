@@ -3,6 +3,6 @@
  * the first request.
  */
 @NullMarked
-package io.kvcluster.node.seams.s3;
+package io.kvcluster.node.archive.s3;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,6 @@
-package io.kvcluster.node;
+package io.kvcluster.node.config;
 
-import io.kvcluster.node.seams.s3.S3Bucket;
+import io.kvcluster.node.archive.s3.S3Bucket;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.kvcluster.node;
+package io.kvcluster.node.config;
 
 import io.kvcluster.node.storage.log.Durability;
 import java.nio.file.Path;
