@@ -68,6 +68,9 @@ class ScaleTest {
 
     @Test
     void namesAreEscaped() {
-        assertThat(LineChart.of("a < b & c", "x", "y", List.of()).svg()).contains("a &lt; b &amp; c");
+        Series series = new Series("name <&>", List.of(1.0), List.of(1.0));
+        assertThat(LineChart.of("title <&>", "x <&>", "y <&>", List.of(series)).svg())
+                .contains("title &lt;&amp;&gt;", "name &lt;&amp;&gt;")
+                .doesNotContain("<&>");
     }
 }

@@ -204,7 +204,7 @@ class ChaosCheckerTest {
                 .findFirst()
                 .orElseThrow();
         setOnAllReplicas(key, value, Long.MAX_VALUE);
-        assertThat(problems()).isNotEmpty();
+        assertThat(problems()).extracting(Violation::guarantee).contains(Guarantee.NOTHING_RESURRECTED);
     }
 
     @Test

@@ -32,6 +32,7 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
     private final int incarnation;
     volatile String clusterId = "cluster-1";
     volatile boolean responding = true;
+    volatile boolean ignoredRequest;
 
     GrpcNode(String name, String host, int incarnation, Path directory, BindableService... others) throws IOException {
         this(name, host, incarnation, directory, NodeSecurity.none(), others);
@@ -128,6 +129,8 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
                             request.hasWriteRequest()
                                     ? PeerBench.writeResponse(request)
                                     : PeerCluster.responseTo(request))));
+        } else {
+            ignoredRequest = true;
         }
     }
 

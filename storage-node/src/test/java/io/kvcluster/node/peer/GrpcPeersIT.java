@@ -144,10 +144,10 @@ class GrpcPeersIT {
         linkAll();
         b.responding = false;
         CompletableFuture<String> inFlight = a.request("b", PeerCluster.read("k"), 0, 30_000);
-        await().until(() -> a.peerNetwork.counters().messagesSent.sum() > 0 && a.peerNetwork.queuedMessages() == 0);
+        await().until(() -> b.ignoredRequest);
         nodes.remove(b);
         b.close();
-        assertThat(inFlight.get(5, TimeUnit.SECONDS)).isIn("LOST", "NOT_SENT");
+        assertThat(inFlight.get(5, TimeUnit.SECONDS)).isEqualTo("LOST");
         assertThat(a.requestAndWait("b", "k")).isEqualTo("NOT_SENT");
         await().atMost(Duration.ofMillis(3_500)).until(() -> !a.peerNetwork.isUp(PeerCluster.storeIdOf("b")));
 

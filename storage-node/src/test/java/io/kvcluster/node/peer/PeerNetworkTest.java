@@ -223,7 +223,9 @@ class PeerNetworkTest {
             asked.add(a.request("b", read("k" + i), i % 2, 1_000));
         }
         cluster.world.runForMillis(100);
-        assertThat(asked).allSatisfy(one -> assertThat(one.outcomes).hasSize(1));
+        for (int i = 0; i < asked.size(); i++) {
+            assertThat(asked.get(i).outcomes).containsExactly("k" + i);
+        }
         assertThat(cluster.get("b").requestBatches).hasSizeLessThan(20);
         assertThat(a.tap.dataFrames()).hasSizeLessThan(20);
     }

@@ -99,26 +99,33 @@ class RecordCodecTest {
     @Property
     void garbageIsRefused(@ForAll long seed) {
         RandomVersions random = new RandomVersions(seed);
+        int accepted = 0;
         for (int i = 0; i < 50; i++) {
             byte[] bytes = random.bytes(60);
             if (bytes.length > 0) {
                 bytes[0] = (byte) (i % 2 == 0 ? 0x11 : 0x21);
             }
-            decodeAndEncode(bytes);
+            accepted += decodeAndEncode(bytes);
         }
+        assertThat(accepted).as("random bytes are rarely a record").isLessThanOrEqualTo(1);
     }
 
-    private static void decodeAndEncode(byte[] bytes) {
+    /** Returns the number of decoders that accept the bytes. */
+    private static int decodeAndEncode(byte[] bytes) {
+        int accepted = 0;
         try {
             assertThat(RecordCodec.encode(RecordCodec.decode(bytes))).isEqualTo(bytes);
+            accepted++;
         } catch (MalformedRecordException e) {
             assertThat(e).hasMessageContaining("(byte ");
         }
         try {
             assertThat(RecordCodec.encode(RecordCodec.decodeMeta(bytes))).isEqualTo(bytes);
+            accepted++;
         } catch (MalformedRecordException e) {
             assertThat(e).hasMessageContaining("(byte ");
         }
+        return accepted;
     }
 
     @ParameterizedTest(name = "{1}")
