@@ -27,13 +27,24 @@ jdk:
 maven: jdk
 	@command -v $(MVN) > /dev/null || { echo "kvcluster needs Maven 3.8 or newer. Debian and Ubuntu: sudo apt-get install maven" >&2; exit 1; }
 
-# Prints only module names and errors, so that the progress is visible.
+# Prints only module names and errors, so that the progress is visible. A short build is faster without the C2 compiler.
+define build
+@[ -f local/target/local.jar ] || echo "The first build downloads about 250 MB of libraries."
+@set -o pipefail; MAVEN_OPTS="-XX:TieredStopAtLevel=1 $$MAVEN_OPTS" $(MVN) package -T1C -DskipTests -Dstyle.color=never $(1) | \
+  awk '/^\[INFO\] Building .*\[[0-9]+\/[0-9]+\]$$/ { print "building " $$3, $$NF; fflush() } /^\[ERROR\]/ { print; fflush() }'
+@build/kv-cache
+endef
+
+# Only kv, local mode, the operator and the node.
+PROGRAMS = -Dmaven.test.skip=true -Dmaven.source.skip=true -pl cli,local,storage-node -am
+.PHONY: programs
+programs: maven
+	$(call build,$(PROGRAMS))
+
+# Also the examples and the test classes, which the benchmarks use.
 .PHONY: package
 package: maven
-	@[ -f local/target/local.jar ] || echo "The first build takes about 2 minutes on two idle cores, plus the download of about 250 MB of libraries."
-	@set -o pipefail; $(MVN) package -DskipTests -Dstyle.color=never | \
-	  awk '/^\[INFO\] Building .*\[[0-9]+\/[0-9]+\]$$/ { print "building " $$3, $$NF; fflush() } /^\[ERROR\]/ { print; fflush() }'
-	@build/kv-cache
+	$(call build)
 
 .PHONY: linux
 linux:
@@ -42,7 +53,7 @@ linux:
 ##@ Run and install
 
 .PHONY: run
-run: linux package ## Start a local cluster: Kubernetes API, operator and three nodes
+run: linux programs ## Start a local cluster: Kubernetes API, operator and three nodes
 #> RUN="--http-port 9090"  options for "kv local up"
 	@bin/kv local up --example examples/three-zones.yaml $(RUN) || [[ $$? =~ ^(130|143)$$ ]] # Ctrl-C (SIGINT) or "kv local down" (SIGTERM)
 
@@ -61,7 +72,7 @@ VERSION = $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
 DIST = target/kvcluster-$(VERSION)
 
 .PHONY: dist
-dist: package ## Build an archive with kv, local mode and the chart (runs on any JDK 25)
+dist: programs ## Build an archive with kv, local mode and the chart (runs on any JDK 25)
 	@build/dist $(DIST)
 	@tar -czf $(DIST).tar.gz -C target kvcluster-$(VERSION)
 	@rm -rf $(DIST); ls -sh $(DIST).tar.gz
@@ -72,7 +83,7 @@ dist-check: dist ## Unpack the archive elsewhere and smoke-test it
 
 PREFIX ?= /usr/local
 .PHONY: install
-install: package ## Install kv and local mode under PREFIX
+install: programs ## Install kv and local mode under PREFIX
 #> PREFIX=/usr/local  installation directory
 	@build/dist "$(DESTDIR)$(PREFIX)/lib/kvcluster"
 	@mkdir -p "$(DESTDIR)$(PREFIX)/bin"
@@ -87,7 +98,7 @@ fmt: jdk ## Format the sources
 
 .PHONY: check
 check: jdk ## Compile with static checks and verify formatting, without tests
-	$(MVN) -q verify -DskipTests
+	build/checked $(MVN) -q verify -DskipTests
 
 .PHONY: crds
 crds: jdk ## Regenerate the CRD from the Java records
@@ -101,7 +112,7 @@ docs: jdk ## Regenerate the reference pages in docs/reference
 
 .PHONY: test
 test: linux jdk ## Run the static checks, unit and integration tests, and short scenarios
-	$(MVN) verify -De2e.strong.seconds=10
+	build/checked $(MVN) verify -De2e.strong.seconds=10
 
 # Maven must also build the modules that MODULE depends on. This file excludes their tests.
 OTHER_TESTS = $(CURDIR)/target/other-tests.txt

@@ -30,7 +30,7 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
           <!-- Shares the fake cluster with the tests of cli. -->
-          <execution><id>tests</id><goals><goal>test-jar</goal></goals></execution>
+          <execution><id>tests</id><goals><goal>test-jar</goal></goals><configuration><skip>false</skip></configuration></execution>
         </executions>
       </plugin>
     </plugins>

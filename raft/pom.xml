@@ -23,7 +23,7 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
           <!-- Shares SourcePatch with the tests of storage-node. -->
-          <execution><id>tests</id><goals><goal>test-jar</goal></goals></execution>
+          <execution><id>tests</id><goals><goal>test-jar</goal></goals><configuration><skip>false</skip></configuration></execution>
         </executions>
       </plugin>
     </plugins>

@@ -35,7 +35,7 @@
         <executions>
           <execution>
             <id>tests</id><goals><goal>test-jar</goal></goals>
-            <configuration><excludes><exclude>logback-test.xml</exclude></excludes></configuration>
+            <configuration><skip>false</skip><excludes><exclude>logback-test.xml</exclude></excludes></configuration>
           </execution>
         </executions>
       </plugin>
