@@ -3,7 +3,8 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 JAVA_HOME := $(shell build/jdk25)
 export JAVA_HOME
-MVN := mvn
+# The wrapper downloads Maven if none is installed.
+MVN := $(if $(shell command -v mvn),mvn,./mvnw)
 # Suppresses the JDK 25 warnings that Maven's own libraries cause.
 export MAVEN_OPTS := $(MAVEN_OPTS) --sun-misc-unsafe-memory-access=allow
 # Tests and benchmarks start their own clusters, which the credentials of the caller do not fit.
@@ -23,10 +24,6 @@ ALL_TAGS = -Dtest.groups.excluded=
 jdk:
 	@build/jdk25 > /dev/null
 
-.PHONY: maven
-maven: jdk
-	@command -v $(MVN) > /dev/null || { echo "kvcluster needs Maven 3.8 or newer. Debian and Ubuntu: sudo apt-get install maven" >&2; exit 1; }
-
 # Prints only module names and errors, so that the progress is visible. A short build is faster without the C2 compiler.
 define build
 @[ -f local/target/local.jar ] || echo "The first build downloads about 250 MB of libraries."
@@ -38,17 +35,17 @@ endef
 # Only kv, local mode, the operator and the node.
 PROGRAMS = -Dmaven.test.skip=true -Dmaven.source.skip=true -pl cli,local,storage-node -am
 .PHONY: programs
-programs: maven
+programs: jdk
 	$(call build,$(PROGRAMS))
 
 # Also the examples and the test classes, which the benchmarks use.
 .PHONY: package
-package: maven
+package: jdk
 	$(call build)
 
 .PHONY: linux
 linux:
-	@[ "$$(uname -s)" = Linux ] || { echo "local mode requires Linux, but this is $$(uname -s). Use a Linux VM or container, or install the chart on Kubernetes." >&2; exit 1; }
+	@[ "$$(uname -s)" = Linux ] || { echo "local mode requires Linux, but this is $$(uname -s). Use the development container (docs/guides/local.md), or install the chart on Kubernetes." >&2; exit 1; }
 
 ##@ Run and install
 
@@ -72,7 +69,7 @@ VERSION = $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
 DIST = target/kvcluster-$(VERSION)
 
 .PHONY: dist
-dist: programs ## Build an archive with kv, local mode and the chart (runs on any JDK 25)
+dist: programs ## Build an archive with kv, local mode and the chart (runs on any Java 25)
 	@build/dist $(DIST)
 	@tar -czf $(DIST).tar.gz -C target kvcluster-$(VERSION)
 	@rm -rf $(DIST); ls -sh $(DIST).tar.gz

@@ -61,6 +61,17 @@ class LaunchScriptsTest {
         assertThat(result.exitCode()).isEqualTo(1);
     }
 
+    @Test
+    void aRuntimeIsEnoughToRunButNotToBuild() throws Exception {
+        Path jre = Files.createDirectories(folder.resolve("jre/bin")).getParent();
+        Files.createSymbolicLink(jre.resolve("bin/java"), Path.of(System.getProperty("java.home"), "bin/java"));
+        Files.writeString(jre.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
+        Map<String, String> environment = Map.of("JAVA_HOME", jre.toString());
+
+        assertThat(run(environment, "../build/jdk25", "--runtime").output()).isEqualTo(jre + "\n");
+        assertThat(run(environment, "../build/jdk25").output()).doesNotContain(jre.toString());
+    }
+
     private Result entrypoint(String program, String limit, String options) throws IOException, InterruptedException {
         Files.writeString(folder.resolve("memory.max"), limit);
         String script = Files.readString(Path.of("../docker", program + "-entrypoint.sh"))
