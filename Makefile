@@ -1,4 +1,4 @@
-# kvcluster. "make help" lists the targets.
+# kvcluster. "make help" lists the common targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 JAVA_HOME := $(shell build/jdk25)
@@ -10,9 +10,15 @@ export MAVEN_OPTS := $(MAVEN_OPTS) --sun-misc-unsafe-memory-access=allow
 # Tests and benchmarks start their own clusters, which the credentials of the caller do not fit.
 unexport KV_CREDENTIALS
 
+COMMON_TARGETS = run test-unit fmt check test docs e2e images install bench
+
 # Help syntax: "##@ Heading", "target: ## Description", and "#> VARIABLE=example  meaning" (two spaces) below a target.
-.PHONY: help
-help: ## Show this help
+.PHONY: help help-all
+help:
+	@for target in $(COMMON_TARGETS); do printf '  %-10s %s\n' $$target "$$(sed -n "s/^$$target:.*## //p" Makefile)"; done
+	@echo; echo '"make help-all" lists every target with its variables.'
+
+help-all:
 	@awk '/^##@ / { printf "\n%s\n", substr($$0, 5) } \
 	  /^[a-z0-9-]+:.*## / { printf "  %-18s %s\n", substr($$0, 1, index($$0, ":") - 1), substr($$0, index($$0, "## ") + 3) } \
 	  /^#> / { split(substr($$0, 4), part, "  "); printf "  %-18s   %s: %s\n", "", part[1], part[2] }' $(MAKEFILE_LIST)
@@ -174,8 +180,17 @@ bench-timing: linux jdk ## Enforce the wall-clock limits, such as failover time 
 	  if grep -q MISSED $(TIMING_TABLE); then echo "bench-timing: a limit was missed" >&2; status=1; fi; \
 	  exit $$status
 
+# "make bench SUITE=NAME" runs the target bench-NAME.
+BENCH_SUITES = $(shell sed -n 's/^bench-\([a-z-]*\):.*/\1/p' Makefile)
+BENCH_SUITE = $(if $(filter command line,$(origin SUITE)),$(SUITE),speed)
 .PHONY: bench
-bench: package ## Measure throughput, latency, CPU time and memory of three nodes
+bench: ## Run a benchmark: SUITE=speed by default, and SUITE=all for every one
+#> SUITE=NAME  run bench-NAME, with the variables of that target
+	$(if $(filter all $(BENCH_SUITES),$(BENCH_SUITE)),,$(error SUITE is "$(BENCH_SUITE)", but must be all or one of: $(BENCH_SUITES)))
+	@$(MAKE) --no-print-directory --keep-going $(addprefix bench-,$(if $(filter all,$(BENCH_SUITE)),$(BENCH_SUITES),$(BENCH_SUITE)))
+
+.PHONY: bench-speed
+bench-speed: package ## Measure throughput, latency, CPU time and memory of three nodes
 #> BENCH="30 20"  seconds of warm-up and of measurement
 	@build/bench $(BENCH)
 
@@ -283,8 +298,9 @@ bench-regression: node-classes ## Compare CPU time and allocations with docs/res
 #> KEEP=write  save the result as the new baseline
 	@$(NODE_JAVA) io.kvcluster.node.bench.Regression docs/results/regression.json $(KEEP)
 
-.PHONY: placement-figures
-placement-figures: jdk ## Print the tables of docs/results/placement.md
+.PHONY: bench-placement placement-figures
+placement-figures: bench-placement
+bench-placement: jdk ## Print the tables of docs/results/placement.md
 	@$(MVN) -q test-compile dependency:build-classpath -pl ring -am -Dmdep.outputFile=target/ring.classpath
 	@$(JAVA_HOME)/bin/java --sun-misc-unsafe-memory-access=allow -cp "ring/target/test-classes:ring/target/classes:$$(cat ring/target/ring.classpath)" \
 	  io.kvcluster.ring.placement.PlacementFigures
