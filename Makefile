@@ -164,6 +164,17 @@ examples-check: ## Build and test the Python and Go example clients
 #> SERVER=host:50051  also run the clients against this node
 	$(if $(KV_CREDENTIALS),KV_CREDENTIALS='$(KV_CREDENTIALS)') SERVER=$(SERVER) examples/clients/check.sh
 
+.PHONY: models-check
+models-check: ## Check the TLA+ models (docs/development/models/README.md)
+#> TLA_TOOLS=FILE  tla2tools.jar
+	@test -n "$(TLA_TOOLS)" || { echo "models-check needs TLC: set TLA_TOOLS=/path/tla2tools.jar"; exit 1; }
+	docs/development/models/run.sh "$(TLA_TOOLS)"
+
+.PHONY: release-check
+release-check: ## Run every check in stages that resume, and summarize them for this commit
+#> STAGES="local helm"  only these stages or groups; "summary" runs nothing
+	@CHROMIUM='$(CHROMIUM)' NGINX='$(NGINX)' PROMETHEUS='$(PROMETHEUS)' build/release-check $(STAGES)
+
 ##@ Benchmarks
 
 TIMING_TABLE = $(CURDIR)/target/timing.md
@@ -508,8 +519,9 @@ e2e-k3s: linux images ## Run the scenarios on k3s in a container (needs Docker a
 COPIES = 1 2 3 4 5
 WRITES = 100
 DELAY = 1000
+EXPERIMENT_RESULTS = $(CURDIR)/docs/results
 EXPERIMENT = $(MVN) verify -q -pl e2e -am -DskipTests -De2e.skip=false -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) \
-	  '-DargLine=-Xmx1g -XX:TieredStopAtLevel=1' -De2e.experiment.results=$(CURDIR)/docs/results
+	  '-DargLine=-Xmx1g -XX:TieredStopAtLevel=1' -De2e.experiment.results=$(EXPERIMENT_RESULTS)
 
 .PHONY: sweep
 sweep: jdk ## Measure latency and stale reads by write quorum (docs/results/sweep.html)
