@@ -30,7 +30,7 @@ class SettledClusterTest {
     Path folder;
 
     @Test
-    void reconcilingSettledClusterSendsNoRequests() throws Exception {
+    void reconcilingASettledPlaintextClusterSendsNoRequests() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 2);
                 KubernetesClient client = fleet.client();
                 Operator operator = Operator.start(OperatorConfig.inProcess("node:1"), client)) {
