@@ -1,0 +1,28 @@
+name: Nightly
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  long-suites:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [e2e, sim, torture, mutation, chaos, chaos-link, dist]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "25", cache: maven}
+      # Each run simulates the next 1,000 seeds.
+      - run: make release-check STAGES=${{ matrix.stage }} FIRST=${{ github.run_number }}000
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: ${{ matrix.stage }}
+          path: |
+            target/release-check
+            e2e/target/failures
