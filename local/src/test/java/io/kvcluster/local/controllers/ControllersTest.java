@@ -201,7 +201,8 @@ class ControllersTest {
         await().until(() -> exists(BuiltInKinds.ENDPOINTS, "s")
                 && get(BuiltInKinds.ENDPOINTS, "s").toString().contains("\"name\":\"s-0\""));
         assertThat(get(BuiltInKinds.ENDPOINTS, "s").toString()).contains("\"port\":8080");
-        assertThat(get(BuiltInKinds.ENDPOINT_SLICE, "s-local").toString()).contains("\"ready\":true");
+        await().until(() -> exists(BuiltInKinds.ENDPOINT_SLICE, "s-local")
+                && get(BuiltInKinds.ENDPOINT_SLICE, "s-local").toString().contains("\"ready\":true"));
     }
 
     @Test
