@@ -48,9 +48,12 @@ final class NettyConnector implements Function<Address, Connection>, AutoCloseab
         boolean epoll = Epoll.isAvailable();
         this.channelType = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
         DefaultThreadFactory factory = new DefaultThreadFactory("kv-client-network", true);
-        this.threads = epoll
-                ? new EpollEventLoopGroup(networkThreads, factory)
-                : new NioEventLoopGroup(networkThreads, factory);
+        // A conditional expression would link to the common superclass, which exists only in Netty 4.2.
+        if (epoll) {
+            this.threads = new EpollEventLoopGroup(networkThreads, factory);
+        } else {
+            this.threads = new NioEventLoopGroup(networkThreads, factory);
+        }
     }
 
     @Override
