@@ -201,10 +201,10 @@ class ChaosCheckerTest {
         String value = quorum.stream()
                 .filter(operation -> operation.key().equals(key) && operation.action() instanceof Action.Put)
                 .map(operation -> ((Action.Put) operation.action()).value())
-                .findFirst()
+                .reduce((_, last) -> last)
                 .orElseThrow();
         setOnAllReplicas(key, value, Long.MAX_VALUE);
-        assertThat(problems()).extracting(Violation::guarantee).contains(Guarantee.NOTHING_RESURRECTED);
+        assertViolates(Guarantee.NOTHING_RESURRECTED);
     }
 
     @Test
