@@ -12,32 +12,24 @@ import java.util.Set;
  * Each listing must include the writes in its replica's Raft log. Not thread-safe.
  *
  * <p>In leaderless mode, a majority is enough. In single-leader mode, the write quorum may be less than a majority, so the listings must come
- * from {@link QuorumNeeds#votes} replicas, or from the confirmed leader.
+ * from {@link QuorumNeeds#election} replicas, or from the confirmed leader.
  *
  * <p>In phase READ_NEW of a move, the rule applies to both replica sets. The target set may not have received the Raft entries that the current
  * set committed before this phase. The current set misses the writes that follow the move, and its members may not know that the move has ended.
  */
 public final class ListingQuorum {
-    private final List<ReplicaSet> sets = new ArrayList<>(2);
+    private final List<QuorumNeeds> sets = new ArrayList<>(2);
     private final Set<String> listed = new HashSet<>();
     /** True if every write goes through the leader. */
     private final boolean leaderHasAllWrites;
 
     private boolean leaderListed;
 
-    private record ReplicaSet(List<Member> members, int neededWithoutLeader) {
-        static ReplicaSet of(List<Member> members, boolean singleLeader, int write) {
-            int size = members.size();
-            return new ReplicaSet(members, singleLeader ? QuorumNeeds.votes(size, write) : QuorumNeeds.majority(size));
-        }
-    }
-
     public ListingQuorum(Ring ring, int partition) {
         boolean readsTarget = ring.moves(partition) && ring.move(partition).getPhase() == MovePhase.READ_NEW;
-        sets.add(ReplicaSet.of(ring.replicas(partition), ring.hasSingleLeader(partition), ring.write(partition)));
+        sets.add(ring.needs(partition));
         if (readsTarget) {
-            sets.add(ReplicaSet.of(
-                    ring.target(partition), ring.targetHasSingleLeader(partition), ring.targetWrite(partition)));
+            sets.add(ring.targetNeeds(partition));
         }
         leaderHasAllWrites = ring.hasSingleLeader(partition) && (!readsTarget || ring.targetHasSingleLeader(partition));
     }
@@ -67,10 +59,8 @@ public final class ListingQuorum {
     }
 
     /** The leader has every Raft write, but leaderless writes require listings from a majority. */
-    private boolean isCovered(ReplicaSet set) {
-        long count = set.members().stream()
-                .filter(member -> listed.contains(member.getStoreId()))
-                .count();
-        return count >= (leaderListed ? QuorumNeeds.majority(set.members().size()) : set.neededWithoutLeader());
+    private boolean isCovered(QuorumNeeds set) {
+        return set.count(member -> listed.contains(member.getStoreId()))
+                >= (leaderListed ? set.majority() : set.election());
     }
 }

@@ -263,16 +263,13 @@ public final class Ring {
 
     /** Returns the quorum requirements of the current replicas. */
     public QuorumNeeds needs(int partition) {
-        return hasSingleLeader(partition)
-                ? QuorumNeeds.forSingleLeader(replicas(partition).size(), write(partition))
-                : QuorumNeeds.of(replicas(partition).size(), read(partition), write(partition));
+        return new QuorumNeeds(replicas(partition), read(partition), write(partition), hasSingleLeader(partition));
     }
 
     /** Returns the quorum requirements of the target replicas. */
     public QuorumNeeds targetNeeds(int partition) {
-        return targetHasSingleLeader(partition)
-                ? QuorumNeeds.forSingleLeader(target(partition).size(), targetWrite(partition))
-                : QuorumNeeds.of(target(partition).size(), targetRead(partition), targetWrite(partition));
+        return new QuorumNeeds(
+                target(partition), targetRead(partition), targetWrite(partition), targetHasSingleLeader(partition));
     }
 
     /**

@@ -58,8 +58,8 @@ class RingMoveTest {
             assertThat(ring.copyEpoch(5)).isEqualTo(6);
             assertThat(ring.targetRead(5)).isEqualTo(1);
             assertThat(ring.targetWrite(5)).isEqualTo(3);
-            assertThat(ring.needs(5)).isEqualTo(QuorumNeeds.of(3, 2, 2));
-            assertThat(ring.targetNeeds(5)).isEqualTo(QuorumNeeds.of(3, 1, 3));
+            assertThat(ring.needs(5)).isEqualTo(new QuorumNeeds(ring.replicas(5), 2, 2, false));
+            assertThat(ring.targetNeeds(5)).isEqualTo(new QuorumNeeds(ring.target(5), 1, 3, false));
         }
     }
 

@@ -36,10 +36,7 @@ public enum PlantedFault {
                     "consensus.KeyPromotion",
                     "|| !localOnly;",
                     "|| (!localOnly && ring.replicas(partition).contains(member));")
-            .and(patch(
-                    "consensus.KeyPromotion",
-                    "&& isEnough(chosen, ring.target(partition), ring.targetRead(partition), ring.targetWrite(partition))",
-                    ""))),
+            .and(patch("consensus.KeyPromotion", "&& isEnough(chosen, ring.targetNeeds(partition))", ""))),
     REPAIR_SKIPS_FENCED_KEYS(
             patch(
                             "replica.OwnershipRules",
@@ -68,7 +65,7 @@ public enum PlantedFault {
             "Collectable.isDeletedBelow(meta, watermark)")),
     RESPOND_WITHOUT_FENCE(
             patch("consensus.FenceRequests", "copy.fence(key, request.epoch(), leader);", "copy.read(key, leader);")),
-    FENCE_TOO_FEW(patch("consensus.KeyPromotion", ".barrier());", ".barrier()) - 1;")),
+    FENCE_TOO_FEW(patch("consensus.KeyPromotion", "set.fence()", "set.fence() - 1")),
     PROMOTE_ACROSS_TERMS(patch("consensus.KeyPromotion", "replica.term().equals(term)", "true")),
 
     // --- the Raft leader

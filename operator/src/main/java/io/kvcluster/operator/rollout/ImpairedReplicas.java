@@ -48,7 +48,7 @@ final class ImpairedReplicas {
         if (dropsBelow(quorum, member -> !states.isSuspect(member, partition))) {
             return blocked("can serve reads", "wait until anti-entropy repair has restored the suspect replicas");
         }
-        if (endangersElection(replicas)) {
+        if (endangersElection()) {
             return blocked(
                     "are complete enough to elect a Raft leader",
                     "wait until the leader has restored the incomplete replicas");
@@ -68,13 +68,14 @@ final class ImpairedReplicas {
     }
 
     /** Only a leader restores incomplete replicas, so a group that has one must keep it until enough of them are complete. */
-    private boolean endangersElection(int replicas) {
+    private boolean endangersElection() {
         Ring ring = states.ring();
-        int commitQuorum = ring.hasSingleLeader(partition) ? ring.write(partition) : QuorumNeeds.majority(replicas);
+        QuorumNeeds needs = new QuorumNeeds(
+                ring.readers(partition), ring.read(partition), ring.write(partition), ring.hasSingleLeader(partition));
         int complete = count(others, member -> !states.isIncomplete(member, partition));
         return states.leader(partition).isPresent()
                 && !states.isIncomplete(restarting, partition)
-                && complete < Math.min(replicas - commitQuorum + 1, others.size());
+                && complete < Math.min(needs.completeVotes(), others.size());
     }
 
     private boolean hasConnectedQuorum(List<Member> members, int quorum) {

@@ -228,7 +228,7 @@ final class PartitionCheck {
     }
 
     private boolean isCutOff(Member leader, ReplicaSet set) {
-        return reachedBy(leader, set) < Math.min(set.commitQuorum(), set.count(this::isUp));
+        return reachedBy(leader, set) < Math.min(set.needs().commit(), set.count(this::isUp));
     }
 
     /** Whether a single-leader partition has no leader. A member that leads most partitions is about to lead the unclaimed ones too. */

@@ -12,62 +12,49 @@ import java.util.function.Predicate;
  *
  * @param reads replicas that reads at levels quorum and eventual need
  * @param writes replicas that writes at these levels need
- * @param commitQuorum replicas that must store a Raft entry before it is committed
  * @param servesReads reads query this set, and not a single leader or the other set of a move
  */
-record ReplicaSet(
-        List<Member> members, int reads, int writes, int commitQuorum, boolean singleLeader, boolean servesReads) {
+record ReplicaSet(QuorumNeeds needs, int reads, int writes, boolean servesReads) {
 
     /** The sets that requests need: during a move, both the current and the target replicas. */
     static List<ReplicaSet> of(Ring ring, int partition) {
         boolean readsTarget = ring.moves(partition) && ring.move(partition).getPhase() == MovePhase.READ_NEW;
-        int copies = readsTarget ? lowestCopies(ring, partition) : ring.write(partition);
-        ReplicaSet current = ring.hasSingleLeader(partition)
-                ? singleLeader(ring.replicas(partition), copies, ring.write(partition))
-                : leaderless(ring.replicas(partition), ring.read(partition), ring.write(partition), !readsTarget);
+        QuorumNeeds source = ring.needs(partition);
+        QuorumNeeds target = ring.targetNeeds(partition);
+        // In the last phase of a move that lowers the write quorum, the group already commits with the lower one.
+        ReplicaSet current = source.singleLeader()
+                ? singleLeader(source, readsTarget ? source.commitWhileLoweringTo(target) : source.commit())
+                : leaderless(source, !readsTarget);
         // While new replicas copy the data, a leader commits without them.
         if (!ring.moves(partition) || (ring.isWrittenByLeader(partition) && isCopying(ring, partition))) {
             return List.of(current);
         }
-        List<Member> target = ring.target(partition);
-        int write = ring.targetWrite(partition);
         return List.of(
                 current,
-                ring.targetHasSingleLeader(partition)
-                        ? singleLeader(target, write, write)
-                        : leaderless(target, ring.targetRead(partition), write, readsTarget));
+                target.singleLeader() ? singleLeader(target, target.commit()) : leaderless(target, readsTarget));
     }
 
     private static boolean isCopying(Ring ring, int partition) {
         return ring.move(partition).getPhase() == MovePhase.COPY;
     }
 
-    /** In the last phase of a move that lowers the write quorum, the group already commits with the lower one. */
-    private static int lowestCopies(Ring ring, int partition) {
-        int target = ring.targetHasSingleLeader(partition)
-                ? ring.targetWrite(partition)
-                : QuorumNeeds.majority(ring.target(partition).size());
-        return Math.min(ring.write(partition), target);
-    }
-
-    /** @param electedFor the write quorum from which the size of an election is derived */
-    private static ReplicaSet singleLeader(List<Member> members, int copies, int electedFor) {
-        int confirmations = members.size() - QuorumNeeds.votes(members.size(), electedFor) + 1;
-        int commit = copies < electedFor ? Math.max(copies, confirmations) : copies;
-        return new ReplicaSet(members, confirmations, commit, commit, true, false);
-    }
-
-    private static ReplicaSet leaderless(List<Member> members, int read, int write, boolean servesReads) {
-        int majority = QuorumNeeds.majority(members.size());
+    private static ReplicaSet singleLeader(QuorumNeeds set, int commit) {
         return new ReplicaSet(
-                members, Math.max(majority, read), Math.max(majority, write), majority, false, servesReads);
+                new QuorumNeeds(set.members(), set.read(), commit, true), set.confirmations(), commit, false);
+    }
+
+    private static ReplicaSet leaderless(QuorumNeeds set, boolean servesReads) {
+        return new ReplicaSet(
+                set, Math.max(set.majority(), set.read()), Math.max(set.majority(), set.write()), servesReads);
+    }
+
+    List<Member> members() {
+        return needs.members();
     }
 
     /** The same set at level all. A single leader treats all levels alike. */
     ReplicaSet atLevelAll() {
-        return singleLeader
-                ? this
-                : new ReplicaSet(members, members.size(), members.size(), commitQuorum, false, servesReads);
+        return needs.singleLeader() ? this : new ReplicaSet(needs, needs.size(), needs.size(), servesReads);
     }
 
     /** Replicas that reads and writes together need. */
@@ -77,21 +64,21 @@ record ReplicaSet(
 
     /** The members that take part in elections. */
     List<Member> voters() {
-        return members.stream().filter(member -> !member.getDiskGone()).toList();
+        return needs.survivors();
     }
 
     /** Votes that elect a leader. */
     int votes() {
-        return amongVoters(QuorumNeeds.votes(members.size(), commitQuorum));
+        return amongVoters(needs.election());
     }
 
     /** Complete replicas that prove that a candidate has every committed entry. */
     int completeVotes() {
-        return amongVoters(members.size() - commitQuorum + 1);
+        return amongVoters(needs.completeVotes());
     }
 
     int count(Predicate<Member> matches) {
-        return (int) members.stream().filter(matches).count();
+        return needs.count(matches);
     }
 
     private int amongVoters(int needed) {

@@ -34,7 +34,8 @@ final class QuorumChange {
             return checkLiveReplicas(target, needed, quorums, reports)
                     .or(() -> checkElectionQuorum(current, replicas, reports));
         }
-        int needed = Math.max(move.getWrite(), QuorumNeeds.votes(target.size(), move.getWrite()));
+        int needed =
+                Math.max(move.getWrite(), new QuorumNeeds(target, move.getRead(), move.getWrite(), true).election());
         return checkLiveReplicas(target, needed, "a leader with write " + move.getWrite() + " needs", reports)
                 .or(() -> checkElectionQuorum(current, replicas, reports));
     }
@@ -45,7 +46,7 @@ final class QuorumChange {
         return current.getSingleLeader()
                 ? checkLiveReplicas(
                         replicas,
-                        QuorumNeeds.votes(replicas.size(), current.getWrite()),
+                        new QuorumNeeds(replicas, current.getRead(), current.getWrite(), true).election(),
                         "an election with the current write " + current.getWrite() + " needs",
                         reports)
                 : Optional.empty();

@@ -1,7 +1,6 @@
 package io.kvcluster.ring.change;
 
 import io.kvcluster.proto.ring.Member;
-import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +16,7 @@ final class RaftMoveRule {
     /** Returns the unmet condition, or empty if the move may finish. */
     static Optional<String> unmetCondition(Ring ring, int partition, MemberReports reports) {
         // This many replicas intersect every set that may have committed an entry.
-        int old = ring.hasSingleLeader(partition)
-                ? QuorumNeeds.votes(ring.replicas(partition).size(), ring.write(partition))
-                : ring.majority(partition);
+        int old = ring.needs(partition).election();
         Optional<String> missing = unmetCondition("old", ring, partition, ring.replicas(partition), old, reports);
         return missing.isPresent() || !switchesToLeaderless(ring, partition)
                 ? missing

@@ -32,8 +32,8 @@ final class GroupMembers {
 
     private static RaftMembers fromRing(Ring ring, int partition) {
         long epoch = ring.changedEpoch(partition);
-        VoterSet current =
-                voters(ring.replicas(partition), ring.hasSingleLeader(partition) ? ring.write(partition) : 0);
+        QuorumNeeds source = ring.needs(partition);
+        VoterSet current = voters(source, source.commit());
         if (!ring.moves(partition)) {
             return new RaftMembers(epoch, List.of(current), Set.of(), ring.recoveryEpoch());
         }
@@ -42,32 +42,18 @@ final class GroupMembers {
             joining.removeAll(current.voters());
             return new RaftMembers(epoch, List.of(current), joining, ring.recoveryEpoch());
         }
-        VoterSet target =
-                voters(ring.target(partition), ring.targetHasSingleLeader(partition) ? ring.targetWrite(partition) : 0);
+        QuorumNeeds next = ring.targetNeeds(partition);
+        VoterSet target = voters(next, next.commit());
         List<VoterSet> sets = ring.move(partition).getPhase() == MovePhase.BACK
                 ? List.of(target, current)
-                : List.of(relaxed(current, target), target);
+                : List.of(voters(source, source.commitWhileLoweringTo(next)), target);
         return new RaftMembers(epoch, sets, Set.of(), ring.recoveryEpoch());
     }
 
-    /**
-     * While the write quorum is being lowered, the current voters already commit with the lower quorum, so that the
-     * change does not need the member whose absence prompted it.
-     *
-     * <p><b>Must</b>: the quorum stays large enough to intersect their elections, because the change may be cancelled.
-     */
-    private static VoterSet relaxed(VoterSet current, VoterSet target) {
-        int voters = current.voters().size();
-        int metByElections = voters - QuorumNeeds.votes(voters, current.commitQuorum()) + 1;
-        int commitQuorum = Math.min(current.commitQuorum(), Math.max(target.commitQuorum(), metByElections));
-        return new VoterSet(current.voters(), commitQuorum, current.lost());
-    }
-
-    /** @param commitQuorum the commit quorum; 0 for a majority */
-    private static VoterSet voters(List<Member> members, int commitQuorum) {
-        Set<String> gone = stores(members.stream().filter(Member::getDiskGone).toList());
-        List<String> voters = members.stream().map(Member::getStoreId).toList();
-        return new VoterSet(voters, commitQuorum == 0 ? QuorumNeeds.majority(voters.size()) : commitQuorum, gone);
+    private static VoterSet voters(QuorumNeeds set, int commitQuorum) {
+        Set<String> gone =
+                stores(set.members().stream().filter(Member::getDiskGone).toList());
+        return new VoterSet(set.members().stream().map(Member::getStoreId).toList(), commitQuorum, gone);
     }
 
     private static Set<String> stores(List<Member> members) {

@@ -19,7 +19,6 @@ import io.kvcluster.raft.Term;
 import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -232,27 +231,12 @@ final class KeyPromotion {
     }
 
     private boolean isEnough(Predicate<String> chosen) {
-        return localOnly
-                || (isEnough(chosen, ring.replicas(partition), ring.read(partition), ring.write(partition))
-                        && isEnough(
-                                chosen,
-                                ring.target(partition),
-                                ring.targetRead(partition),
-                                ring.targetWrite(partition)));
+        return localOnly || (isEnough(chosen, ring.needs(partition)) && isEnough(chosen, ring.targetNeeds(partition)));
     }
 
-    /**
-     * Whether the chosen replicas intersect every majority and, if the quorums of level eventual overlap, each of its
-     * read and write quorums. Replicas whose disks are lost lower the requirement to all remaining replicas.
-     */
-    private boolean isEnough(Predicate<String> chosen, List<Member> replicas, int read, int write) {
-        int needed = Math.max(
-                QuorumNeeds.majority(replicas.size()),
-                QuorumNeeds.of(replicas.size(), read, write).barrier());
-
-        List<Member> left =
-                replicas.stream().filter(member -> !member.getDiskGone()).toList();
-        return left.stream().filter(member -> chosen.test(member.getStoreId())).count()
-                >= Math.min(needed, left.size());
+    /** Replicas whose disks are lost lower the requirement to all remaining replicas. */
+    private static boolean isEnough(Predicate<String> chosen, QuorumNeeds set) {
+        return set.count(member -> !member.getDiskGone() && chosen.test(member.getStoreId()))
+                >= Math.min(set.fence(), set.survivors().size());
     }
 }

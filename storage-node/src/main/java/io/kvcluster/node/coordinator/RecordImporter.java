@@ -1,19 +1,11 @@
 package io.kvcluster.node.coordinator;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.peer.NodeContext;
-import io.kvcluster.node.peer.PeerFailure;
-import io.kvcluster.node.peer.PeerMessageBuilders;
-import io.kvcluster.node.peer.PeerResponseListener;
 import io.kvcluster.node.replica.PartitionReplica;
-import io.kvcluster.node.replica.WriteListener;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyRecord;
-import io.kvcluster.proto.peer.PeerMessage;
-import io.kvcluster.proto.peer.WriteRequest;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.time.Instant;
@@ -134,7 +126,7 @@ public final class RecordImporter {
     }
 
     /** One attempt to store one record. */
-    private final class Write {
+    private final class Write implements HolderWrite.Listener {
         private final LoopImport owner;
         private final Ring ring;
         private final Item item;
@@ -162,7 +154,7 @@ public final class RecordImporter {
             List<Member> holders = ring.holders(partition);
             outstanding = holders.size();
             for (Member holder : holders) {
-                Response response = new Response(holder);
+                HolderWrite response = new HolderWrite(holder, this);
                 if (holder.getStoreId().equals(node.storeId())) {
                     replicas.get(partition)
                             .writeBack(item.key(), item.record(), item.encoded(), ring.epoch(), false, response);
@@ -170,22 +162,12 @@ public final class RecordImporter {
                     node.peers()
                             .sendRequest(
                                     holder.getStoreId(),
-                                    request(),
+                                    HolderWrite.request(ring, partition, item.key(), item.encoded(), ""),
                                     owner.loop,
                                     node.clock().nanos() + TIMEOUT_NANOS,
                                     response);
                 }
             }
-        }
-
-        private PeerMessage.Builder request() {
-            return PeerMessageBuilders.next()
-                    .setEpoch(ring.epoch())
-                    .setPartition(partition)
-                    .setWriteRequest(WriteRequest.newBuilder()
-                            .setKey(UnsafeByteOperations.unsafeWrap(item.key().bytes()))
-                            .setRecord(UnsafeByteOperations.unsafeWrap(item.encoded()))
-                            .setWriteBack(true));
         }
 
         private void onResult() {
@@ -196,41 +178,19 @@ public final class RecordImporter {
             }
         }
 
-        private final class Response implements WriteListener, PeerResponseListener {
-            private final Member holder;
+        @Override
+        public void onStored(Member holder) {
+            onResult();
+        }
 
-            Response(Member holder) {
-                this.holder = holder;
-            }
-
-            @Override
-            public void durable() {
-                onResult();
-            }
-
-            @Override
-            public void onResponse(PeerMessage response) {
-                onResult();
-            }
-
-            @Override
-            public void refused(Refusal why) {
-                fail(why == Refusal.DISK_FULL, why.name());
-            }
-
-            @Override
-            public void onFailure(PeerFailure why) {
-                fail(why == PeerFailure.DISK_FULL, why.isRefusal() ? why.name() : "unreachable");
-            }
-
-            private void fail(boolean diskFull, String cause) {
-                failure = "member " + holder.getName()
-                        + (diskFull
-                                ? " has a full disk; increase spec.storage.size"
-                                : " did not store a record (" + cause
-                                        + "); make sure that all pods are running and can reach each other");
-                onResult();
-            }
+        @Override
+        public void onFailed(Member holder, boolean diskFull, String cause) {
+            failure = "member " + holder.getName()
+                    + (diskFull
+                            ? " has a full disk; increase spec.storage.size"
+                            : " did not store a record (" + cause
+                                    + "); make sure that all pods are running and can reach each other");
+            onResult();
         }
     }
 }

@@ -1,18 +1,13 @@
 package io.kvcluster.node.link;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.peer.PeerFailure;
-import io.kvcluster.node.peer.PeerMessageBuilders;
-import io.kvcluster.node.peer.PeerResponseListener;
+import io.kvcluster.node.coordinator.HolderWrite;
 import io.kvcluster.node.replica.ImportedRecords;
 import io.kvcluster.node.replica.PartitionReplica;
-import io.kvcluster.node.replica.WriteListener;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.proto.peer.PeerMessage;
-import io.kvcluster.proto.peer.WriteRequest;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
@@ -25,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Coordinates the import of one record on a replica of its partition. It succeeds once the record is durable on a
  * majority, during a move of both replica sets. Confined to the partition's loop.
  */
-final class ImportWrite implements ImportedRecords.Listener {
+final class ImportWrite implements ImportedRecords.Listener, HolderWrite.Listener {
     /** The result of a probe whose version this cluster has deleted. */
     static final String DELETED = "deleted";
 
@@ -110,7 +105,7 @@ final class ImportWrite implements ImportedRecords.Listener {
     }
 
     private void send(Member holder, KeyRecord merged) {
-        Response response = new Response(holder);
+        HolderWrite response = new HolderWrite(holder, this);
         if (services.isSelf(holder) && ring.link().isRecopying()) {
             replica().recopy(item.key(), merged, encoded, ring.epoch(), response);
             return;
@@ -119,14 +114,7 @@ final class ImportWrite implements ImportedRecords.Listener {
             replica().writeBack(item.key(), merged, encoded, ring.epoch(), false, response);
             return;
         }
-        PeerMessage.Builder request = PeerMessageBuilders.next()
-                .setEpoch(ring.epoch())
-                .setPartition(partition)
-                .setWriteRequest(WriteRequest.newBuilder()
-                        .setKey(UnsafeByteOperations.unsafeWrap(item.key().bytes()))
-                        .setRecord(UnsafeByteOperations.unsafeWrap(encoded))
-                        .setWriteBack(true)
-                        .setLinkId(item.linkId()));
+        PeerMessage.Builder request = HolderWrite.request(ring, partition, item.key(), encoded, item.linkId());
         long deadline = services.nanos() + services.settings().requestTimeout().toNanos();
         services.node()
                 .peers()
@@ -134,7 +122,7 @@ final class ImportWrite implements ImportedRecords.Listener {
     }
 
     private void onResult() {
-        if (!succeeded && hasQuorum(ring.replicas(partition)) && hasQuorum(ring.target(partition))) {
+        if (!succeeded && hasQuorum(ring.needs(partition)) && hasQuorum(ring.targetNeeds(partition))) {
             succeeded = true;
             done.accept("");
         }
@@ -147,13 +135,9 @@ final class ImportWrite implements ImportedRecords.Listener {
         }
     }
 
-    private boolean hasQuorum(List<Member> replicas) {
-        int count = 0;
-        for (Member member : stored) {
-            count += replicas.contains(member) ? 1 : 0;
-        }
+    private boolean hasQuorum(QuorumNeeds set) {
         // Must: hints and repair cannot complete a recopy, because they drop records below the watermark.
-        return ring.link().isRecopying() ? count == replicas.size() : count >= QuorumNeeds.majority(replicas.size());
+        return set.count(stored::contains) >= (ring.link().isRecopying() ? set.size() : set.majority());
     }
 
     private void catchUp(Member holder) {
@@ -165,43 +149,21 @@ final class ImportWrite implements ImportedRecords.Listener {
         }
     }
 
-    private final class Response implements WriteListener, PeerResponseListener {
-        private final Member holder;
+    @Override
+    public void onStored(Member holder) {
+        stored.add(holder);
+        onResult();
+    }
 
-        Response(Member holder) {
-            this.holder = holder;
+    @Override
+    public void onFailed(Member holder, boolean diskFull, String cause) {
+        if (diskFull || failure.isEmpty()) {
+            failure = "member " + holder.getName()
+                    + (diskFull
+                            ? " has a full disk; increase its cluster's spec.storage.size"
+                            : " failed (" + cause + ")");
         }
-
-        @Override
-        public void durable() {
-            stored.add(holder);
-            onResult();
-        }
-
-        @Override
-        public void onResponse(PeerMessage response) {
-            durable();
-        }
-
-        @Override
-        public void refused(Refusal why) {
-            fail(why == Refusal.DISK_FULL, why.name());
-        }
-
-        @Override
-        public void onFailure(PeerFailure why) {
-            fail(why == PeerFailure.DISK_FULL, why.isRefusal() ? why.name() : "unreachable");
-        }
-
-        private void fail(boolean diskFull, String cause) {
-            if (diskFull || failure.isEmpty()) {
-                failure = "member " + holder.getName()
-                        + (diskFull
-                                ? " has a full disk; increase its cluster's spec.storage.size"
-                                : " failed (" + cause + ")");
-            }
-            missed.add(holder);
-            onResult();
-        }
+        missed.add(holder);
+        onResult();
     }
 }

@@ -116,10 +116,6 @@ final class RepairSession {
         this.repairs = new RecordTransfers(replica, suspect, pair.storeId, client, config.window(), events);
     }
 
-    int repairedKeys() {
-        return repairs.repaired();
-    }
-
     String peer() {
         return pair.storeId;
     }
