@@ -472,7 +472,7 @@ public final class NodeCore {
         repair.start();
         keeper.listen(ringLoop, ring -> repair.ringAdopted());
         groups.start();
-        links.start(watches.linkFeeds(), coordination::countWrites);
+        links.start(watches.recordFeeds(), coordination::countWrites);
         keeper.listen(ringLoop, _ -> links.ringAdopted());
     }
 

@@ -157,7 +157,8 @@ public enum PlantedFault {
 
     // --- backup
     CHAIN_SURVIVES_LOST_HISTORY(patch("feed.PartitionScan", "return watermark > partition.floor() ||", "return")),
-    CHAIN_IGNORES_COLLECTED_TOMBSTONE(patch("feed.KeyReads", "absent && feed.isRecordFeed() &&", "false &&")),
+    CHAIN_IGNORES_COLLECTED_TOMBSTONE(
+            patch("feed.KeyReads", "feed.policy().history() == FeedPolicy.History.NEEDS_TOMBSTONES", "false")),
     RESTORE_WHOLE_CHUNK(patch("backup.PlanWalk", "part.point().records()", "Integer.MAX_VALUE")),
     RESTORE_OLD_RECOVERY_POINT(patch(
             "backup.PointSearch",
@@ -277,7 +278,7 @@ public enum PlantedFault {
     KEEP_RESURRECTED_RAFT_RECORD(patch("replica.LateWrites", "!mayBeResurrected", "true")),
     REFUSE_WRITE_THAT_A_REPLICA_HOLDS(
             patch("coordinator.QuorumWrite", "execution.replaceRefusalWith(unknownAfterPromotion());", "")),
-    END_PAUSED_LINK_FEED(patch("feed.LoopFeeds", "&& !feed.isLinkFeed()", "")),
+    END_PAUSED_LINK_FEED(patch("feed.LoopFeeds", "&& !feed.policy().finishesScans()", "")),
     LEAVE_DORMANT_REPLICAS_ASLEEP(patch("consensus.RaftReplica", "wakeDormantReplicas();", ""));
 
     @SuppressWarnings("ImmutableEnumChecker") // SourcePatch is immutable

@@ -92,7 +92,7 @@ final class Chain implements RecordFeed.Listener {
         if (feed == null) {
             feed = context.feeds().open(ring, partition, position.cursor(), this);
         } else {
-            feed.startRound();
+            feed.startRound(false);
         }
     }
 

@@ -104,7 +104,7 @@ final class Feed {
         for (PartitionCursor partition : restored) {
             partition.raiseFloor(cursor.floor());
             partition.requireExpiryScanFrom(cursor.expiriesFromMillis());
-            partition.started = isRecordFeed(); // it has no expiries to find
+            partition.started = !policy().deliversExpiries();
         }
         for (FeedCursor.MemberCursor saved : cursor.members()) {
             MemberPoller member = members.get(saved.storeId());
@@ -279,7 +279,7 @@ final class Feed {
             return partitions.getFirst();
         }
         int number = ring.partitionOf(key.bytes());
-        return partitions.get(isRecordFeed() ? Collections.binarySearch(scope.selected(), number) : number);
+        return partitions.get(scope.selected().isEmpty() ? number : Collections.binarySearch(scope.selected(), number));
     }
 
     LoopFeeds host() {
@@ -290,13 +290,8 @@ final class Feed {
         return id;
     }
 
-    boolean isRecordFeed() {
-        return scope.isRecordFeed();
-    }
-
-    /** The consumer holds back the watermark, so no change that it needs is collected. */
-    boolean isLinkFeed() {
-        return scope.kind() == FeedScope.Kind.LINK;
+    FeedPolicy policy() {
+        return scope.policy();
     }
 
     boolean follows(Key key) {

@@ -103,8 +103,10 @@ final class KeyReads {
     KeyReads(Feed feed) {
         this.feed = feed;
         this.host = feed.host();
-        this.values =
-                host.services().node().memory().account(feed.isRecordFeed() ? MemoryUse.FEEDS : MemoryUse.WATCH_EVENTS);
+        this.values = host.services()
+                .node()
+                .memory()
+                .account(feed.policy().sharesEventMemory() ? MemoryUse.WATCH_EVENTS : MemoryUse.FEEDS);
         this.memory = host.services().memory().reports();
         this.recent = new RecentFingerprints(host.services().memory().fingerprints());
     }
@@ -270,7 +272,7 @@ final class KeyReads {
 
     /** A watch reads a large value only while the undelivered events of all watches leave room for it. */
     private @Nullable MemoryLease reserveValue(long bytes) {
-        if (feed.isRecordFeed() || bytes <= Priority.SMALL_BYTES) {
+        if (!feed.policy().sharesEventMemory() || bytes <= Priority.SMALL_BYTES) {
             MemoryLease lease = values.newLease();
             lease.charge(bytes);
             return lease;
@@ -360,8 +362,7 @@ final class KeyReads {
         // A key can be absent repeatedly, but no other result recurs after a later one.
         boolean absent = record.siblings().isEmpty();
         if (absent
-                && feed.isRecordFeed()
-                && !feed.isLinkFeed()
+                && feed.policy().history() == FeedPolicy.History.NEEDS_TOMBSTONES
                 && state.served.stream().anyMatch(KeyReads::isStoredChange)) {
             // Must: the reported state was collected before it was read, and the consumer may keep an older value.
             feed.fail(FeedConsumer.Failure.HISTORY_GONE);
@@ -374,7 +375,7 @@ final class KeyReads {
                     recent.add(stateFingerprint);
                     recent.add(resultFingerprint);
                 }
-                if (!feed.isRecordFeed()) {
+                if (feed.policy().deliversExpiries()) {
                     feed.expiries().onDelivered(state.key, record.firstExpiryFrom(read.decidedMillis() + 1));
                 }
                 onDelivered(state);

@@ -95,7 +95,7 @@ final class LoopFeeds {
      */
     private void failPausedFeeds() {
         for (Feed feed : List.copyOf(feeds)) {
-            if (feed.reads().isPaused() && !feed.isLinkFeed()) {
+            if (feed.reads().isPaused() && !feed.policy().finishesScans()) {
                 feed.fail(FeedConsumer.Failure.OUT_OF_MEMORY);
             }
         }

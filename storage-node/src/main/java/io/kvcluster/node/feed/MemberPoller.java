@@ -146,7 +146,7 @@ final class MemberPoller {
             }
         }
         if (polled.isEmpty()
-                || (feed.isRecordFeed()
+                || (!feed.policy().continuous()
                         && !feed.rounds().isUrgent()
                         && polled.stream().noneMatch(cursor -> cursor.urgent))) {
             return;
@@ -168,7 +168,7 @@ final class MemberPoller {
                 .setFeedId(feed.id())
                 .setRange(feed.encodedRange())
                 .setJournalId(journalId)
-                .setLocalCoverage(feed.isLinkFeed())
+                .setLocalCoverage(feed.policy().holdsWatermark())
                 .setMaxBytes(feed.pageBytes());
         boolean urgent = false;
         boolean countsForRound = false;

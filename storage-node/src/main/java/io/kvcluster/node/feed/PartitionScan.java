@@ -172,7 +172,7 @@ final class PartitionScan {
                                 ? partition.floor()
                                 : NO_KEYS)
                 .setExpiringFromMillis(expiringFromMillis)
-                .setLocalCoverage(feed.isLinkFeed())
+                .setLocalCoverage(feed.policy().holdsWatermark())
                 .setMaxBytes(feed.pageBytes());
         ScanResponse first = participant.first;
         if (first != null) {
@@ -220,7 +220,7 @@ final class PartitionScan {
             abort();
             return false;
         }
-        if (!initial && !feed.isLinkFeed() && witness == null && mayHaveMissedDeletes()) {
+        if (!initial && !feed.policy().holdsWatermark() && witness == null && mayHaveMissedDeletes()) {
             if (hasFollowedReplica()) {
                 abort();
             } else {
@@ -355,7 +355,7 @@ final class PartitionScan {
         if (--pending > 0 || feed.isClosed()) {
             return;
         }
-        if ((listing || feed.isLinkFeed())
+        if ((listing || feed.policy().finishesScans())
                 && retries < MAX_RETRIES
                 && participants.stream().anyMatch(each -> each.page == null)) {
             retries++;

@@ -6,12 +6,17 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.proto.kv.Failure;
 import io.kvcluster.ring.Ring;
+import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers the changed records of one partition, including tombstones and expired values, in rounds. The records can be
- * merged in any order. The first round starts when the feed opens. Confined to {@link Source#loop}.
+ * Delivers changed records, including tombstones and expired values, in rounds. The records can be merged in any order.
+ * The first round starts when the feed opens. Confined to {@link Source#loop}.
  */
 public final class RecordFeed {
     /** Opens record feeds. */
@@ -21,6 +26,14 @@ public final class RecordFeed {
 
         /** @param cursor of an earlier feed of the partition, on any node; empty to list all records first */
         RecordFeed open(Ring ring, int partition, String cursor, Listener listener);
+
+        /**
+         * Opens a feed that never loses history, because the link keeps the watermark at or below its floor.
+         *
+         * @param starts where to continue in each partition; not empty
+         * @param keys selects the keys to read
+         */
+        RecordFeed openForLink(Ring ring, SortedMap<Integer, Position> starts, Predicate<Key> keys, Listener listener);
     }
 
     /** Receives the output. No method is called before {@link Source#open} returns, or after {@link #close}. */
@@ -29,6 +42,9 @@ public final class RecordFeed {
         boolean isReady();
 
         void onRecord(Key key, KeyRecord record);
+
+        /** One partition has completed the round. The position is valid only during this call. */
+        default void onPartitionCompleted(int partition, Supplier<Position> position) {}
 
         /** Every write that was acknowledged at quorum or above before the round started has been delivered. */
         void onRoundCompleted();
@@ -48,12 +64,57 @@ public final class RecordFeed {
     private @Nullable Feed feed;
     private boolean closed;
 
-    RecordFeed(LoopFeeds host, long id, Ring ring, int partition, String cursor, Listener listener) {
-        FeedScope scope = FeedScope.ofRecords(partition);
+    static RecordFeed ofArchive(LoopFeeds host, long id, Ring ring, int partition, String cursor, Listener listener) {
+        FeedScope scope = FeedScope.ofPartitions(FeedPolicy.ARCHIVE, List.of(partition), _ -> true);
+        return new RecordFeed(
+                host,
+                id,
+                ring,
+                scope,
+                listener,
+                tokens -> cursor.isEmpty()
+                        ? new WatchTokens.Decoded.Usable(new FeedStart.Listing())
+                        : tokens.decode(cursor));
+    }
+
+    static RecordFeed ofLink(
+            LoopFeeds host,
+            long id,
+            Ring ring,
+            SortedMap<Integer, Position> starts,
+            Predicate<Key> keys,
+            Listener listener) {
+        FeedScope scope = FeedScope.ofPartitions(FeedPolicy.LINK, List.copyOf(starts.keySet()), keys);
+        return new RecordFeed(
+                host,
+                id,
+                ring,
+                scope,
+                listener,
+                tokens -> new WatchTokens.Decoded.Usable(new FeedStart.AfterEach(starts.values().stream()
+                        .map(start -> cursorOrFloor(tokens, start))
+                        .toList())));
+    }
+
+    /** Without a usable cursor, the feed scans for the keys above the floor. */
+    private static FeedCursor cursorOrFloor(WatchTokens tokens, Position start) {
+        List<FeedCursor.MemberCursor> members =
+                tokens.decode(start.cursor()) instanceof WatchTokens.Decoded.Usable(FeedStart.After(FeedCursor cursor))
+                        ? cursor.members()
+                        : List.of();
+        return new FeedCursor(start.floor(), PartitionCursor.NEVER, members);
+    }
+
+    private RecordFeed(
+            LoopFeeds host,
+            long id,
+            Ring ring,
+            FeedScope scope,
+            Listener listener,
+            Function<WatchTokens, WatchTokens.Decoded> decode) {
         this.tokens = new WatchTokens(ring, scope.range());
         this.listener = listener;
-        WatchTokens.Decoded decoded =
-                cursor.isEmpty() ? new WatchTokens.Decoded.Usable(new FeedStart.Listing()) : tokens.decode(cursor);
+        WatchTokens.Decoded decoded = decode.apply(tokens);
         host.loop().post(() -> {
             if (closed) {
                 return;
@@ -72,9 +133,13 @@ public final class RecordFeed {
         return WatchTokens.recoveryEpochOf(cursor);
     }
 
-    /** Call only after the previous round has completed. */
-    public void startRound() {
-        Objects.requireNonNull(feed).rounds().startUrgent(false);
+    /**
+     * Call only after the previous round has completed.
+     *
+     * @param allReplicas the round also delivers the writes that a single replica has acknowledged
+     */
+    public void startRound(boolean allReplicas) {
+        Objects.requireNonNull(feed).rounds().startUrgent(allReplicas);
     }
 
     /** Call only after the first round has completed. */
@@ -114,6 +179,16 @@ public final class RecordFeed {
 
         @Override
         public void onCursorAdvanced() {}
+
+        @Override
+        public void onPartitionCaughtUp(PartitionCursor partition) {
+            if (!closed) {
+                listener.onPartitionCompleted(partition.number(), () -> {
+                    FeedCursor cursor = partition.save();
+                    return new Position(tokens.encode(new FeedStart.After(cursor)), cursor.floor());
+                });
+            }
+        }
 
         @Override
         public void onCaughtUp() {

@@ -110,7 +110,7 @@ final class Rounds {
     }
 
     private void startNextIfDue(long now) {
-        if (!feed.isRecordFeed()
+        if (feed.policy().continuous()
                 && incompletePartitions == 0
                 && now - startedNanos >= services.settings().pollWait().toNanos() / 2) {
             startNext(now, false);
@@ -126,7 +126,7 @@ final class Rounds {
 
     void tick(long now) {
         startNextIfDue(now);
-        if (feed.reads().isPaused() || (feed.isRecordFeed() && incompletePartitions == 0)) {
+        if (feed.reads().isPaused() || (!feed.policy().continuous() && incompletePartitions == 0)) {
             excuseDelay();
         }
         long stallNanos = services.settings().stallAfter().toNanos();

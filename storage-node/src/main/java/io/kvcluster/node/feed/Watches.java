@@ -1,5 +1,6 @@
 package io.kvcluster.node.feed;
 
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
@@ -17,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -153,15 +156,18 @@ public final class Watches implements KeyWatcher {
 
             @Override
             public RecordFeed open(Ring ring, int partition, String cursor, RecordFeed.Listener listener) {
-                return new RecordFeed(host, nextFeedId(), ring, partition, cursor, listener);
+                return RecordFeed.ofArchive(host, nextFeedId(), ring, partition, cursor, listener);
+            }
+
+            @Override
+            public RecordFeed openForLink(
+                    Ring ring,
+                    SortedMap<Integer, RecordFeed.Position> starts,
+                    Predicate<Key> keys,
+                    RecordFeed.Listener listener) {
+                return RecordFeed.ofLink(host, nextFeedId(), ring, starts, keys, listener);
             }
         };
-    }
-
-    /** Link feeds run on the first loop, and share the memory and the limits of watches. */
-    public LinkFeed.Source linkFeeds() {
-        return (ring, starts, keys, listener) ->
-                new LinkFeed(loops.getFirst(), nextFeedId(), ring, starts, keys, listener);
     }
 
     public FeedReport report() {

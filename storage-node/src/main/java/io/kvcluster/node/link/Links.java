@@ -1,7 +1,7 @@
 package io.kvcluster.node.link;
 
 import io.kvcluster.node.coordinator.SynchronousLink;
-import io.kvcluster.node.feed.LinkFeed;
+import io.kvcluster.node.feed.RecordFeed;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.link.ClusterDescription;
@@ -57,7 +57,7 @@ public final class Links implements ReplicationEndpoint {
     }
 
     /** Call once. */
-    public void start(LinkFeed.Source feeds, Writes writes) {
+    public void start(RecordFeed.Source feeds, Writes writes) {
         driver = new Driver(feeds, writes);
         ringAdopted();
     }
@@ -151,7 +151,7 @@ public final class Links implements ReplicationEndpoint {
 
     /** Runs the periodic work while the ring has a link. Confined to the link's loop. */
     private final class Driver {
-        private final LinkFeed.Source feeds;
+        private final RecordFeed.Source feeds;
         private final Writes writes;
         private @Nullable Sender sender;
         private @Nullable OwnershipCheck check;
@@ -163,7 +163,7 @@ public final class Links implements ReplicationEndpoint {
         private boolean ticking;
         private boolean stopped;
 
-        Driver(LinkFeed.Source feeds, Writes writes) {
+        Driver(RecordFeed.Source feeds, Writes writes) {
             this.feeds = feeds;
             this.writes = writes;
         }

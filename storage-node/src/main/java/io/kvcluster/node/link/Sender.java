@@ -1,7 +1,6 @@
 package io.kvcluster.node.link;
 
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.feed.LinkFeed;
 import io.kvcluster.node.feed.RecordFeed;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.proto.link.LinkCheckpoint;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ final class Sender {
     private final LinkConnection connection;
     private final LinkCalls calls;
     private final CheckpointGossip gossip;
-    private final LinkFeed.Source feeds;
+    private final RecordFeed.Source feeds;
     private final RingLink link;
     private final long remoteRecoveryEpoch;
     private final SendQueue queue;
@@ -42,7 +42,7 @@ final class Sender {
             LinkConnection connection,
             LinkCalls calls,
             CheckpointGossip gossip,
-            LinkFeed.Source feeds,
+            RecordFeed.Source feeds,
             RingLink link,
             long remoteRecoveryEpoch) {
         this.remoteRecoveryEpoch = remoteRecoveryEpoch;
@@ -197,9 +197,9 @@ final class Sender {
     }
 
     /** One feed, for a fixed set of partitions. */
-    private final class Run implements LinkFeed.Listener {
+    private final class Run implements RecordFeed.Listener {
         final List<Integer> partitions;
-        final LinkFeed feed;
+        final RecordFeed feed;
         private boolean inRound = true;
 
         /** The other cluster may have lost its own writes too. */
@@ -212,7 +212,7 @@ final class Sender {
         Run(Ring ring, SortedMap<Integer, RecordFeed.Position> starts) {
             this.recopying = connection.state(ring).remoteLostData();
             this.partitions = List.copyOf(starts.keySet());
-            this.feed = feeds.open(ring, starts, key -> link.exports(key.bytes()), this);
+            this.feed = feeds.openForLink(ring, starts, key -> link.exports(key.bytes()), this);
         }
 
         /**
@@ -250,7 +250,8 @@ final class Sender {
         }
 
         @Override
-        public void onPartitionCompleted(int partition, RecordFeed.Position position) {
+        public void onPartitionCompleted(int partition, Supplier<RecordFeed.Position> reached) {
+            RecordFeed.Position position = reached.get();
             LinkCheckpoint checkpoint = LinkCheckpoint.newBuilder()
                     .setPartition(partition)
                     .setFloor(position.floor())
@@ -272,7 +273,7 @@ final class Sender {
         }
 
         @Override
-        public void onFailure() {
+        public void onFailure(boolean historyLost) {
             run = null;
         }
     }
