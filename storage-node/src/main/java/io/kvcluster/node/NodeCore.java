@@ -1,5 +1,6 @@
 package io.kvcluster.node;
 
+import io.kvcluster.node.access.RingGate;
 import io.kvcluster.node.admin.MoveReport;
 import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.backup.BackupServices;

@@ -55,7 +55,7 @@ class ArchitectureTest {
             Map.entry("wire", Set.of("command", "proto")),
             Map.entry("replica", Set.of("storage", "version", "command", "ring")),
             Map.entry("security", Set.of("formats", "proto")),
-            Map.entry("access", Set.of("security", "command", "formats", "proto")),
+            Map.entry("access", Set.of("security", "membership", "command", "formats", "ring", "proto")),
             Map.entry("peer", Set.of("security", "formats", "command", "version", "ring", "proto")),
             Map.entry("resolver", Set.of("command", "spi")),
             Map.entry(

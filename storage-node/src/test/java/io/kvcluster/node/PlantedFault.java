@@ -173,7 +173,7 @@ public enum PlantedFault {
             patch("coordinator.RecordImporter", "!hlc.tryObserve(item.record().greatestHlc())", "hlc.greatest() < 0")),
     IMPORT_IGNORES_FAILURE(
             patch("coordinator.RecordImporter", "if (failure != null) {", "if (failure != null && inFlight < 0) {")),
-    LOADING_SERVES_CLIENTS(patch("RingGate", "ring != null && ring.isLoading()", "ring == null")),
+    LOADING_SERVES_CLIENTS(patch("access.RingGate", "ring != null && ring.isLoading()", "ring == null")),
     WATERMARK_WHILE_LOADING(patch("repair.PartitionRepair", "&& !ring.isLoading()", "")),
     ARCHIVE_WHILE_LOADING(patch("backup.Archiver", " || ring.isLoading()", "")),
     UPLOAD_OVERDUE_OBJECTS(patch("backup.Archiver", "context.queue().isOverdue()", "stopped")),

@@ -1,5 +1,5 @@
 /**
- * Authentication and authorization of clients, and the audit log.
+ * Authentication and authorization of clients, the audit log, and the other gates that a client request passes.
  *
  * <p>A transport passes the {@link io.kvcluster.node.access.Evidence} of each call to
  * {@link io.kvcluster.node.access.AccessControl} and receives a {@link io.kvcluster.node.access.Caller}. It checks the

@@ -1,4 +1,4 @@
-package io.kvcluster.node;
+package io.kvcluster.node.access;
 
 import io.kvcluster.node.command.ClientRequest;
 import io.kvcluster.node.command.KeyService;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Refuses all client requests while the ring is loading, and once a forced recovery has excluded this node's store. The node's data is then incomplete, or no longer
  * belongs to the cluster. Thread-safe.
  */
-record RingGate(String name, RingKeeper keeper, KeyService next) implements KeyService {
+public record RingGate(String name, RingKeeper keeper, KeyService next) implements KeyService {
     @Override
     public void submit(ClientRequest request) {
         Outcome.NotApplied refusal = refusal();
