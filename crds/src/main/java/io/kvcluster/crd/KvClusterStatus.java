@@ -72,26 +72,4 @@ public record KvClusterStatus(
         conditions = conditions == null ? List.of() : List.copyOf(conditions);
         blockedBy = blockedBy == null ? List.of() : List.copyOf(blockedBy);
     }
-
-    public KvClusterStatus withBackup(@Nullable BackupStatus value) {
-        return new KvClusterStatus(
-                observedGeneration,
-                phase,
-                replicas,
-                readyReplicas,
-                ready,
-                quorums,
-                leader,
-                selector,
-                version,
-                ring,
-                operation,
-                restore,
-                value,
-                link,
-                security,
-                members,
-                conditions,
-                blockedBy);
-    }
 }

@@ -33,7 +33,6 @@ import io.kvcluster.operator.security.SecurityController;
 import io.kvcluster.operator.security.SecurityResult;
 import io.kvcluster.operator.status.ConditionEvents;
 import io.kvcluster.operator.status.OperationStatus;
-import io.kvcluster.operator.status.SecuredCondition;
 import io.kvcluster.operator.status.StatusCalculator;
 import java.time.Duration;
 import java.time.Instant;
@@ -121,8 +120,7 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
         EffectiveSpec effectiveSpec = effectiveSpec(cluster, context);
         SecurityResult secured = secure(cluster, effectiveSpec.spec(), context);
         if (effectiveSpec.spec().isEmpty()) {
-            KvClusterStatus invalid = SecuredCondition.addTo(
-                    StatusCalculator.invalid(cluster, effectiveSpec, started), cluster, secured, started);
+            KvClusterStatus invalid = StatusCalculator.invalid(cluster, effectiveSpec, secured, started);
             latestResults.reported(ClusterKey.of(cluster), invalid, started);
             metrics.cluster(ClusterKey.of(cluster), invalid, false);
             return holdsLease.getAsBoolean()
@@ -144,9 +142,12 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
         BackupReport backup = backups.report(observation);
         waits.addAll(backup.warnings());
         KvClusterStatus status = StatusCalculator.of(
-                        observation, waits, plan.steps().stream().anyMatch(Step::isProgress), plan.progress())
-                .withBackup(backup.status());
-        status = SecuredCondition.addTo(status, cluster, secured, observation.now());
+                observation,
+                waits,
+                plan.steps().stream().anyMatch(Step::isProgress),
+                plan.progress(),
+                secured,
+                backup.status());
         latestResults.reported(observation.key(), status, observation.now());
         if (plan.steps().isEmpty() && !statuses.isCurrent(cluster, status) && !holdsLease.getAsBoolean()) {
             return skipWithoutLease();

@@ -8,12 +8,14 @@ import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.LinkState;
 import io.kvcluster.crd.Operation;
 import io.kvcluster.crd.S3Location;
+import io.kvcluster.crd.SecurityState;
 import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Check.Effect;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ReplicationDelays;
+import io.kvcluster.operator.security.SecurityResult;
 import io.kvcluster.ring.Ring;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -263,5 +265,10 @@ final class Conditions {
                 .withLastTransitionTime(since)
                 .withObservedGeneration(generation)
                 .build();
+    }
+
+    /** Affects no other condition. */
+    Condition secured(SecurityResult security) {
+        return make(SecurityState.CONDITION, security.secured(), security.reason(), security.message());
     }
 }

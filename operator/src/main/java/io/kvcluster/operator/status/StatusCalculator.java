@@ -1,6 +1,7 @@
 package io.kvcluster.operator.status;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.kvcluster.crd.BackupStatus;
 import io.kvcluster.crd.Blocker;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterStatus;
@@ -16,6 +17,7 @@ import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
+import io.kvcluster.operator.security.SecurityResult;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.time.Instant;
@@ -37,7 +39,12 @@ public final class StatusCalculator {
      * @param progress progress of the ring towards the spec
      */
     public static KvClusterStatus of(
-            Observation observation, List<Wait> waits, boolean working, MoveProgress progress) {
+            Observation observation,
+            List<Wait> waits,
+            boolean working,
+            MoveProgress progress,
+            SecurityResult security,
+            @Nullable BackupStatus backups) {
         KvClusterStatus before = observation.cluster().getStatus();
         Optional<Ring> ring = observation.ring();
         boolean wasAvailable = before != null && isAvailable(before);
@@ -77,6 +84,7 @@ public final class StatusCalculator {
         restore.ifPresent(status -> all.add(RestoreReport.condition(status, conditions)));
         LinkSummary.Result link = LinkSummary.of(observation, waits, conditions, keeps);
         link.condition().ifPresent(all::add);
+        all.add(conditions.secured(security));
         String versions = MemberStatuses.versions(observation);
         return new KvClusterStatus(
                 generation(observation.cluster()),
@@ -98,16 +106,17 @@ public final class StatusCalculator {
                         .orElse(null),
                 operation.orElse(null),
                 restore.orElse(null),
-                before == null ? null : before.backup(),
+                backups,
                 link.state().orElse(null),
-                null,
+                security.state(),
                 members,
                 all,
                 blockers(before, waits, observation.now()));
     }
 
     /** Returns the status of a cluster that has never had a valid spec. */
-    public static KvClusterStatus invalid(KvCluster cluster, EffectiveSpec effectiveSpec, Instant now) {
+    public static KvClusterStatus invalid(
+            KvCluster cluster, EffectiveSpec effectiveSpec, SecurityResult security, Instant now) {
         KvClusterStatus before = cluster.getStatus();
         Conditions conditions = new Conditions(before, generation(cluster), now);
         List<Wait> waits = List.of(
@@ -130,14 +139,15 @@ public final class StatusCalculator {
                 null,
                 before == null ? null : before.backup(),
                 null,
-                null,
+                security.state(),
                 List.of(),
                 List.of(
                         conditions.ready(false, false, available, degraded, progressing),
                         available,
                         progressing,
                         degraded,
-                        conditions.warning(effectiveSpec.problems(), Optional.empty(), List.of())),
+                        conditions.warning(effectiveSpec.problems(), Optional.empty(), List.of()),
+                        conditions.secured(security)),
                 blockers(before, waits, now));
     }
 

@@ -32,7 +32,7 @@ import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.PodSettings;
 import io.kvcluster.operator.resources.RingConfigMap;
-import io.kvcluster.operator.status.StatusCalculator;
+import io.kvcluster.operator.status.Statuses;
 import io.kvcluster.proto.backup.PlanRestoreRequest;
 import io.kvcluster.proto.backup.RestorePartitionsRequest;
 import io.kvcluster.proto.ring.Member;
@@ -291,8 +291,7 @@ final class ClusterSimulator {
                 write(now.get());
             }
         }
-        world.withStatus(
-                StatusCalculator.of(look, waits, plan.steps().stream().anyMatch(Step::isProgress), plan.progress()));
+        world.withStatus(Statuses.of(look, waits, plan.steps().stream().anyMatch(Step::isProgress), plan.progress()));
         simulateKubernetesAndNodes();
         return !plan.steps().isEmpty();
     }

@@ -18,7 +18,7 @@ import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.nodeadmin.FakeNodeAdmin;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.resources.Labels;
-import io.kvcluster.operator.status.StatusCalculator;
+import io.kvcluster.operator.status.Statuses;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +43,7 @@ class DeletionTest {
     /** A settled cluster on the API server; the mock has no garbage collector, so pods stay until the test removes them. */
     private FakeKubernetes cluster(String spec) {
         FakeKubernetes world = FakeKubernetes.settled(spec);
-        world.withStatus(StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete()));
+        world.withStatus(Statuses.of(world.observe(), List.of(), false, new MoveProgress.Complete()));
         world.all(StatefulSet.class).forEach(set -> client.resource(set).create());
         world.all(PersistentVolumeClaim.class).forEach(claim -> {
             claim.getMetadata().getLabels().remove(Labels.CLUSTER_ID);

@@ -11,7 +11,7 @@ import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.SecuritySetup;
 import io.kvcluster.operator.security.SecurityResult;
-import io.kvcluster.operator.status.StatusCalculator;
+import io.kvcluster.operator.status.Statuses;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
@@ -32,8 +32,7 @@ class OperatorMetricsTest {
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final OperatorMetrics metrics = new OperatorMetrics(registry);
     private final FakeKubernetes world = FakeKubernetes.settled("{replicas: 3}");
-    private final KvClusterStatus status =
-            StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete());
+    private final KvClusterStatus status = Statuses.of(world.observe(), List.of(), false, new MoveProgress.Complete());
 
     @Test
     void documentedMetricsMatchExportedMetrics() throws IOException {
@@ -94,8 +93,7 @@ class OperatorMetricsTest {
         metrics.cluster(key, status, false);
         assertThat(gauges()).containsEntry("kvcluster_operator_available", 1.0);
         world.dead("demo-1").dead("demo-2");
-        metrics.cluster(
-                key, StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete()), false);
+        metrics.cluster(key, Statuses.of(world.observe(), List.of(), false, new MoveProgress.Complete()), false);
         assertThat(gauges()).containsEntry("kvcluster_operator_available", 0.0);
     }
 

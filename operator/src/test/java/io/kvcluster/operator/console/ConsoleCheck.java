@@ -8,7 +8,7 @@ import io.kvcluster.operator.nodeadmin.Liveness;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.status.StatusCalculator;
+import io.kvcluster.operator.status.Statuses;
 import io.kvcluster.proto.ring.MovePhase;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -101,7 +101,7 @@ class ConsoleCheck {
     private void publishStatus(MoveProgress progress, Wait... waits) {
         var look = console.world.observe();
         console.reconciliations.reported(
-                look.key(), StatusCalculator.of(look, List.of(waits), waits.length > 0, progress), FakeKubernetes.NOW);
+                look.key(), Statuses.of(look, List.of(waits), waits.length > 0, progress), FakeKubernetes.NOW);
     }
 
     @Test

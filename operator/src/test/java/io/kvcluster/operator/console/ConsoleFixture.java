@@ -16,6 +16,7 @@ import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.LatestReconciliations;
 import io.kvcluster.operator.resources.ClusterKey;
+import io.kvcluster.operator.status.Statuses;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,8 +80,7 @@ final class ConsoleFixture implements AutoCloseable {
         var status = world.observe();
         reconciliations.reported(
                 new ClusterKey(namespace, name),
-                io.kvcluster.operator.status.StatusCalculator.of(
-                        status, java.util.List.of(), false, new MoveProgress.Unknown()),
+                Statuses.of(status, java.util.List.of(), false, new MoveProgress.Unknown()),
                 now);
         return this;
     }

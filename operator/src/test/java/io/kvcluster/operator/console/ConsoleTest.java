@@ -13,6 +13,7 @@ import io.kvcluster.operator.observation.ReportBuilder;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.status.StatusCalculator;
+import io.kvcluster.operator.status.Statuses;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
@@ -448,6 +449,7 @@ class ConsoleTest {
                         world.cluster(),
                         new io.kvcluster.operator.observation.EffectiveSpec(
                                 Optional.empty(), List.of("spec.replicas is 0 but must be 1 or more")),
+                        Statuses.PLAINTEXT,
                         FakeKubernetes.NOW),
                 FakeKubernetes.NOW);
         JsonNode cluster = console.json(CLUSTER_PATH);
@@ -463,7 +465,7 @@ class ConsoleTest {
         var look = console.publishObservation().world.observe();
         console.reconciliations.reported(
                 look.key(),
-                StatusCalculator.of(
+                Statuses.of(
                         look,
                         List.of(new Wait(Check.QUORUM_RULE, "Pod/demo-0", "too few are live", "demo-1 back")),
                         true,
@@ -477,7 +479,7 @@ class ConsoleTest {
         assertThat(cluster.at("/blockedBy/0/check").textValue()).isEqualTo("QuorumRule");
         assertThat(cluster.at("/blockedBy/0/since").textValue()).isEqualTo(FakeKubernetes.NOW.toString());
         assertThat(cluster.get("conditions").findValuesAsText("type"))
-                .containsExactly("Ready", "Available", "Progressing", "Degraded", "Warning");
+                .containsExactly("Ready", "Available", "Progressing", "Degraded", "Warning", "Secured");
         assertThat(cluster.at("/operation/type").textValue()).isEqualTo("ScaleUp");
         assertThat(cluster.at("/operation/copiesTotal").intValue()).isEqualTo(40);
         assertThat(cluster.get("movesInAll").intValue()).isZero();

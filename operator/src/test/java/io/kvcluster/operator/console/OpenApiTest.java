@@ -11,7 +11,7 @@ import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.status.StatusCalculator;
+import io.kvcluster.operator.status.Statuses;
 import io.kvcluster.proto.ring.MovePhase;
 import java.net.http.HttpResponse;
 import java.util.Arrays;
@@ -107,7 +107,7 @@ class OpenApiTest {
         var look = console.publishObservation().world.observe();
         console.reconciliations.reported(
                 look.key(),
-                StatusCalculator.of(
+                Statuses.of(
                         look,
                         List.of(new Wait(Check.QUORUM_RULE, "Pod/demo-0", "too few", "more")),
                         true,

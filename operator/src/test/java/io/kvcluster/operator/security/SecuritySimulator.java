@@ -10,15 +10,14 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterSpec;
-import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.Security;
 import io.kvcluster.operator.nodeadmin.FakeNodeAdmin;
 import io.kvcluster.operator.nodeadmin.Liveness;
 import io.kvcluster.operator.nodeadmin.Route;
 import io.kvcluster.operator.nodeadmin.SecurityReport;
+import io.kvcluster.operator.observation.EffectiveSpec;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.PodLayout;
 import io.kvcluster.operator.observation.PodView;
@@ -30,7 +29,7 @@ import io.kvcluster.operator.resources.NodeStatefulSet;
 import io.kvcluster.operator.resources.PodSecurity;
 import io.kvcluster.operator.resources.PodSettings;
 import io.kvcluster.operator.resources.SecuritySetup;
-import io.kvcluster.operator.status.SecuredCondition;
+import io.kvcluster.operator.status.StatusCalculator;
 import io.kvcluster.proto.security.PeerTlsStage;
 import io.kvcluster.proto.security.SecuritySettings;
 import io.kvcluster.proto.security.SecurityStatus;
@@ -183,7 +182,7 @@ final class SecuritySimulator implements ResourceReader {
                         .collect(Collectors.toSet()),
                 Duration.ofSeconds(5));
         cluster.setStatus(
-                SecuredCondition.addTo(Serialization.unmarshal("{}", KvClusterStatus.class), cluster, latest, now));
+                StatusCalculator.invalid(cluster, new EffectiveSpec(Optional.empty(), List.of()), latest, now));
         return this;
     }
 

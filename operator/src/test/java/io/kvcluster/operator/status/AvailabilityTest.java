@@ -443,6 +443,6 @@ class AvailabilityTest {
     }
 
     private KvClusterStatus status() {
-        return StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete());
+        return Statuses.of(world.observe(), List.of(), false, new MoveProgress.Complete());
     }
 }

@@ -41,7 +41,8 @@ class StatusCalculatorTest {
                         "Available=True QuorumsServed",
                         "Progressing=False Settled",
                         "Degraded=False FullyReplicated",
-                        "Warning=False None");
+                        "Warning=False None",
+                        "Secured=False PeerTlsDisabled");
         assertThat(status.conditions())
                 .allSatisfy(condition ->
                         assertThat(condition.getObservedGeneration()).isEqualTo(1));
@@ -83,7 +84,8 @@ class StatusCalculatorTest {
                         "Available=False Stopped",
                         "Progressing=False Stopped",
                         "Degraded=False Stopped",
-                        "Warning=False None");
+                        "Warning=False None",
+                        "Secured=False PeerTlsDisabled");
         assertThat(status.members())
                 .as("no member has a down time that could trigger a replacement")
                 .hasSize(3)
@@ -101,10 +103,9 @@ class StatusCalculatorTest {
     @Test
     void waitsKeepTheTimeTheyBegan() {
         FakeKubernetes world = FakeKubernetes.settled(SPEC).store("demo-1", "00000000deadbeef");
-        KvClusterStatus first =
-                StatusCalculator.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Complete());
+        KvClusterStatus first = Statuses.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Complete());
         world.withStatus(first).setTime(FakeKubernetes.NOW.plusSeconds(3600));
-        assertThat(StatusCalculator.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Complete()))
+        assertThat(Statuses.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Complete()))
                 .isEqualTo(first);
         assertThat(first.blockedBy().getFirst().since()).isEqualTo("2026-03-01T12:00:00Z");
         assertThat(first.blockedBy().getFirst().message()).isEqualTo("its disk is gone");
@@ -160,9 +161,9 @@ class StatusCalculatorTest {
     @Test
     void operationKeepsStartTimeAndTotalsUntilGoalChanges() {
         FakeKubernetes world = FakeKubernetes.settled(SPEC);
-        world.withStatus(StatusCalculator.of(world.observe(), List.of(), true, inProgress("six", 24, "")));
+        world.withStatus(Statuses.of(world.observe(), List.of(), true, inProgress("six", 24, "")));
         world.setTime(FakeKubernetes.NOW.plusSeconds(60));
-        KvClusterStatus later = StatusCalculator.of(world.observe(), List.of(), true, inProgress("six", 20, "a copy"));
+        KvClusterStatus later = Statuses.of(world.observe(), List.of(), true, inProgress("six", 20, "a copy"));
         assertThat(later.operation())
                 .isEqualTo(new Operation(
                         "ScaleUp",
@@ -181,11 +182,11 @@ class StatusCalculatorTest {
         assertThat(condition(later, "Progressing").getMessage())
                 .contains("4 of 24 replicas copied", "waiting for: a copy");
         world.withStatus(later);
-        assertThat(StatusCalculator.of(world.observe(), List.of(), true, new MoveProgress.Unknown())
+        assertThat(Statuses.of(world.observe(), List.of(), true, new MoveProgress.Unknown())
                         .operation())
                 .as("a reconciliation with unknown move progress keeps the operation")
                 .isEqualTo(later.operation());
-        Operation other = StatusCalculator.of(world.observe(), List.of(), true, inProgress("three", 5, ""))
+        Operation other = Statuses.of(world.observe(), List.of(), true, inProgress("three", 5, ""))
                 .operation();
         assertThat(other)
                 .isEqualTo(new Operation(
@@ -270,8 +271,7 @@ class StatusCalculatorTest {
     @Test
     void aPodWithAnotherDiskIsNotLiveAndDegradesTheCluster() {
         FakeKubernetes world = FakeKubernetes.settled(SPEC).store("demo-1", "00000000deadbeef");
-        KvClusterStatus status =
-                StatusCalculator.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Complete());
+        KvClusterStatus status = Statuses.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Complete());
         assertThat(member(status, "demo-1").state()).isEqualTo("LOST_STORE");
         assertThat(member(status, "demo-1").live()).isFalse();
         assertThat(member(status, "demo-1").storeId()).isEqualTo(FakeKubernetes.storeId("demo-1"));
@@ -311,7 +311,7 @@ class StatusCalculatorTest {
     @Test
     void heldChangesAreAWarningAndDoNotProgress() {
         FakeKubernetes world = FakeKubernetes.settled(SPEC).withSpec("{replicas: 5}");
-        KvClusterStatus status = StatusCalculator.of(
+        KvClusterStatus status = Statuses.of(
                 world.observe(),
                 List.of(new Wait(Check.CHANGE_HELD, "spec.replicas", "spec.replicas is 5 but 3", "set it back")),
                 false,
@@ -338,6 +338,7 @@ class StatusCalculatorTest {
         KvClusterStatus status = StatusCalculator.invalid(
                 world.cluster(),
                 io.kvcluster.operator.observation.SpecRules.effectiveSpec(world.cluster()),
+                Statuses.PLAINTEXT,
                 FakeKubernetes.NOW);
         assertThat(status.phase()).isEqualTo("Invalid");
         assertThat(status.blockedBy().getFirst().message())
@@ -347,7 +348,7 @@ class StatusCalculatorTest {
     @Test
     void reportsPausedPhase() {
         FakeKubernetes world = FakeKubernetes.settled(SPEC).withSpec("{replicas: 3, paused: true}");
-        KvClusterStatus status = StatusCalculator.of(
+        KvClusterStatus status = Statuses.of(
                 world.observe(),
                 List.of(new Wait(Check.PAUSED, "spec.paused", "nothing is done", "unset it")),
                 false,
@@ -357,7 +358,7 @@ class StatusCalculatorTest {
     }
 
     private static KvClusterStatus status(FakeKubernetes world) {
-        return StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete());
+        return Statuses.of(world.observe(), List.of(), false, new MoveProgress.Complete());
     }
 
     private static MemberStatus member(KvClusterStatus status, String name) {
