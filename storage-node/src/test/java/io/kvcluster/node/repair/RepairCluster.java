@@ -15,17 +15,11 @@ import io.kvcluster.node.feed.FeedSettings;
 import io.kvcluster.node.link.LinkSettings;
 import io.kvcluster.node.peer.PeerConfig;
 import io.kvcluster.node.replica.ReplicaEvents;
-import io.kvcluster.node.seams.Clock;
-import io.kvcluster.node.seams.Disk;
-import io.kvcluster.node.seams.Environment;
-import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SimClock;
-import io.kvcluster.node.seams.SimLoop;
+import io.kvcluster.node.seams.SimEnvironment;
 import io.kvcluster.node.seams.SimNetwork;
 import io.kvcluster.node.seams.SimWorld;
 import io.kvcluster.node.seams.SimulatedDisk;
-import io.kvcluster.node.seams.memory.MemoryBudget;
-import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.node.storage.StoreConfig;
 import io.kvcluster.node.storage.StoreListener;
 import io.kvcluster.node.storage.hints.HintBounds;
@@ -43,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -112,7 +105,7 @@ final class RepairCluster {
         final SimClock clock = new SimClock(world);
         SimulatedDisk disk;
         private int boots;
-        private List<SimLoop> loops = List.of();
+        private @Nullable SimEnvironment environment;
         private String storeId = "";
 
         @Nullable NodeCore core;
@@ -124,9 +117,9 @@ final class RepairCluster {
 
         void boot() {
             boots++;
-            List<SimLoop> mine = new ArrayList<>();
-            loops = mine;
-            Environment environment = new MachineEnvironment(this, name + "#" + boots, mine);
+            environment = new SimEnvironment(world, clock, disk, name + "#" + boots, "", thrown -> {
+                throw new AssertionError(name + " has exited", thrown);
+            });
             try {
                 NodeCore made = new NodeCore(
                         new NodeCore.Dependencies(environment, IndexFactory.of(4 << 10, 64 << 20), network.join(name)),
@@ -185,7 +178,7 @@ final class RepairCluster {
         /** Simulates kill -9. Written data stays on the disk. */
         void kill() {
             core = null;
-            loops.forEach(SimLoop::kill);
+            environment.kill();
             network.kill(name);
             disk.onProcessExit();
         }
@@ -306,77 +299,6 @@ final class RepairCluster {
 
     void runUntilReplicasEqual(long withinMillis) {
         world.runUntil("replicas are equal", withinMillis, this::replicasEqual);
-    }
-
-    // --- simulated environment and listeners ---
-
-    private final class MachineEnvironment implements Environment {
-        private final MemoryBudget memory = TestMemory.ample();
-        private final Machine machine;
-        private final String name;
-        private final List<SimLoop> loops;
-
-        MachineEnvironment(Machine machine, String name, List<SimLoop> loops) {
-            this.machine = machine;
-            this.name = name;
-            this.loops = loops;
-        }
-
-        @Override
-        public Clock clock() {
-            return machine.clock;
-        }
-
-        @Override
-        public RandomGenerator newRandom(String purpose) {
-            return world.newRandom(name + " " + purpose);
-        }
-
-        @Override
-        public Loop newLoop(String loop, int mailbox) {
-            SimLoop made = new SimLoop(world, name + "/" + loop, mailbox);
-            loops.add(made);
-            return made;
-        }
-
-        @Override
-        public Worker newWorker(String worker, int threads, int queue) {
-            Loop loop = newLoop(worker, queue);
-            return new Worker() {
-                @Override
-                public boolean offer(Runnable task) {
-                    return loop.offer(task);
-                }
-
-                @Override
-                public void close() {}
-            };
-        }
-
-        @Override
-        public double cpuLoad() {
-            return 0;
-        }
-
-        @Override
-        public Disk disk() {
-            return machine.disk;
-        }
-
-        @Override
-        public MemoryBudget memory() {
-            return memory;
-        }
-
-        @Override
-        public String bootId() {
-            return "";
-        }
-
-        @Override
-        public void halt(int exitCode, String why) {
-            throw new AssertionError("exit " + exitCode + ": " + why);
-        }
     }
 
     /** Counts repair events across all nodes and restarts. */
