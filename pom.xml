@@ -42,6 +42,7 @@
     <javaoperatorsdk.version>5.5.0</javaoperatorsdk.version>
     <fabric8.version>7.9.0</fabric8.version>
     <grpc.version>1.86.0</grpc.version>
+    <netty.version>4.2.17.Final</netty.version>
     <!-- The newest generator available. Its stubs work with later gRPC versions. -->
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
     <protobuf-maven-plugin.version>3.10.2</protobuf-maven-plugin.version>
@@ -113,6 +114,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>

@@ -24,7 +24,7 @@ heap=$((mib * 40 / 100))
 direct=$((mib * 15 / 100))
 [ "$direct" -lt 64 ] && direct=64
 memory="-XX:+UseCompactObjectHeaders -XX:+UseTransparentHugePages -XX:TrimNativeHeapInterval=60000 -XX:MetaspaceSize=128m -XX:SweeperThreshold=50"
-network="-Dio.grpc.netty.shaded.io.netty.allocator.numDirectArenas=2 -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled"
+network="-Dio.netty.allocator.numDirectArenas=2 -Dio.netty.leakDetection.level=disabled"
 compiler="-XX:InlineSmallCode=800 -XX:FreqInlineSize=200 -XX:Tier2InvokeNotifyFreqLog=13"
 agent=""
 metaspace=128

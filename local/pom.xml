@@ -13,7 +13,11 @@
     <dependency><groupId>io.kvcluster</groupId><artifactId>kube-api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>operator</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>crds</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId></dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId>
+      <!-- The operator brings the JDK HTTP client. With two clients on the class path, the choice is arbitrary. -->
+      <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

@@ -11,7 +11,7 @@
   <logger name="io.kvcluster" level="${KV_LOG_LEVEL:-INFO}"/>
   <logger name="audit" level="INFO"/>
   <!-- At WARN, this logger prints a stack trace for every oversized client message. -->
-  <logger name="io.grpc.netty.shaded.io.grpc.netty.NettyServerStream" level="ERROR"/>
+  <logger name="io.grpc.netty.NettyServerStream" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stdout"/>
   </root>

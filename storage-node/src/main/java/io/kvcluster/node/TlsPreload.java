@@ -1,9 +1,9 @@
 package io.kvcluster.node;
 
-import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
 import io.kvcluster.security.InvalidSecurityFileException;
 import io.kvcluster.security.MountedFiles;
 import io.kvcluster.security.SecurityVolume;
+import io.netty.handler.ssl.OpenSsl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

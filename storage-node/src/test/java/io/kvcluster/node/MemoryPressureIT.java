@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.proto.kv.BatchRequest;
 import io.kvcluster.proto.kv.Consistency;
@@ -65,7 +65,7 @@ class MemoryPressureIT {
                         "-XX:+ExitOnOutOfMemoryError",
                         "-XX:ActiveProcessorCount=16",
                         "-XX:TieredStopAtLevel=1",
-                        "-Dio.grpc.netty.shaded.io.netty.allocator.numDirectArenas=2",
+                        "-Dio.netty.allocator.numDirectArenas=2",
                         "--enable-native-access=ALL-UNNAMED",
                         "--sun-misc-unsafe-memory-access=allow"));
         for (int node = 0; node < count; node++) {

@@ -1,7 +1,7 @@
 package io.kvcluster.node;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.kvcluster.node.config.NodeConfig;
 import io.kvcluster.proto.admin.AddressHint;
 import io.kvcluster.proto.admin.NodeAdminServiceGrpc;

@@ -99,7 +99,7 @@ final class Launcher {
                 "-XX:MaxDirectMemorySize=" + direct + "m",
                 "-XX:MaxMetaspaceSize=" + METASPACE_MIB + "m",
                 "-XX:ReservedCodeCacheSize=" + CODE_MIB + "m",
-                "-Dio.grpc.netty.shaded.io.netty.allocator.numDirectArenas=" + DIRECT_ARENAS,
+                "-Dio.netty.allocator.numDirectArenas=" + DIRECT_ARENAS,
                 "-XX:+UseSerialGC");
     }
 

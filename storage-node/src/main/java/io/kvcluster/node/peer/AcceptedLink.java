@@ -3,9 +3,9 @@ package io.kvcluster.node.peer;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
+import io.netty.channel.EventLoop;
 
 /** The server side of a peer stream. */
 final class AcceptedLink extends GrpcLink {

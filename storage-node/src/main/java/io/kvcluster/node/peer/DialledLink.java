@@ -5,9 +5,9 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
+import io.netty.channel.EventLoop;
 import java.util.Optional;
 
 /** The client side of a peer stream. Owns its connection, which carries only this stream. */

@@ -2,9 +2,9 @@ package io.kvcluster.node.peer;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
+import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 

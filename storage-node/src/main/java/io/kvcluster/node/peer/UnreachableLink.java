@@ -1,8 +1,8 @@
 package io.kvcluster.node.peer;
 
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
+import io.netty.channel.EventLoop;
 
 /** A link to a malformed address. It reports the reason through {@code closed}, like any link that fails to open. */
 final class UnreachableLink extends GrpcLink {

@@ -1,13 +1,13 @@
 package io.kvcluster.node.rpc;
 
 import com.google.common.collect.Sets;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.seams.memory.MemoryUse;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

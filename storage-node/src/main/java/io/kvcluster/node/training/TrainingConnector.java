@@ -3,7 +3,7 @@ package io.kvcluster.node.training;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.TlsChannelCredentials;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.kvcluster.security.Credentials;
 import io.kvcluster.security.TlsManagers;

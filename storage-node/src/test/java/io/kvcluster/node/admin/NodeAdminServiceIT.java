@@ -11,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.kvcluster.node.membership.AddressBook;
 import io.kvcluster.node.membership.RingKeeper;
 import io.kvcluster.node.membership.TestIdentity;

@@ -3,7 +3,7 @@ package io.kvcluster.node.rpc.grpc;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.kvcluster.node.link.ReplicationEndpoint;
 import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.ClientSecurity;
@@ -33,7 +33,7 @@ public final class GrpcApiServer {
     private static final Duration WATCH_DRAIN = Duration.ofSeconds(1);
 
     /** gRPC logs a stack trace for each call that a client cancels before it has the whole response. */
-    private static final Logger HANDLER_LOG = Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
+    private static final Logger HANDLER_LOG = Logger.getLogger("io.grpc.netty.NettyServerHandler");
 
     static {
         HANDLER_LOG.setFilter(line -> !"Stream Error".equals(line.getMessage()));

@@ -1,7 +1,6 @@
 package io.kvcluster.node.rpc.grpc;
 
 import io.grpc.MethodDescriptor;
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.link.RemoteCluster;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
@@ -11,6 +10,7 @@ import io.kvcluster.proto.link.HandshakeRequest;
 import io.kvcluster.proto.link.ImportRequest;
 import io.kvcluster.proto.link.ImportResponse;
 import io.kvcluster.proto.link.ReplicationServiceGrpc;
+import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

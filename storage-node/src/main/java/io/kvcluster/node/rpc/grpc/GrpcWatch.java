@@ -1,6 +1,5 @@
 package io.kvcluster.node.rpc.grpc;
 
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.kvcluster.node.command.KeyWatcher;
 import io.kvcluster.node.command.Outcome;
@@ -9,6 +8,7 @@ import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.WatchBuffer;
 import io.kvcluster.node.wire.WatchCodec;
 import io.kvcluster.proto.kv.WatchResponse;
+import io.netty.channel.EventLoop;
 import java.util.concurrent.RejectedExecutionException;
 
 /**

@@ -3,8 +3,8 @@ package io.kvcluster.node.rpc.grpc;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ServerCall;
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.access.Caller;
+import io.netty.channel.EventLoop;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 

@@ -1,8 +1,8 @@
 package io.kvcluster.node.rpc.http;
 
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
 import io.kvcluster.node.access.Evidence;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;

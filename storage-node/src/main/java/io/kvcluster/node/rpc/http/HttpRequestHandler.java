@@ -1,7 +1,5 @@
 package io.kvcluster.node.rpc.http;
 
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestTracing;
@@ -13,6 +11,8 @@ import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.InvalidRequestException;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;

@@ -13,7 +13,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.rpc.MapHandler;
 import io.kvcluster.node.rpc.RpcFixture;

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.link.RemoteCluster.Reply;
 import io.kvcluster.node.rpc.RpcFixture;
