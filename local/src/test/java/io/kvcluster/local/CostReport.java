@@ -1,20 +1,13 @@
 package io.kvcluster.local;
 
+import io.kvcluster.client.plot.BarChart;
 import io.kvcluster.local.OperatorCost.Sample;
-import java.awt.Color;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
-import org.knowm.xchart.VectorGraphicsEncoder;
-import org.knowm.xchart.VectorGraphicsEncoder.VectorGraphicsFormat;
-import org.knowm.xchart.XYChart;
-import org.knowm.xchart.XYChartBuilder;
-import org.knowm.xchart.XYSeries;
-import org.knowm.xchart.style.Styler;
 
 /** Formats the results of {@link OperatorCost} as Markdown and as a plot. */
 final class CostReport {
@@ -74,36 +67,17 @@ final class CostReport {
 
     /** @param file output path without the .svg extension */
     static void plot(List<Sample> samples, Path file) throws IOException {
-        XYChart chart = new XYChartBuilder()
-                .width(760)
-                .height(420)
-                .title("Steady-state operator cost (three pods per cluster)")
-                .xAxisTitle("Clusters")
-                .yAxisTitle("CPU time per minute (ms)")
-                .build();
-        chart.setYAxisGroupTitle(1, "API requests per minute");
-        chart.getStyler()
-                .setXAxisLogarithmic(true)
-                .setLegendPosition(Styler.LegendPosition.InsideNW)
-                .setChartBackgroundColor(Color.WHITE);
-        chart.getStyler().setYAxisGroupPosition(1, Styler.YAxisPosition.Right);
-        chart.getStyler().setYAxisMin(0, 0.0).setYAxisMin(1, 0.0);
-        double[] clusters = samples.stream().mapToDouble(Sample::clusters).toArray();
-        line(chart, "CPU", clusters, samples.stream().mapToDouble(Sample::cpuMillisPerMinute), 0, new Color(0x2ca02c));
-        line(
-                chart,
-                "API requests",
+        List<Double> cpuMillis =
+                samples.stream().map(Sample::cpuMillisPerMinute).toList();
+        List<String> clusters = samples.stream()
+                .map(sample -> sample.clusters() + (sample.clusters() == 1 ? " cluster" : " clusters"))
+                .toList();
+        BarChart chart = new BarChart(
+                "Steady-state operator cost (three pods per cluster)",
+                "CPU time per minute (ms)",
                 clusters,
-                samples.stream().mapToDouble(Sample::requestsPerMinute),
-                1,
-                new Color(0x1f77b4));
-        VectorGraphicsEncoder.saveVectorGraphic(chart, file.toString(), VectorGraphicsFormat.SVG);
-    }
-
-    private static void line(XYChart chart, String name, double[] x, DoubleStream y, int axis, Color color) {
-        XYSeries series = chart.addSeries(name, x, y.toArray());
-        series.setYAxisGroup(axis);
-        series.setLineColor(color);
-        series.setMarkerColor(color);
+                List.of("CPU"),
+                List.of(cpuMillis));
+        Files.writeString(Path.of(file + ".svg"), chart.svg());
     }
 }

@@ -29,15 +29,19 @@ final class Canvas {
     private final StringBuilder svg = new StringBuilder();
 
     Canvas(String title) {
+        this(title, HEIGHT);
+    }
+
+    Canvas(String title, int height) {
         svg.append(String.format(
                 Locale.ROOT,
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"kvplot\" role=\"img\" viewBox=\"0 0 %d %d\" width=\"%d\" height=\"%d\">%n",
                 WIDTH,
-                HEIGHT,
+                height,
                 WIDTH,
-                HEIGHT));
+                height));
         svg.append("<title>").append(escape(title)).append("</title>\n").append(STYLE);
-        add("<rect class=\"paper\" width=\"%d\" height=\"%d\" rx=\"8\"/>", WIDTH, HEIGHT);
+        add("<rect class=\"paper\" width=\"%d\" height=\"%d\" rx=\"8\"/>", WIDTH, height);
         add("<text class=\"title\" x=\"16\" y=\"26\">%s</text>", escape(title));
     }
 

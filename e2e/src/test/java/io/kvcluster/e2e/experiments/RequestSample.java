@@ -20,17 +20,15 @@ record RequestSample(Side side, boolean write, double seconds, RequestResult ans
 
     /** Ordered from best to worst. */
     enum RequestResult {
-        GIVEN("succeeded", "#009e73"),
-        STALE("stale read", "#e69f00"),
-        FOLLOWER("not the leader", "#9aa5b1"),
-        REFUSED("failed", "#d55e00");
+        GIVEN("succeeded"),
+        REFUSED("failed"),
+        STALE("stale read"),
+        FOLLOWER("not the leader");
 
         final String label;
-        final String colour;
 
-        RequestResult(String label, String colour) {
+        RequestResult(String label) {
             this.label = label;
-            this.colour = colour;
         }
     }
 }
