@@ -213,7 +213,7 @@ bench-start: package ## Compare the first minute of a cluster with its warm thro
 
 .PHONY: comparison-classes
 comparison-classes: package
-	@$(MVN) -q install -DskipTests -pl client -am
+	@$(MVN) -q install -DskipTests -pl cli -am
 	@$(MVN) -q -f e2e/store-comparison package
 
 .PHONY: bench-peers

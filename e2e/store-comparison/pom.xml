@@ -11,9 +11,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencies>
-    <dependency><groupId>io.kvcluster</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.kvcluster</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>0.8.7</version></dependency>
-    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>6.2.0</version></dependency>
   </dependencies>
   <build>

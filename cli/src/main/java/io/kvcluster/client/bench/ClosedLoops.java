@@ -1,6 +1,5 @@
 package io.kvcluster.client.bench;
 
-import io.kvcluster.client.Outcome;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -12,14 +11,14 @@ import java.util.random.RandomGenerator;
  * completed the previous one.
  */
 final class ClosedLoops implements Load {
-    private final OperationMix operations;
+    private final Operation operation;
     private final int inFlight;
     private final long seed;
     private final Phaser running = new Phaser(1);
     private volatile boolean stopped;
 
-    ClosedLoops(OperationMix operations, int inFlight, long seed) {
-        this.operations = operations;
+    ClosedLoops(Operation operation, int inFlight, long seed) {
+        this.operation = operation;
         this.inFlight = inFlight;
         this.seed = seed;
     }
@@ -35,16 +34,11 @@ final class ClosedLoops implements Load {
     /** Iterates instead of recursing while operations complete synchronously, as client-side rejections do. */
     private void runLoop(RandomGenerator random) {
         while (!stopped) {
-            long begin = System.nanoTime();
-            CompletableFuture<? extends Outcome> operation = operations.next(random);
-            if (!operation.isDone()) {
-                operation.thenAccept(outcome -> {
-                    operations.count(outcome, System.nanoTime() - begin);
-                    runLoop(random);
-                });
+            CompletableFuture<?> started = operation.start(random, System.nanoTime());
+            if (!started.isDone()) {
+                started.whenComplete((_, _) -> runLoop(random));
                 return;
             }
-            operations.count(operation.join(), System.nanoTime() - begin);
         }
         running.arriveAndDeregister();
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 final class OpenLoop implements Load {
     private static final long POLL_MILLIS = 100;
 
-    private final OperationMix operations;
+    private final Operation operation;
     private final Pace.Open pace;
     private final long seed;
     private final Semaphore permits;
@@ -24,8 +24,8 @@ final class OpenLoop implements Load {
     private volatile long begin;
     private volatile boolean stopped;
 
-    OpenLoop(OperationMix operations, Pace.Open pace, long seed) {
-        this.operations = operations;
+    OpenLoop(Operation operation, Pace.Open pace, long seed) {
+        this.operation = operation;
         this.pace = pace;
         this.seed = seed;
         this.permits = new Semaphore(pace.inFlight());
@@ -44,8 +44,7 @@ final class OpenLoop implements Load {
         for (long i = 0; !stopped; i++) {
             long due = begin + (long) (i * interval);
             if (waitFor(due) && acquirePermit()) {
-                operations.next(random).thenAccept(outcome -> {
-                    operations.count(outcome, System.nanoTime() - due);
+                operation.start(random, due).whenComplete((_, _) -> {
                     completed.increment();
                     permits.release();
                 });

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /** Chooses and sends operations according to the plan, and records their outcomes. Thread-safe. */
-final class OperationMix {
+final class OperationMix implements Load.Operation {
     private static final int SPARE_BYTES = 1 << 16;
 
     private final KvClient client;
@@ -37,7 +37,12 @@ final class OperationMix {
         return puts;
     }
 
-    CompletableFuture<? extends Outcome> next(RandomGenerator random) {
+    @Override
+    public CompletableFuture<?> start(RandomGenerator random, long dueNanos) {
+        return next(random).thenAccept(outcome -> count(outcome, System.nanoTime() - dueNanos));
+    }
+
+    private CompletableFuture<? extends Outcome> next(RandomGenerator random) {
         boolean read = random.nextInt(100) < plan.readPercent();
         ByteString key = key(chooser.next(random));
         return read ? client.getAsync(key, plan.request()) : client.putAsync(key, value(random), plan.request());
@@ -47,7 +52,7 @@ final class OperationMix {
         return client.putAsync(key(index), value(random), plan.request());
     }
 
-    void count(Outcome outcome, long nanos) {
+    private void count(Outcome outcome, long nanos) {
         switch (outcome) {
             case GetOutcome.Found _ -> reads.success(nanos);
             case GetOutcome.NotFound _ -> reads.notFound(nanos);

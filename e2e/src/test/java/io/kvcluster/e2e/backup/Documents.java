@@ -5,7 +5,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 
 /** Benchmark values: JSON documents of 1 KiB with repeated field names and words, and random IDs and numbers. */
-final class Documents {
+public final class Documents {
     static final int BYTES = 1_024;
 
     private static final List<String> WORDS =
@@ -14,7 +14,7 @@ final class Documents {
     private Documents() {}
 
     /** Returns the same document for the same index. */
-    static String of(long index) {
+    public static String of(long index) {
         SplittableRandom random = new SplittableRandom(index);
         StringBuilder text =
                 new StringBuilder(2 * BYTES).append("{\"order\":").append(index).append(",\"items\":[");
@@ -37,7 +37,7 @@ final class Documents {
         return text.append("\"}").toString();
     }
 
-    static String key(long index) {
+    public static String key(long index) {
         return "order/" + index;
     }
 }

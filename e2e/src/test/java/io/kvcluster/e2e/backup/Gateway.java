@@ -2,10 +2,10 @@ package io.kvcluster.e2e.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
+import io.kvcluster.e2e.testbed.TcpProxy;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -17,11 +17,6 @@ import java.util.regex.Pattern;
 
 /** A TCP proxy between the nodes and an S3 server on loopback. It injects outages, stalls, latency and throttling. */
 final class Gateway implements AutoCloseable {
-    private enum State {
-        OPEN,
-        REFUSING,
-        STALLED
-    }
 
     private static final Executor AFTER_LATENCY = CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS);
     private static final int READS_PER_SLOW_DOWN = 100;
@@ -29,29 +24,27 @@ final class Gateway implements AutoCloseable {
 
     private static final Pattern SESSION_TOKEN = Pattern.compile("(?i)\r\nx-amz-security-token: (\\S+)\r\n");
 
-    private final ServerSocket listener;
-    private final int serverPort;
-    private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private final TcpProxy proxy;
     private final AtomicLong responseBudget = new AtomicLong(Long.MAX_VALUE);
     private final AtomicLong reads = new AtomicLong();
     private final Set<String> sessionTokens = ConcurrentHashMap.newKeySet();
-    private volatile State state = State.OPEN;
+
     private volatile boolean distant;
 
-    Gateway(String host, int serverPort) throws IOException {
-        this.listener = new ServerSocket(0, 0, InetAddress.getByName(host));
-        this.serverPort = serverPort;
-        Thread.startVirtualThread(this::accept);
+    Gateway(String host, int serverPort) {
+        this.proxy = new TcpProxy(
+                host,
+                serverPort,
+                node -> new TcpProxy.Taps((bytes, to) -> forwardRequest(node, bytes, to), this::forwardResponse));
     }
 
     int port() {
-        return listener.getLocalPort();
+        return proxy.address().port();
     }
 
     /** Closes all current and new connections until {@link #open}. */
     void refuse() {
-        state = State.REFUSING;
-        sockets.forEach(this::disconnect);
+        proxy.cut(TcpProxy.Outage.RESET);
     }
 
     /** Discards all traffic once the server has sent this many further bytes, until {@link #open}. */
@@ -75,64 +68,31 @@ final class Gateway implements AutoCloseable {
     }
 
     boolean isStalled() {
-        return state == State.STALLED;
+        return responseBudget.get() < 0;
     }
 
     /** Ends a fault. Existing connections are closed, because they may have lost data. */
     void open() {
         refuse();
         responseBudget.set(Long.MAX_VALUE);
-        state = State.OPEN;
+        proxy.restore();
     }
 
-    private void accept() {
-        try {
-            while (true) {
-                Socket node = listener.accept();
-                sockets.add(node);
-                Thread.startVirtualThread(() -> serve(node));
-            }
-        } catch (IOException _) {
-            // The listener was closed.
+    private void forwardResponse(ByteString bytes, OutputStream to) throws IOException {
+        if (responseBudget.addAndGet(-bytes.size()) >= 0) {
+            bytes.writeTo(to);
         }
     }
 
-    private void serve(Socket node) {
-        try (Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort)) {
-            if (state != State.REFUSING) {
-                Thread.startVirtualThread(() -> copy(server, node, true));
-                copy(node, server, false);
+    private void forwardRequest(Socket node, ByteString bytes, OutputStream to) throws IOException {
+        if (bytes.startsWith(ByteString.copyFromUtf8("GET "))) {
+            SESSION_TOKEN.matcher(bytes.toStringUtf8()).results().forEach(header -> sessionTokens.add(header.group(1)));
+            if (distant && delayAndThrottle(node)) {
+                return;
             }
-        } catch (IOException _) {
-            // The node sees a closed connection.
-        } finally {
-            disconnect(node);
         }
-    }
-
-    private void copy(Socket from, Socket to, boolean responses) {
-        byte[] buffer = new byte[16 << 10];
-        try (to) {
-            to.setTcpNoDelay(true);
-            for (int length; (length = from.getInputStream().read(buffer)) >= 0; ) {
-                if (responses && responseBudget.addAndGet(-length) < 0) {
-                    state = State.STALLED;
-                }
-                if (!responses && length > 4 && new String(buffer, 0, 4, UTF_8).equals("GET ")) {
-                    SESSION_TOKEN
-                            .matcher(new String(buffer, 0, length, UTF_8))
-                            .results()
-                            .forEach(header -> sessionTokens.add(header.group(1)));
-                    if (distant && delayAndThrottle(from)) {
-                        return;
-                    }
-                }
-                if (state == State.OPEN) {
-                    to.getOutputStream().write(buffer, 0, length);
-                }
-            }
-        } catch (IOException _) {
-            // Closing the other socket ends the opposite direction.
+        if (!isStalled()) {
+            bytes.writeTo(to);
         }
     }
 
@@ -148,18 +108,8 @@ final class Gateway implements AutoCloseable {
         return true;
     }
 
-    private void disconnect(Socket socket) {
-        sockets.remove(socket);
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     @Override
-    public void close() throws IOException {
-        listener.close();
-        refuse();
+    public void close() {
+        proxy.close();
     }
 }

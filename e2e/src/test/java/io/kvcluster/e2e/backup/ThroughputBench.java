@@ -1,5 +1,7 @@
 package io.kvcluster.e2e.backup;
 
+import io.kvcluster.client.Level;
+import io.kvcluster.e2e.bench.BenchLoad;
 import io.kvcluster.e2e.bench.BenchNodes;
 import io.kvcluster.e2e.bench.BenchReport;
 import io.kvcluster.e2e.cluster.Cluster;
@@ -49,8 +51,8 @@ final class ThroughputBench {
     private void compare(Cluster plain, Cluster archived, BenchReport report) throws IOException {
         List<NodeClient> nodes = archived.nodes();
         DoubleAccumulator lag = new DoubleAccumulator(Math::max, 0);
-        try (FullLoad without = new FullLoad(plain);
-                FullLoad with = new FullLoad(archived);
+        try (BenchLoad without = BenchLoad.full(plain.connect(), Level.QUORUM, 100_000);
+                BenchLoad with = BenchLoad.full(archived.connect(), Level.QUORUM, 100_000);
                 ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor()) {
             ScheduledFuture<?> sampling = sampler.scheduleAtFixedRate(
                     () -> lag.accumulate(BenchNodes.greatest(nodes, "kvstore_archive_lag_seconds")),
@@ -89,8 +91,8 @@ final class ThroughputBench {
                 lag.get(), DEFAULT_RPO_SECONDS, BenchReport.verdict(lag.get() <= DEFAULT_RPO_SECONDS));
     }
 
-    private static long run(Cluster cluster, FullLoad load, Duration duration, int readPercent) {
-        long rate = Math.round(load.run(duration, readPercent));
+    private static long run(Cluster cluster, BenchLoad load, Duration duration, int readPercent) {
+        long rate = Math.round(load.run(duration, readPercent).perSecond());
         BenchNodes.awaitIdle(cluster);
         return rate;
     }

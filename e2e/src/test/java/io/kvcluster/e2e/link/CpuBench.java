@@ -2,6 +2,8 @@ package io.kvcluster.e2e.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.client.bench.Load;
+import io.kvcluster.e2e.bench.BenchLoad;
 import io.kvcluster.e2e.bench.BenchNodes;
 import io.kvcluster.e2e.bench.BenchReport;
 import io.kvcluster.e2e.cluster.Cluster;
@@ -26,9 +28,9 @@ final class CpuBench {
         assertThat(cores).as("cores for the part cpu").isGreaterThan(1);
         String all = "0-" + (cores - 1);
         BenchReport report = new BenchReport("regions-cpu");
-        try (FixedLoad unlinkedLoad = new FixedLoad(unlinked, rate);
-                FixedLoad linkedLoad = new FixedLoad(regions.east(), rate / 2);
-                FixedLoad measuredLoad = new FixedLoad(unlinked, rate / 2)) {
+        try (BenchLoad unlinkedLoad = BenchLoad.fixed(unlinked, rate);
+                BenchLoad linkedLoad = BenchLoad.fixed(regions.east(), rate / 2);
+                BenchLoad measuredLoad = BenchLoad.fixed(unlinked, rate / 2)) {
             RegionsBench.warmUp(unlinkedLoad, warmUp);
             BenchNodes.awaitIdle(unlinked);
             // Sharing cores with the secondary lowers the measured CPU time, which would hide the cost of the link.
@@ -62,9 +64,9 @@ final class CpuBench {
     private record Round(long microsPerOperation, double perSecond) {}
 
     /** Includes the work that the cluster completes after the last response. */
-    private static Round measure(Cluster cluster, FixedLoad load, Duration duration, int readPercent) {
+    private static Round measure(Cluster cluster, BenchLoad load, Duration duration, int readPercent) {
         Duration before = BenchNodes.cpuTime(cluster);
-        FixedLoad.Completed completed = load.run(duration, readPercent);
+        Load.Completed completed = load.run(duration, readPercent);
         BenchNodes.awaitIdle(cluster);
         Duration used = BenchNodes.cpuTime(cluster).minus(before);
         return new Round(Math.round(used.toNanos() / 1e3 / completed.operations()), completed.perSecond());

@@ -6,7 +6,10 @@ import com.google.protobuf.ByteString;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.WriteOutcome;
+import io.kvcluster.client.bench.Load;
+import io.kvcluster.e2e.bench.BenchLoad;
 import io.kvcluster.e2e.bench.BenchReport;
+import io.kvcluster.e2e.testbed.Pace;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,9 +27,9 @@ final class LagBench {
 
     private LagBench() {}
 
-    static void run(Regions regions, FixedLoad load, int rate, Duration duration) throws IOException {
+    static void run(Regions regions, BenchLoad load, int rate, Duration duration) throws IOException {
         Latencies lag = new Latencies();
-        FixedLoad.Completed completed;
+        Load.Completed completed;
         try (KvClient primary = regions.east().connect();
                 KvClient secondary = regions.west().connect();
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -61,12 +64,12 @@ final class LagBench {
 
     /** Returns the lag in nanoseconds. */
     private static long probe(KvClient primary, KvClient secondary, ByteString key, Duration patience) {
-        assertThat(primary.put(key, FixedLoad.VALUE, FixedLoad.QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
+        assertThat(primary.put(key, BenchLoad.SMALL_VALUE, BenchLoad.QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
         long acknowledged = System.nanoTime();
         GetOutcome outcome;
         do {
             Pace.until(System.nanoTime() + READ_INTERVAL.toNanos());
-            outcome = secondary.get(key, FixedLoad.QUORUM);
+            outcome = secondary.get(key, BenchLoad.QUORUM);
         } while (outcome instanceof GetOutcome.NotFound && System.nanoTime() - acknowledged < patience.toNanos());
         assertThat(outcome).as("%s on the secondary", key.toStringUtf8()).isInstanceOf(GetOutcome.Found.class);
         return System.nanoTime() - acknowledged;

@@ -13,6 +13,7 @@ import io.kvcluster.e2e.result.Results;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
+import io.kvcluster.e2e.testbed.TcpProxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -91,21 +92,21 @@ final class LinkOutagesE2E {
     private void injectFaults(Regions regions) {
         Cluster east = regions.east();
         Cluster west = regions.west();
-        duringOutage(regions, LinkProxy.Outage.RESET, () -> kill(east, 0));
-        duringOutage(regions, LinkProxy.Outage.DROP, () -> kill(west, 1));
+        duringOutage(regions, TcpProxy.Outage.RESET, () -> kill(east, 0));
+        duringOutage(regions, TcpProxy.Outage.DROP, () -> kill(west, 1));
         // The link recovers while partitions move.
-        duringOutage(regions, LinkProxy.Outage.STALL, () -> east.patchSpec("{\"replicas\": 4}"));
+        duringOutage(regions, TcpProxy.Outage.STALL, () -> east.patchSpec("{\"replicas\": 4}"));
         east.awaitSettled();
-        duringOutage(regions, LinkProxy.Outage.RESET, () -> scale(west, 4));
+        duringOutage(regions, TcpProxy.Outage.RESET, () -> scale(west, 4));
         kill(east, 1);
         kill(west, 0);
-        duringOutage(regions, LinkProxy.Outage.DROP, () -> scale(east, 3));
+        duringOutage(regions, TcpProxy.Outage.DROP, () -> scale(east, 3));
         scale(west, 3);
         awaitWrites(synchronous);
     }
 
     /** Asynchronous writes must continue during the outage, and synchronous ones must resume after it. */
-    private void duringOutage(Regions regions, LinkProxy.Outage outage, Runnable fault) {
+    private void duringOutage(Regions regions, TcpProxy.Outage outage, Runnable fault) {
         List<Cluster> clusters = List.of(regions.east(), regions.west());
         clusters.forEach(cluster -> regions.proxyTo(cluster).cut(outage));
         clusters.forEach(cluster -> Regions.awaitLinked(cluster, "Disconnected"));

@@ -13,6 +13,7 @@ import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.PodAddress;
 import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
+import io.kvcluster.e2e.testbed.TcpProxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ public final class Regions implements AutoCloseable {
     private final Cluster west;
     private final Optional<Target> secondNamespace;
     private final Optional<Duration> proxyRoundTrip;
-    private final Map<String, LinkProxy> proxies = new HashMap<>();
+    private final Map<String, TcpProxy> proxies = new HashMap<>();
 
     private Regions(Target target, Optional<Duration> proxyRoundTrip) {
         this.secondNamespace = target.openSecondNamespace();
@@ -91,10 +92,10 @@ public final class Regions implements AutoCloseable {
                 .orElseGet(() -> proxyTo(cluster).address());
     }
 
-    LinkProxy proxyTo(Cluster cluster) {
+    TcpProxy proxyTo(Cluster cluster) {
         return proxies.computeIfAbsent(
                 cluster.name(),
-                _ -> new LinkProxy(Settings.host(), () -> anyReadyNode(cluster), proxyRoundTrip.orElse(Duration.ZERO)));
+                _ -> new TcpProxy(Settings.host(), () -> anyReadyNode(cluster), proxyRoundTrip.orElse(Duration.ZERO)));
     }
 
     /** Selects a pod as a Service does. */
@@ -176,7 +177,7 @@ public final class Regions implements AutoCloseable {
             delete(east);
             delete(west);
         } finally {
-            proxies.values().forEach(LinkProxy::close);
+            proxies.values().forEach(TcpProxy::close);
             secondNamespace.ifPresent(Target::close);
         }
     }

@@ -1,5 +1,6 @@
 package io.kvcluster.e2e.link;
 
+import io.kvcluster.e2e.bench.BenchLoad;
 import io.kvcluster.e2e.bench.BenchNodes;
 import io.kvcluster.e2e.bench.BenchReport;
 import io.kvcluster.e2e.testbed.Scenario;
@@ -51,7 +52,7 @@ final class RegionsBench {
                     BenchNodes.spec(regions.east().name()),
                     BenchNodes.spec(regions.west().name()),
                     List.of());
-            try (FixedLoad load = new FixedLoad(regions.east(), rate)) {
+            try (BenchLoad load = BenchLoad.fixed(regions.east(), rate)) {
                 warmUp(load, warmUp);
                 regions.awaitInSync();
                 if (parts.contains("cpu")) {
@@ -68,7 +69,7 @@ final class RegionsBench {
     }
 
     /** Includes reads, so that the compiled code covers both kinds of operation. */
-    static void warmUp(FixedLoad load, Duration duration) {
+    static void warmUp(BenchLoad load, Duration duration) {
         load.run(duration, 25);
     }
 }

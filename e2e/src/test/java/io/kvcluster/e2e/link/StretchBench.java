@@ -2,6 +2,7 @@ package io.kvcluster.e2e.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.e2e.bench.BenchLoad;
 import io.kvcluster.e2e.bench.BenchNodes;
 import io.kvcluster.e2e.bench.BenchReport;
 import io.kvcluster.e2e.cluster.Cluster;
@@ -26,7 +27,7 @@ final class StretchBench {
         cluster.apply(BenchNodes.spec(cluster.name()));
         try {
             cluster.awaitSettled();
-            try (FixedLoad load = new FixedLoad(cluster, rate)) {
+            try (BenchLoad load = BenchLoad.fixed(cluster, rate)) {
                 RegionsBench.warmUp(load, warmUp);
             }
             BenchReport report = new BenchReport("regions-stretched");
@@ -78,7 +79,8 @@ final class StretchBench {
             String key = "key/" + random.nextInt(KEYS);
             NodeClient writer = near.get(random.nextInt(near.size()));
             NodeClient reader = near.get(random.nextInt(near.size()));
-            writes.time(() -> assertSucceeded(writer.put(key, FixedLoad.VALUE.toStringUtf8(), "consistency=quorum")));
+            writes.time(
+                    () -> assertSucceeded(writer.put(key, BenchLoad.SMALL_VALUE.toStringUtf8(), "consistency=quorum")));
             reads.time(() -> assertSucceeded(reader.get(key, "consistency=quorum")));
         }
     }

@@ -6,8 +6,10 @@ import com.google.protobuf.ByteString;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Replication;
 import io.kvcluster.client.WriteOutcome;
+import io.kvcluster.e2e.bench.BenchLoad;
 import io.kvcluster.e2e.bench.BenchReport;
 import io.kvcluster.e2e.testbed.Settings;
+import io.kvcluster.e2e.testbed.TcpProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -65,21 +67,21 @@ final class SyncBench {
     private static CompletableFuture<Void> put(KvClient client, int index, Replication replication) {
         return client.putAsync(
                         ByteString.copyFromUtf8(replication + "/" + index),
-                        FixedLoad.VALUE,
-                        FixedLoad.QUORUM.replicated(replication))
+                        BenchLoad.SMALL_VALUE,
+                        BenchLoad.QUORUM.replicated(replication))
                 .thenAccept(outcome -> assertThat(outcome).isInstanceOf(WriteOutcome.Applied.class));
     }
 
     /** Sends one byte through a proxy with the link's delay, and back. */
     private static final class Echo implements AutoCloseable {
-        private final LinkProxy proxy;
+        private final TcpProxy proxy;
         private final Socket near;
         private final Socket far;
 
         Echo(Duration roundTrip) throws IOException {
             try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 InetSocketAddress address = new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
-                proxy = new LinkProxy(Settings.host(), () -> Optional.of(address), roundTrip);
+                proxy = new TcpProxy(Settings.host(), () -> Optional.of(address), roundTrip);
                 near = new Socket(proxy.address().host(), proxy.address().port());
                 far = server.accept();
             }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.client.Level;
 import io.kvcluster.crd.SecurityState.PeerTlsStage;
-import io.kvcluster.e2e.backup.FullLoad;
+import io.kvcluster.e2e.bench.BenchLoad;
 import io.kvcluster.e2e.bench.BenchNodes;
 import io.kvcluster.e2e.bench.BenchReport;
 import io.kvcluster.e2e.cluster.Cluster;
@@ -79,8 +79,8 @@ final class SecurityBench {
     private void compareThroughput(Level level, Credentials credentials, BenchReport report) throws IOException {
         List<Round> without = new ArrayList<>();
         List<Round> with = new ArrayList<>();
-        try (FullLoad plainLoad = new FullLoad(plain.connect(), level, KEYS);
-                FullLoad tlsLoad = new FullLoad(tls.connect(credentials), level, KEYS)) {
+        try (BenchLoad plainLoad = BenchLoad.full(plain.connect(), level, KEYS);
+                BenchLoad tlsLoad = BenchLoad.full(tls.connect(credentials), level, KEYS)) {
             run(plain, plainLoad, warmUp);
             run(tls, tlsLoad, warmUp);
             for (int i = 0; i < ROUNDS; i++) {
@@ -106,9 +106,9 @@ final class SecurityBench {
                 cell(with, Round::cpuMicros));
     }
 
-    private static Round run(Cluster cluster, FullLoad load, Duration duration) {
+    private static Round run(Cluster cluster, BenchLoad load, Duration duration) {
         Duration before = BenchNodes.cpuTime(cluster);
-        double perSecond = load.run(duration, READ_PERCENT);
+        double perSecond = load.run(duration, READ_PERCENT).perSecond();
         Duration used = BenchNodes.cpuTime(cluster).minus(before);
         BenchNodes.awaitIdle(cluster);
         return new Round(Math.round(perSecond), Math.round(used.toNanos() / 1e3 / (perSecond * duration.toSeconds())));
@@ -125,9 +125,9 @@ final class SecurityBench {
 
     private void countElections(Credentials credentials, BenchReport report) throws IOException {
         SecuredCluster secured = new SecuredCluster(tls);
-        try (FullLoad load = new FullLoad(tls.connect(credentials), Level.STRONG, KEYS)) {
+        try (BenchLoad load = BenchLoad.full(tls.connect(credentials), Level.STRONG, KEYS)) {
             load.run(warmUp.dividedBy(2), READ_PERCENT);
-            double quiet = load.run(round, READ_PERCENT);
+            double quiet = load.run(round, READ_PERCENT).perSecond();
             long before = secured.elections();
             assertThat(before).as("the elections of the first leaders").isPositive();
             Duration duration = round.multipliedBy(RECONNECT_ROUNDS);
@@ -135,7 +135,7 @@ final class SecurityBench {
                     new ReconnectingClients(tls.seeds(), () -> credentials, user.prefix(), RECONNECTING_CLIENTS);
             double disturbed;
             try (clients) {
-                disturbed = load.run(duration, READ_PERCENT);
+                disturbed = load.run(duration, READ_PERCENT).perSecond();
             }
             long elections = secured.elections() - before;
             report.line(

@@ -1,6 +1,6 @@
 package io.kvcluster.comparison.watch;
 
-import io.kvcluster.comparison.watch.OpenLoop.Timing;
+import io.kvcluster.comparison.watch.TimedWrites.Timing;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,8 +13,8 @@ final class LatencyPart {
 
     /** @param seconds duration of the measurement per store; half as long a warm-up precedes it */
     static Section run(Store kvcluster, Store etcd, double seconds) throws Exception {
-        OpenLoop kvLoad = new OpenLoop(kvcluster);
-        OpenLoop etcdLoad = new OpenLoop(etcd);
+        TimedWrites kvLoad = new TimedWrites(kvcluster);
+        TimedWrites etcdLoad = new TimedWrites(etcd);
         List<Timing> kvTimings = new ArrayList<>();
         List<Timing> etcdTimings = new ArrayList<>();
         try (Store.Watch _ = kvcluster.watch(Keys.PREFIX, kvLoad);
@@ -36,7 +36,7 @@ final class LatencyPart {
 
                 | store | interval | p50, ms | p99, ms | max, ms |
                 |---|---|---|---|---|
-                """, OpenLoop.WRITES_PER_SECOND, ROUNDS, kvTimings.size());
+                """, TimedWrites.WRITES_PER_SECOND, ROUNDS, kvTimings.size());
         addRows(section, "kvcluster", kvTimings);
         addRows(section, "etcd", etcdTimings);
         double p99 = Sample.of(kvTimings, Timing::millisFromAcknowledgement).percentile(99);

@@ -18,7 +18,7 @@ final class LoadedCluster {
 
     private final Case watches;
     private final Cluster cluster;
-    private final ClosedLoop load;
+    private final SaturatingWrites load;
     private final DeliveredVersions delivered = new DeliveredVersions(Keys.COUNT, Keys::index);
     private final long[] filled = new long[Keys.COUNT];
     private final IdleWatches idle;
@@ -27,7 +27,7 @@ final class LoadedCluster {
     LoadedCluster(Case watches, Cluster cluster) throws Exception {
         this.watches = watches;
         this.cluster = cluster;
-        load = new ClosedLoop(cluster);
+        load = new SaturatingWrites(cluster);
         load.fill();
         for (int key = 0; key < Keys.COUNT; key++) {
             filled[key] = load.version(key);

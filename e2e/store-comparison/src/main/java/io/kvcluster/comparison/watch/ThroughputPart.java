@@ -55,7 +55,7 @@ final class ThroughputPart {
 
                 | case | writes/s | p99, ms | server CPU, µs | ratio (quartiles) | target | mean ratio | background CPU |
                 |---|---|---|---|---|---|---|---|
-                """, ClosedLoop.IN_FLIGHT, rounds, seconds, baseline.title);
+                """, SaturatingWrites.IN_FLIGHT, rounds, seconds, baseline.title);
         results.keySet().forEach(each -> addRow(section, each, baseline));
         List<Round> all = results.get(Case.ALL);
         Sample lag = Sample.of(all, Round::lagMillis);

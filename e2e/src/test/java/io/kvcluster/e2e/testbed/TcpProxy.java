@@ -1,9 +1,10 @@
-package io.kvcluster.e2e.link;
+package io.kvcluster.e2e.testbed;
 
 import com.google.protobuf.ByteString;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvcluster.client.Address;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,12 +20,30 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A TCP proxy that represents the network between two regions. It delays traffic and injects outages. */
-final class LinkProxy implements AutoCloseable {
-    enum Outage {
+/** Delays traffic, injects outages, and lets a test inspect or hold the bytes. */
+public final class TcpProxy implements AutoCloseable {
+    /** Handles one direction of one connection. */
+    public interface Tap {
+        Tap TRANSPARENT = ByteString::writeTo;
+
+        /** May block, which holds back the later bytes and the end of the stream. */
+        void forward(ByteString bytes, OutputStream to) throws IOException, InterruptedException;
+
+        /** Called on arrival, even while {@link #forward} blocks. */
+        default void onReceived(int bytes) {}
+
+        /** Called before the end of the stream is forwarded. */
+        default void onEnd() throws InterruptedException {}
+    }
+
+    /** The taps of one connection. */
+    public record Taps(Tap toServer, Tap toClient) {}
+
+    public enum Outage {
         /** Current and new connections are reset. */
         RESET,
         /** Current and new connections stay open, but never deliver anything again, even after the outage. */
@@ -37,11 +56,12 @@ final class LinkProxy implements AutoCloseable {
     private static final int MAX_QUEUED_CHUNKS = 1_024;
     private static final int CONNECT_MILLIS = 2_000;
     private static final ThreadFactory THREADS =
-            Thread.ofPlatform().daemon().name("link-proxy").factory();
+            Thread.ofPlatform().daemon().name("tcp-proxy").factory();
 
     private final ServerSocket listener;
     private final Supplier<Optional<InetSocketAddress>> destination;
     private final long delayNanos;
+    private final Function<Socket, Taps> taps;
     private final ExecutorService threads = Executors.newCachedThreadPool(THREADS);
 
     // Guarded by this.
@@ -52,7 +72,25 @@ final class LinkProxy implements AutoCloseable {
      * @param destination selects the server for each new connection; if empty, the connection is reset
      * @param roundTrip half of it is added in each direction
      */
-    LinkProxy(String host, Supplier<Optional<InetSocketAddress>> destination, Duration roundTrip) {
+    public TcpProxy(String host, Supplier<Optional<InetSocketAddress>> destination, Duration roundTrip) {
+        this(host, destination, roundTrip, _ -> new Taps(Tap.TRANSPARENT, Tap.TRANSPARENT));
+    }
+
+    /** @param taps receives the socket of each client */
+    public TcpProxy(String host, int loopbackPort, Function<Socket, Taps> taps) {
+        this(
+                host,
+                () -> Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), loopbackPort)),
+                Duration.ZERO,
+                taps);
+    }
+
+    private TcpProxy(
+            String host,
+            Supplier<Optional<InetSocketAddress>> destination,
+            Duration roundTrip,
+            Function<Socket, Taps> taps) {
+        this.taps = taps;
         try {
             this.listener = new ServerSocket(0, 0, InetAddress.getByName(host));
         } catch (IOException e) {
@@ -63,16 +101,16 @@ final class LinkProxy implements AutoCloseable {
         threads.execute(this::accept);
     }
 
-    Address address() {
+    public Address address() {
         return new Address(listener.getInetAddress().getHostAddress(), listener.getLocalPort());
     }
 
-    synchronized void cut(Outage how) {
+    public synchronized void cut(Outage how) {
         outage = how;
         List.copyOf(connections).forEach(this::applyOutage);
     }
 
-    synchronized void restore() {
+    public synchronized void restore() {
         outage = null;
         notifyAll();
     }
@@ -129,8 +167,9 @@ final class LinkProxy implements AutoCloseable {
             try {
                 server.connect(
                         destination.get().orElseThrow(() -> new IOException("no server is ready")), CONNECT_MILLIS);
-                relay(client, server);
-                relay(server, client);
+                Taps both = taps.apply(client);
+                relay(client, server, both.toServer());
+                relay(server, client, both.toClient());
                 connected = true;
             } catch (IOException | KubernetesClientException _) {
                 // The client sees a reset, or nothing while traffic is dropped.
@@ -141,19 +180,20 @@ final class LinkProxy implements AutoCloseable {
             }
         }
 
-        private void relay(Socket from, Socket to) throws IOException {
+        private void relay(Socket from, Socket to, Tap tap) throws IOException {
             to.setTcpNoDelay(true);
             BlockingQueue<Chunk> queue = new ArrayBlockingQueue<>(MAX_QUEUED_CHUNKS);
-            threads.execute(() -> receive(from, queue));
-            threads.execute(() -> deliver(queue, to));
+            threads.execute(() -> receive(from, queue, tap));
+            threads.execute(() -> deliver(queue, to, tap));
         }
 
-        private void receive(Socket from, BlockingQueue<Chunk> queue) {
+        private void receive(Socket from, BlockingQueue<Chunk> queue, Tap tap) {
             byte[] buffer = new byte[CHUNK_BYTES];
             try {
                 int length;
                 do {
                     length = read(from, buffer);
+                    tap.onReceived(length);
                     queue.put(new Chunk(ByteString.copyFrom(buffer, 0, length), System.nanoTime() + delayNanos));
                 } while (length > 0);
             } catch (InterruptedException _) {
@@ -170,31 +210,40 @@ final class LinkProxy implements AutoCloseable {
             }
         }
 
-        private void deliver(BlockingQueue<Chunk> queue, Socket to) {
+        /** The client's end of the stream closes one direction, and the server's closes the connection. */
+        private void deliver(BlockingQueue<Chunk> queue, Socket to, Tap tap) {
             try {
                 for (Chunk chunk; !(chunk = queue.take()).bytes().isEmpty(); ) {
                     Pace.until(chunk.dueNanos());
                     awaitEndOfStall();
                     if (!dropping) {
-                        chunk.bytes().writeTo(to.getOutputStream());
+                        tap.forward(chunk.bytes(), to.getOutputStream());
                     }
                 }
                 awaitEndOfStall();
+                tap.onEnd();
+                if (!dropping) {
+                    to.shutdownOutput();
+                }
             } catch (IOException _) {
                 // The receiver has closed its socket.
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
-            if (!dropping) {
-                reset();
+            if (!dropping && to.equals(client)) {
+                close(false);
             }
         }
 
         void reset() {
+            close(true);
+        }
+
+        private void close(boolean reset) {
             unregister(this);
             for (Socket socket : List.of(client, server)) {
                 try (socket) {
-                    socket.setSoLinger(true, 0);
+                    socket.setSoLinger(reset, 0);
                 } catch (IOException _) {
                     // The socket is already closed.
                 }

@@ -1,13 +1,13 @@
-package io.kvcluster.e2e.link;
+package io.kvcluster.e2e.testbed;
 
 import java.util.concurrent.locks.LockSupport;
 
 /** Schedules delayed traffic and fixed request rates. */
-final class Pace {
+public final class Pace {
     private Pace() {}
 
     /** Returns once {@link System#nanoTime} has reached this value. */
-    static void until(long nanos) {
+    public static void until(long nanos) {
         for (long left; (left = nanos - System.nanoTime()) > 0; ) {
             LockSupport.parkNanos(left);
         }

@@ -1,17 +1,18 @@
 package io.kvcluster.comparison.watch;
 
+import io.kvcluster.client.bench.Load;
+import io.kvcluster.client.bench.Pace;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Writes at a fixed rate, and matches each write with the first event that has its version or a later one. */
-final class OpenLoop implements Store.Listener {
+final class TimedWrites implements Store.Listener {
     static final int WRITES_PER_SECOND = 1_000;
-    private static final int MAX_IN_FLIGHT = 500;
 
     /** The times of one write, from {@link System#nanoTime}. It is due at its scheduled start, even if sent later. */
     record Timing(long due, long acknowledged, long delivered) {
@@ -37,7 +38,7 @@ final class OpenLoop implements Store.Listener {
     private final Map<Integer, List<Event>> events = new HashMap<>();
     private int nextKey;
 
-    OpenLoop(Store store) {
+    TimedWrites(Store store) {
         this.store = store;
     }
 
@@ -57,7 +58,11 @@ final class OpenLoop implements Store.Listener {
 
     /** Throws if a write fails or has no event. */
     List<Timing> run(double seconds) throws InterruptedException {
-        List<Write> writes = write((int) Math.ceil(seconds * WRITES_PER_SECOND));
+ Queue<Write> writes = new ConcurrentLinkedQueue<>();
+ Load.run(new Pace.Open(WRITES_PER_SECOND), Duration.ofNanos((long) (seconds * 1e9)), (_, due) -> {
+ int key = nextKey++ % Keys.COUNT;
+ return store.put(Keys.name(key)).thenAccept(version -> writes.add(new Write(key, version, due, System.nanoTime())));
+ });
         writes.forEach(write -> delivered.await(write.key(), write.version()));
         synchronized (events) {
             List<Timing> timings = writes.stream().map(this::timing).toList();
@@ -66,23 +71,6 @@ final class OpenLoop implements Store.Listener {
         }
     }
 
-    private List<Write> write(int count) throws InterruptedException {
-        Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
-        List<CompletableFuture<Write>> writes = new ArrayList<>(count);
-        long start = System.nanoTime();
-        for (int i = 0; i < count; i++) {
-            long due = start + i * 1_000_000_000L / WRITES_PER_SECOND;
-            while (System.nanoTime() - due < 0) {
-                LockSupport.parkNanos(due - System.nanoTime());
-            }
-            inFlight.acquire();
-            int key = nextKey++ % Keys.COUNT;
-            writes.add(store.put(Keys.name(key))
-                    .thenApply(version -> new Write(key, version, due, System.nanoTime()))
-                    .whenComplete((_, _) -> inFlight.release()));
-        }
-        return writes.stream().map(CompletableFuture::join).toList();
-    }
 
     private Timing timing(Write write) {
         Event first = events.get(write.key()).stream()
