@@ -82,6 +82,7 @@
     <archunit.version>1.5.0</archunit.version>
     <pitest.version>1.22.0</pitest.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <s3proxy.version>2.7.0</s3proxy.version>
     <errorprone.version>2.50.0</errorprone.version>

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.kvcluster.client.Address;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
+import io.kvcluster.client.cli.KvMain;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.traffic.Traffic;
@@ -75,6 +76,7 @@ final class RaftReleaseIT {
                 members.restartWith(member, Release.current());
             }
             assertWatchWorks(members.node(0));
+            assertReleasedProgramWorks();
             strong.awaitMore(OPERATIONS_PER_STAGE, PATIENCE);
             for (Traffic traffic : List.of(quorum, strong)) {
                 TrafficReport report = traffic.stop();
@@ -88,6 +90,18 @@ final class RaftReleaseIT {
             }
         }
         members.assertRunningWithoutErrors();
+    }
+
+    private void assertReleasedProgramWorks() throws Exception {
+        Release program = Release.kvOnCurrentClient(ReleasedApiTest.RELEASE, folder);
+        assertThat(program.classes().loadClass(KvClient.class.getName())).isSameAs(KvClient.class);
+        assertThat(program.classes().loadClass(KvMain.class.getName())).isNotSameAs(KvMain.class);
+        Shell kv = new Shell(program, members.servers());
+        kv.runSuccessfully("put", "program/key", "value", "--if-version", "0");
+        assertThat(kv.values("program/key")).containsExactly("value");
+        assertThat(kv.runSuccessfully("get", "--prefix", "program/").out()).contains("program/key");
+        kv.runSuccessfully("delete", "program/key");
+        assertThat(kv.values("program/key")).isEmpty();
     }
 
     private static void assertWatchIsRefused(NodeClient upgraded) {

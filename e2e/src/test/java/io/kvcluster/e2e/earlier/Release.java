@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
@@ -43,13 +44,27 @@ public record Release(String name, String nodeClassPath, Kv kv, ClassLoader clas
 
     /** @param folder receives the unpacked jar, and must exist for as long as the release is used */
     public static Release of(String commit, Path folder) throws IOException, ReflectiveOperationException {
+        return of(commit, folder, name -> name.startsWith(PROJECT_PACKAGE));
+    }
+
+    /** The released {@code kv}, as a program that was compiled against the released client and runs with the current one. */
+    public static Release kvOnCurrentClient(String commit, Path folder)
+            throws IOException, ReflectiveOperationException {
+        return of(
+                commit,
+                folder,
+                Pattern.compile("io\\.kvcluster\\.client\\.[a-z]+\\..*").asMatchPredicate());
+    }
+
+    private static Release of(String commit, Path folder, Predicate<String> released)
+            throws IOException, ReflectiveOperationException {
         Path jar = folder.resolve(commit + ".jar");
         try (InputStream kept = Release.class.getResourceAsStream("/earlier/" + commit + ".jar.gz")) {
             Files.copy(new GZIPInputStream(kept), jar);
         }
         List<String> path = new ArrayList<>(List.of(jar.toString()));
         path.add(classPath(entry -> !BUILT.matcher(entry).matches()));
-        ClassLoader classes = new URLClassLoader(new URL[] {jar.toUri().toURL()}, new LibrariesOnlyLoader());
+        ClassLoader classes = new URLClassLoader(new URL[] {jar.toUri().toURL()}, new HidingLoader(released));
         Method run = classes.loadClass(KvMain.class.getName())
                 .getMethod("run", PrintWriter.class, PrintWriter.class, String[].class);
         return new Release(
@@ -59,7 +74,7 @@ public record Release(String name, String nodeClassPath, Kv kv, ClassLoader clas
                 classes);
     }
 
-    private static String classPath(java.util.function.Predicate<String> entries) {
+    private static String classPath(Predicate<String> entries) {
         return String.join(
                 File.pathSeparator,
                 List.of(System.getProperty("java.class.path").split(File.pathSeparator)).stream()
@@ -68,16 +83,19 @@ public record Release(String name, String nodeClassPath, Kv kv, ClassLoader clas
     }
 
     /**
-     * A parent loader that exposes only libraries, so that current classes do not shadow those of the earlier release.
+     * A parent loader that hides current classes, so that they do not shadow those of the earlier release.
      */
-    private static final class LibrariesOnlyLoader extends ClassLoader {
-        LibrariesOnlyLoader() {
+    private static final class HidingLoader extends ClassLoader {
+        private final Predicate<String> hidden;
+
+        HidingLoader(Predicate<String> hidden) {
             super(Release.class.getClassLoader());
+            this.hidden = hidden;
         }
 
         @Override
         protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (name.startsWith(PROJECT_PACKAGE)) {
+            if (hidden.test(name)) {
                 throw new ClassNotFoundException(name);
             }
             return super.loadClass(name, resolve);
