@@ -10,6 +10,11 @@ export MAVEN_OPTS := $(MAVEN_OPTS) --sun-misc-unsafe-memory-access=allow
 # Tests and benchmarks start their own clusters, which the credentials of the caller do not fit.
 unexport KV_CREDENTIALS
 
+VERSION := $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
+# Adds the commit to the version of the programs. Maven would not rewrite a JAR only because its manifest has changed.
+COMMIT = $(shell git describe --always --dirty --abbrev=8 --exclude='*' 2> /dev/null)
+STAMP = -Dbuild.suffix=$(addprefix +,$(COMMIT)) -Dmaven.jar.forceCreation=true
+
 COMMON_TARGETS = run test-unit fmt check test docs e2e images install bench
 
 # Help syntax: "##@ Heading", "target: ## Description", and "#> VARIABLE=example  meaning" (two spaces) below a target.
@@ -44,6 +49,10 @@ PROGRAMS = -Dmaven.test.skip=true -Dmaven.source.skip=true -pl cli,local,storage
 programs: jdk
 	$(call build,$(PROGRAMS))
 
+.PHONY: stamped-programs
+stamped-programs: jdk
+	$(call build,$(PROGRAMS) $(STAMP))
+
 # Also the examples and the test classes, which the benchmarks use.
 .PHONY: package
 package: jdk
@@ -71,11 +80,10 @@ java-client: jdk ## Install the Java client into ~/.m2 and build examples/java-c
 	$(MVN) -q install -DskipTests -Pjavadoc -pl client -am
 	$(MVN) -q -f examples/java-client package
 
-VERSION = $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
 DIST = target/kvcluster-$(VERSION)
 
 .PHONY: dist
-dist: programs ## Build an archive with kv, local mode and the chart (runs on any Java 25)
+dist: stamped-programs ## Build an archive with kv, local mode and the chart (runs on any Java 25)
 	@build/dist $(DIST)
 	@tar -czf $(DIST).tar.gz -C target kvcluster-$(VERSION)
 	@rm -rf $(DIST); ls -sh $(DIST).tar.gz
@@ -86,7 +94,7 @@ dist-check: dist ## Unpack the archive elsewhere and smoke-test it
 
 PREFIX ?= /usr/local
 .PHONY: install
-install: programs ## Install kv and local mode under PREFIX
+install: stamped-programs ## Install kv and local mode under PREFIX
 #> PREFIX=/usr/local  installation directory
 	@build/dist "$(DESTDIR)$(PREFIX)/lib/kvcluster"
 	@mkdir -p "$(DESTDIR)$(PREFIX)/bin"
@@ -327,10 +335,13 @@ bench-operator: jdk ## Measure the operator with 1, 10 and 100 clusters (docs/re
 ##@ Images and Helm
 
 IMAGE_TAG ?= dev
+# Unless the caller names the images, they also get the tag that the chart uses by default.
+chart_tag = $(if $(filter kvcluster/$(1):dev,$(2)),-t kvcluster/$(1):$(VERSION:-SNAPSHOT=))
 # Any builder that accepts Docker's arguments: docker, buildah bud, podman, nerdctl.
 IMAGE_BUILD ?= docker build
 OPERATOR_IMAGE ?= kvcluster/operator:$(IMAGE_TAG)
 NODE_IMAGE ?= kvcluster/storage-node:$(IMAGE_TAG)
+TAG_VALUES = --set image.tag=$(IMAGE_TAG),nodeImage.tag=$(IMAGE_TAG)
 # Replaces the JRE image that the Dockerfiles pin.
 BASE_IMAGE ?=
 IMAGE_ARGS = $(if $(BASE_IMAGE),--build-arg BASE_IMAGE=$(BASE_IMAGE))
@@ -341,16 +352,18 @@ SBOM = org.cyclonedx:cyclonedx-maven-plugin:2.9.1:makeBom -DoutputFormat=json -D
 
 .PHONY: image-inputs
 image-inputs: jdk
-	$(MVN) -q package $(SBOM) -DskipTests -Dtracing.agent.skip=false -pl storage-node,operator,local -am
+	$(MVN) -q package $(SBOM) $(STAMP) -Dmaven.test.skip=true -Dtracing.agent.skip=false -pl storage-node,operator,local -am
+	@for program in storage-node operator; do \
+	  $(JAVA_HOME)/bin/java build/Licences.java "$${MAVEN_REPOSITORY:-$$HOME/.m2/repository}" $$program/target/{lib,agent} > $$program/target/NOTICE || exit 1; done
 
 .PHONY: images
 images: image-inputs ## Build the operator and storage node images
-#> IMAGE_TAG=dev  tag of both images
+#> IMAGE_TAG=next  tag of both images, instead of dev and the chart's version
 #> IMAGE_BUILD="docker build"  build command
 #> BASE_IMAGE=IMAGE  replaces the JRE base image
-	$(IMAGE_BUILD) $(IMAGE_ARGS) -f Dockerfile.operator -t $(OPERATOR_IMAGE) .
-	$(IMAGE_BUILD) $(IMAGE_ARGS) -f Dockerfile.node -t $(NODE_IMAGE) .
-	@echo "next: helm install kv helm/kvcluster --set image.tag=$(IMAGE_TAG),nodeImage.tag=$(IMAGE_TAG)"
+	$(IMAGE_BUILD) $(IMAGE_ARGS) -f Dockerfile.operator -t $(OPERATOR_IMAGE) $(call chart_tag,operator,$(OPERATOR_IMAGE)) .
+	$(IMAGE_BUILD) $(IMAGE_ARGS) -f Dockerfile.node -t $(NODE_IMAGE) $(call chart_tag,storage-node,$(NODE_IMAGE)) .
+	@echo "next: helm install kv helm/kvcluster$(if $(filter-out dev,$(IMAGE_TAG)), $(TAG_VALUES))"
 
 .PHONY: aot-check
 aot-check: package ## Test the AOT cache on an emulated older CPU (needs qemu-user-static)
@@ -361,6 +374,33 @@ aot-check: package ## Test the AOT cache on an emulated older CPU (needs qemu-us
 helm-check: ## Test chart install, upgrade and uninstall on a disposable Kubernetes
 #> KUBECONFIG=FILE HELMS="helm3 helm4"  Kubernetes and Helm programs to use
 	@IMAGE_TAG=$(IMAGE_TAG) e2e/helm-check
+
+##@ Release (docs/development/releasing.md)
+
+.PHONY: version
+version: ## Set the version of the JARs, the chart and the images
+#> NEW=1.0.0  the new version
+	@build/set-version '$(NEW)'
+
+.PHONY: release-files
+release-files: image-inputs dist ## Build the archive, the chart, the client and their checksums (target/release)
+#> REGISTRY=HOST/PATH  the chart defaults to the images there
+	@rm -rf target/client-repository
+	$(MVN) -q deploy -Dmaven.test.skip=true -Dmaven.install.skip=true -Pjavadoc -pl client -am -DaltDeploymentRepository=release::file://$(CURDIR)/target/client-repository
+	@build/release-files $(VERSION) '$(REGISTRY)'
+
+.PHONY: publish
+publish: ## Push and sign the images and the chart of a tagged commit, and draft its GitHub release
+#> REGISTRY=HOST/PATH  receives operator, storage-node and charts/kvcluster
+	@build/publish --check $(VERSION) '$(REGISTRY)'
+	@$(MAKE) --no-print-directory release-files
+	build/publish $(VERSION) '$(REGISTRY)'
+
+GRYPE ?= grype
+.PHONY: scan
+scan: image-inputs ## Check the libraries of both images for known vulnerabilities (needs Grype)
+	$(GRYPE) sbom:storage-node/target/sbom.cdx.json --fail-on high
+	$(GRYPE) sbom:operator/target/sbom.cdx.json --fail-on high
 
 ##@ End-to-end tests
 

@@ -101,6 +101,8 @@
     <!-- Only the modules whose tests run build/s3-server download S3Proxy. -->
     <s3proxy.skip>true</s3proxy.skip>
     <argLine/>
+    <!-- "+COMMIT" in images, archives and installations. -->
+    <build.suffix/>
     <!--
       JUnit tags select the tier of a test, in every module. jqwik properties need net.jqwik.api.Tag.
         no tag   "make test", and "make test-unit" if Surefire runs the test
@@ -182,7 +184,13 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
-          <configuration><archive><addMavenDescriptor>false</addMavenDescriptor><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive></configuration>
+          <configuration>
+            <archive>
+              <addMavenDescriptor>false</addMavenDescriptor>
+              <manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest>
+              <manifestEntries><Implementation-Version>${project.version}${build.suffix}</Implementation-Version></manifestEntries>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <!-- Source jars for the client library and its dependencies, ring and proto. -->
@@ -190,6 +198,7 @@
           <executions><execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution></executions>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
           <executions>

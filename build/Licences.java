@@ -15,23 +15,27 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/** Prints each library under a directory with its notices and with the licence declared by its POM in the Maven repository. */
+/** Prints each library with its notices and with the licence that its POM declares. Arguments: MAVEN_REPOSITORY DIRECTORY... */
 final class Licences {
-    /** Licences of libraries whose POM declares none. */
+    /** Licences of libraries whose POM declares none, or whose file name has no version. */
     private static final Map<String, String> KNOWN =
-            Map.of("jcip-annotations-1.0", "Creative Commons Attribution License 2.5");
+            Map.of(
+                    "jcip-annotations-1.0", "Creative Commons Attribution License 2.5",
+                    "opentelemetry-javaagent", "Apache-2.0");
 
     private static final Pattern LICENCE = Pattern.compile("<license>.*?<name>\\s*(.*?)\\s*</name>", Pattern.DOTALL);
     private static final Pattern PARENT = Pattern.compile("<parent>.*?</parent>", Pattern.DOTALL);
 
     public static void main(String[] arguments) throws IOException {
         Map<String, Path> libraries = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(Path.of(arguments[0]))) {
-            files.filter(file -> file.toString().endsWith(".jar"))
-                    .forEach(file -> libraries.putIfAbsent(file.getFileName().toString(), file));
+        for (String directory : List.of(arguments).subList(1, arguments.length)) {
+            try (Stream<Path> files = Files.walk(Path.of(directory))) {
+                files.filter(file -> file.toString().endsWith(".jar"))
+                        .forEach(file -> libraries.putIfAbsent(file.getFileName().toString(), file));
+            }
         }
         Map<String, Path> poms = new HashMap<>();
-        try (Stream<Path> files = Files.walk(Path.of(arguments[1]))) {
+        try (Stream<Path> files = Files.walk(Path.of(arguments[0]))) {
             files.filter(file -> file.toString().endsWith(".pom"))
                     .forEach(file -> poms.putIfAbsent(file.getFileName().toString(), file));
         }
@@ -40,12 +44,12 @@ final class Licences {
         List<String> unknown = new ArrayList<>();
         Map<String, List<String>> notices = new TreeMap<>();
         libraries.forEach((name, file) -> {
-            String artifact = name.substring(0, name.length() - ".jar".length());
-            if (!poms.containsKey(artifact + ".pom")) {
+            String artifact = name.replaceFirst("(-(linux|osx|windows)-\\w+)?\\.jar$", "");
+            if (!poms.containsKey(artifact + ".pom") && !KNOWN.containsKey(artifact)) {
                 return; // a kvcluster module
             }
             String licence = KNOWN.getOrDefault(artifact, licence(poms, artifact + ".pom"));
-            System.out.printf("%-55s %s%n", artifact, licence);
+            System.out.printf("%-70s %s%n", name, licence);
             if (licence.isEmpty()) {
                 unknown.add(artifact);
             }

@@ -26,3 +26,13 @@ jobs:
           path: |
             target/release-check
             e2e/target/failures
+  scan:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "25", cache: maven}
+      - uses: anchore/scan-action/download-grype@v6
+        id: grype
+      - run: make scan GRYPE=${{ steps.grype.outputs.cmd }}

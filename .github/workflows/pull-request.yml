@@ -33,3 +33,12 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: failure()
         with: {name: k3d-failures, path: e2e/target/failures}
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "25", cache: maven}
+      - run: make test-unit MODULE=client
+      - run: make test-unit MODULE=cli

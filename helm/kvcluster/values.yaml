@@ -5,7 +5,7 @@ image:
   # -- Repository of the operator image. There is no public image: build it with `make images`, then load it into the
   # Kubernetes nodes or push it to your registry.
   repository: kvcluster/operator
-  # -- Tag of the operator image. Empty means the chart's `appVersion`. `make images` builds the tag `dev`.
+  # -- Tag of the operator image. Empty means the chart's `appVersion`, which `make images` builds.
   tag: ""
   # -- Pull policy of the operator image. Empty means `IfNotPresent` if the repository includes a registry. Without a
   # registry, a new release uses `Never`, so that it does not pull from a third party's Docker Hub account. See
