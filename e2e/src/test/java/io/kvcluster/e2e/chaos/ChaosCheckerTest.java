@@ -363,7 +363,7 @@ class ChaosCheckerTest {
                 .contains("chaos-test.svg");
         assertThat(Files.readString(folder.resolve("chaos-test.svg")))
                 .contains("<svg")
-                .contains("class=\"rate\"", "class=\"p99\"", "class=\"nodes\"", "class=\"changes\"")
+                .contains(">acknowledged</text>", ">p99</text>", ">nodes</text>", ">changes</text>", "<polyline")
                 .contains(">kill -9</text>", ">operator killed</text>");
         assertThat(report.summary(page, folder))
                 .contains("FAILED       no acknowledged write is lost")
