@@ -109,7 +109,7 @@ fmt: jdk ## Format the sources
 
 .PHONY: check
 check: jdk ## Compile with static checks and verify formatting, without tests
-	build/checked $(MVN) -q verify -DskipTests
+	build/checked $(MVN) verify -DskipTests -Derrorprone.warnings=
 
 .PHONY: crds
 crds: jdk ## Regenerate the CRD from the Java records
@@ -123,7 +123,7 @@ docs: jdk ## Regenerate the reference pages in docs/reference
 
 .PHONY: test
 test: linux jdk ## Run the static checks, unit and integration tests, and short scenarios
-	build/checked $(MVN) verify -De2e.strong.seconds=10
+	MAVEN_OPTS="-XX:TieredStopAtLevel=1 $$MAVEN_OPTS" build/checked $(MVN) verify -T1C -De2e.strong.seconds=10
 
 # Maven must also build the modules that MODULE depends on. This file excludes their tests.
 OTHER_TESTS = $(CURDIR)/target/other-tests.txt

@@ -19,8 +19,6 @@
     <s3proxy.skip>${e2e.skip}</s3proxy.skip>
     <!-- TracingAgentE2E attaches the agent of the images. -->
     <tracing.agent.skip>false</tracing.agent.skip>
-    <!-- The test JVM shares the CPU with the nodes under test, so it does without the optimizing compiler. -->
-    <argLine>-XX:TieredStopAtLevel=1</argLine>
   </properties>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>local</artifactId><version>${project.version}</version><scope>test</scope></dependency>

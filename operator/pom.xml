@@ -9,6 +9,9 @@
   </parent>
   <artifactId>operator</artifactId>
   <description>The Kubernetes operator that reconciles KvCluster resources.</description>
+  <properties>
+    <argLine/>
+  </properties>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>crds</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>ring</artifactId><version>${project.version}</version></dependency>

@@ -94,7 +94,7 @@
         <executions>
           <execution>
             <id>default-test</id>
-            <configuration><excludes><exclude>**/*ConcurrencyTest.java</exclude></excludes></configuration>
+            <configuration><forkCount>2</forkCount><excludes><exclude>**/*ConcurrencyTest.java</exclude></excludes></configuration>
           </execution>
           <!-- Lincheck rewrites classes while it runs, of the JDK too: in a process of its own. -->
           <execution>

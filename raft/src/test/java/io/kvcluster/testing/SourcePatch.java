@@ -27,6 +27,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
+import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import net.bytebuddy.agent.ByteBuddyAgent;
 
@@ -41,6 +42,10 @@ public final class SourcePatch {
 
     private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
     private static final AtomicBoolean INSTALLED = new AtomicBoolean();
+
+    /** Shared, because opening the class path takes longer than compiling a patch. */
+    private static final StandardJavaFileManager FILES =
+            ToolProvider.getSystemJavaCompiler().getStandardFileManager(null, null, null);
 
     private record Edit(String className, String original, String replacement) {}
 
@@ -124,25 +129,22 @@ public final class SourcePatch {
         }
     }
 
-    private static List<ClassDefinition> compile(Map<String, String> sources) {
+    private static synchronized List<ClassDefinition> compile(Map<String, String> sources) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         List<JavaFileObject> units = sources.entrySet().stream()
                 .map(each -> sourceFile(each.getKey(), each.getValue()))
                 .toList();
         StringWriter errors = new StringWriter();
-        try (ClassCollector output = new ClassCollector(compiler.getStandardFileManager(null, null, null))) {
-            List<String> options = List.of("-proc:none", "-implicit:none", "-g", "-parameters", "-cp", classPath);
-            if (!compiler.getTask(errors, output, null, options, null, units).call()) {
-                throw new IllegalStateException("the patch does not compile:\n" + errors);
-            }
-            return output.classes.entrySet().stream()
-                    .map(each -> new ClassDefinition(
-                            load(each.getKey()), each.getValue().toByteArray()))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        ClassCollector output = new ClassCollector(FILES);
+        List<String> options = List.of("-proc:none", "-implicit:none", "-g", "-parameters", "-cp", classPath);
+        if (!compiler.getTask(errors, output, null, options, null, units).call()) {
+            throw new IllegalStateException("the patch does not compile:\n" + errors);
         }
+        return output.classes.entrySet().stream()
+                .map(each ->
+                        new ClassDefinition(load(each.getKey()), each.getValue().toByteArray()))
+                .toList();
     }
 
     private static JavaFileObject sourceFile(String className, String source) {

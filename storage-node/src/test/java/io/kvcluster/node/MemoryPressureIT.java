@@ -36,6 +36,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,6 +108,7 @@ class MemoryPressureIT {
 
     /** The fourth node lacks some keys, and so does not know their size before it reads them. */
     @Test
+    @Tag("lengthy")
     void manyCallersWithLargeValues() throws Exception {
         start(4);
         for (Consistency level : List.of(Consistency.EVENTUAL, Consistency.QUORUM, Consistency.STRONG)) {

@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvcluster.e2e.cluster.NodeClient;
+import io.kvcluster.e2e.testbed.Scenario;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Current nodes must open every type of record that an earlier release left on disk. */
+@Tag(Scenario.LENGTHY)
 final class EarlierDataIT {
     private static final int KEYS = 40;
     private static final int KILLED_MEMBER = 2;

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** Evictions and requested restarts never cause a loss of quorum. */
 @Scenario
+@Tag(Scenario.LENGTHY)
 final class DisruptionsE2E {
     private static final int TOO_MANY_REQUESTS = 429;
 
@@ -131,7 +132,6 @@ final class DisruptionsE2E {
 
     @Test
     @Tag(Ability.NEEDS_KUBECTL)
-    @Tag(Scenario.LENGTHY)
     void kubectlKvRestartReplacesEveryPodWithoutAFailedOperation() {
         Cluster cluster = new Cluster(target, "restarted");
         cluster.apply(Spec.of(target).with("partitions", 8));
@@ -157,7 +157,6 @@ final class DisruptionsE2E {
     @Test
     @Tag(Ability.NEEDS_KILL_9)
     @Tag(Ability.NEEDS_PAUSE)
-    @Tag(Scenario.LENGTHY)
     void aRestartedPodIsNotReadyWhileItRefusesRequests() {
         Cluster cluster = Cluster.shared(target);
         NodeClient node = cluster.nodes().getFirst();

@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Scenario
+@Tag(Scenario.LENGTHY)
 final class ExportImportE2E {
     private static final String PREFIX = "exported/";
     private static final int KEYS = 300;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** {@code kv status} fails, and puts name the cause, while full disks prevent writes. */
 @Scenario
 @Tag(Ability.NEEDS_FULL_DISK)
+@Tag(Scenario.LENGTHY)
 final class FullDiskStatusE2E {
     private final Target target;
 

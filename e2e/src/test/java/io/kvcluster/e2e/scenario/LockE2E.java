@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests locks in the Java client and {@code kv lock}. {@code e2e.lock.seconds} sets the duration of the contention. */
 @Scenario
 @Tag(Timing.TAG)
+@Tag(Scenario.LENGTHY)
 final class LockE2E {
     private static final long DEFAULT_SECONDS = 300;
     private static final Duration TTL = Duration.ofSeconds(10);
@@ -63,7 +64,6 @@ final class LockE2E {
     }
 
     @Test
-    @Tag(Scenario.LENGTHY)
     @Tag(Ability.NEEDS_KILL_9)
     void commandsNeverOverlapWhileNodesAndHoldersAreKilled(@TempDir Path directory) throws Exception {
         Cluster cluster = new Cluster(target, "locks");
@@ -95,7 +95,6 @@ final class LockE2E {
     }
 
     @Test
-    @Tag(Scenario.LENGTHY)
     void locksWorkInSingleLeaderMode() throws Exception {
         Cluster cluster = new Cluster(target, "locks-leader");
         cluster.apply(Spec.of(target).with("mode", "SingleLeader"));
@@ -105,7 +104,6 @@ final class LockE2E {
     }
 
     @Test
-    @Tag(Scenario.LENGTHY)
     void aClusterWithSiblingsRefusesLocks() {
         Cluster cluster = new Cluster(target, "locks-siblings");
         cluster.apply(Spec.single(target).with("conflictResolution", "Siblings"));

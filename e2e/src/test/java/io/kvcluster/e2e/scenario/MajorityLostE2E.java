@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Volumes are lost for good, and an administrator rebuilds the cluster from the surviving member. */
 @Scenario
+@Tag(Scenario.LENGTHY)
 final class MajorityLostE2E {
     private static final String STRONG = "consistency=strong";
     private static final List<String> KEYS =
@@ -60,7 +61,6 @@ final class MajorityLostE2E {
     }
 
     @Test
-    @Tag(Scenario.LENGTHY)
     void aSingleLeaderClusterIsRebuiltFromOneOfThreeVolumes() {
         Cluster cluster = filled("majority-led", spec().with("mode", "SingleLeader"));
         String annotation = loseAllButTheLast(cluster).object();
@@ -73,7 +73,6 @@ final class MajorityLostE2E {
 
     /** The leader may transfer leadership as its pod stops. Then nothing is lost, and the replacement needs no confirmation. */
     @Test
-    @Tag(Scenario.LENGTHY)
     void twoMembersWithWriteQuorumOneReplaceTheLeadersVolume() {
         Cluster cluster = filled(
                 "pair",

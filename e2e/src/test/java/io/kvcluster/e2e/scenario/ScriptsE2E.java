@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -189,6 +190,7 @@ final class ScriptsE2E {
 
     /** One event loop scrubs the partitions in order. Its rate limit delays the last one by about two seconds. */
     @Test
+    @Tag(Scenario.LENGTHY)
     void cancellingTheRepairOfOnePartitionLeavesTheOthersRunning() {
         Cluster cluster = new Cluster(target, "scrubbed");
         cluster.apply(Spec.single(target)

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
  */
 @Scenario
 @Tag(Ability.NEEDS_KILL_9)
+@Tag(Scenario.LENGTHY)
 final class SingleLeaderE2E {
     private static final long KILLING_SECONDS = Settings.number("led.seconds", 15);
     private static final long CHANGING_SECONDS = Settings.number("modes.seconds", 20);
@@ -69,7 +70,6 @@ final class SingleLeaderE2E {
 
     @Test
     @Tag(Timing.TAG)
-    @Tag(Scenario.LENGTHY)
     void followersRefuseWritesAndOneOfThemTakesOverWhenTheLeaderIsKilled() {
         HistoryChecker checker = HistoryChecker.linearizable();
         Cluster cluster = new Cluster(target, "led");

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the volumes of removed and re-added members, and volume expansion. */
 @Scenario
+@Tag(Scenario.LENGTHY)
 final class VolumesE2E {
     private static final Duration LIMIT = Duration.ofMinutes(6);
     private static final String QUARANTINED = "kvcluster.io/quarantined";
@@ -54,7 +55,6 @@ final class VolumesE2E {
      * reads would miss later writes. The pods start only after an administrator has removed the quarantine label.
      */
     @Test
-    @Tag(Scenario.LENGTHY)
     void membersRejoinOnQuarantinedVolumesWithoutServingStaleData() {
         Cluster cluster = new Cluster(target, "again");
         cluster.apply(Spec.of(target)

@@ -56,7 +56,7 @@ class LinkRenewalSimTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("lengthy")
     void allGuaranteesHoldWithRandomRenewalsUnderFaults() {
         LongAdder renewed = new LongAdder();
         SimRuns runs = SimRuns.of(
