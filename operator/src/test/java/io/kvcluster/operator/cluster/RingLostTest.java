@@ -67,6 +67,7 @@ class RingLostTest {
 
     @ParameterizedTest
     @EnumSource(Loss.class)
+    @Tag("lengthy")
     void movesContinueFromTheRestoredRing(Loss loss) {
         for (int passes = 0; passes < MAX_RECONCILIATIONS; passes += 2) {
             ClusterSimulator up = ClusterSimulator.settled(THREE).applySpec(SIX).reconcileTimes(passes);

@@ -199,6 +199,7 @@ class ScaleTest {
     }
 
     @Test
+    @Tag("lengthy")
     void convergesAfterRapidReplicaChanges() {
         Random chance = new Random(7);
         for (int round = 0; round < 20; round++) {

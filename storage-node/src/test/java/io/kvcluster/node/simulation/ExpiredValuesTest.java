@@ -58,6 +58,7 @@ class ExpiredValuesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"QUORUM", "STRONG"})
+    @Tag("lengthy")
     void fullDisksRecoverDuringAnArchiveOutage(ConsistencyLevel level) throws IOException {
         BackupScript backup = new BackupScript(Duration.ofDays(1));
         WatchScript cluster = backup.cluster;

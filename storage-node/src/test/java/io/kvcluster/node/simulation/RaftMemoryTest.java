@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The Raft entries of all groups stay within the node's memory budget, regardless of follower lag and client load. */
@@ -89,6 +90,7 @@ class RaftMemoryTest {
     }
 
     @Test
+    @Tag("lengthy")
     void evictedEntriesCommitEvenIfTheirMetadataAloneExhaustsTheBudget() {
         StrongScript strong = StrongScript.singleLeader(3, 3, SMALL);
         SimMachine leader = strong.leader();

@@ -10,6 +10,7 @@ import io.kvcluster.node.storage.log.StoreException;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Graceful shutdown completes even if entries are waiting for disk space, and loses no acknowledged write. */
@@ -125,6 +126,7 @@ class StoreShutdownTest {
     }
 
     @Test
+    @Tag("lengthy")
     void shutdownOnNearlyFullDiskAlwaysCompletes() throws StoreException {
         for (int seed = 0; seed < 150; seed++) {
             int current = seed;

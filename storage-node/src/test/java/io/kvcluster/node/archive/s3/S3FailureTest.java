@@ -262,6 +262,7 @@ class S3FailureTest {
     /** Sockets have no write timeout, and closing a TLS socket normally waits for a blocked write. */
     @ParameterizedTest
     @CsvSource({"http", "https"})
+    @Tag("lengthy")
     void anUploadThatTheServerStopsReadingTimesOut(String scheme) throws IOException {
         Files.writeString(secret.resolve("ca.crt"), certificate);
         timeouts = new S3Connection.Timeouts(Duration.ofHours(1), Duration.ofSeconds(3));
