@@ -29,7 +29,7 @@ enum GroupFault {
             };
         }
     },
-    FORGET_FENCES(PlantedFault.NONE, 200) {
+    FORGET_FENCES(PlantedFault.NONE) {
         @Override
         NodeComponents components() {
             return new NodeComponents() {
@@ -38,12 +38,6 @@ enum GroupFault {
                     return new ForgetsFences(store);
                 }
             };
-        }
-
-        /** The final check of the disks finds the forgotten fences, but only a violation that clients see counts. */
-        @Override
-        boolean isDetectedBy(String violation) {
-            return !violation.startsWith("no progress");
         }
     },
     RESPOND_WITHOUT_FENCE(PlantedFault.RESPOND_WITHOUT_FENCE),
@@ -70,15 +64,11 @@ enum GroupFault {
         return NodeComponents.PRODUCTION;
     }
 
-    boolean isDetectedBy(String violation) {
-        return true;
-    }
-
     /** Searches five times as many seeds for a fault that few seeds detect. */
     boolean isDetected(long seeds) {
         return planted.apply(() -> SimRuns.anySeedMatches(
                 knownSeed == SimRuns.FIRST_SEED ? seeds : 5 * seeds,
-                seed -> run(seed).violation().filter(this::isDetectedBy).isPresent(),
+                seed -> run(seed).violation().isPresent(),
                 knownSeed));
     }
 

@@ -106,9 +106,11 @@ class GroupsSimTest {
         assertThat(SimRuns.Kind.GROUPS.run(known, false).violation()).isEmpty();
     }
 
-    /** Too few seeds detect the write-back of a Raft-owned key, so PartitionReplicaTest checks that rule directly. */
+    /** Too few seeds detect the excluded faults, so PartitionReplicaTest and WriteDuringPromotionTest script them. */
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "QUORUMS_WRITE_BACK_OWNED_KEYS")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"QUORUMS_WRITE_BACK_OWNED_KEYS", "FORGET_FENCES"})
     @Tag("lengthy")
     void detectsThePlantedFault(GroupFault fault) {
         assertThat(fault.isDetected(2 * SEEDS))

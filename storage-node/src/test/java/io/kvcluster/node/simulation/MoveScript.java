@@ -2,6 +2,7 @@ package io.kvcluster.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.NodeCore;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
@@ -68,6 +69,23 @@ final class MoveScript {
             SimPlan.RepairPlan upkeep,
             MoveFault fault,
             NodeSetup setup) {
+        this(machines, replicas, reads, writes, upkeep, fault, setup, fault.components());
+    }
+
+    /** Three replicas with majorities. */
+    MoveScript(NodeComponents components) {
+        this(3, 3, 2, 2, SimPlan.RepairPlan.DEFAULT, MoveFault.NONE, NodeSetup.DEFAULT, components);
+    }
+
+    private MoveScript(
+            int machines,
+            int replicas,
+            int reads,
+            int writes,
+            SimPlan.RepairPlan upkeep,
+            MoveFault fault,
+            NodeSetup setup,
+            NodeComponents components) {
         SimPlan plan = new SimPlan(
                 setup.site().map(site -> site.wan().run.world.seed()).orElse(1L),
                 machines,
@@ -84,7 +102,7 @@ final class MoveScript {
                 1,
                 false,
                 upkeep);
-        cluster = new SimCluster(plan, fault.components(), setup, false);
+        cluster = new SimCluster(plan, components, setup, false);
         cluster.machines.forEach(machine -> machine.receivesMoves = true);
         operator = new MovingOperator(cluster, fault, false);
         operator.setDesired(machines, replicas, reads, writes);

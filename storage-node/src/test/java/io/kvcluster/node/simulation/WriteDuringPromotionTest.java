@@ -2,6 +2,7 @@ package io.kvcluster.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
@@ -52,6 +53,45 @@ class WriteDuringPromotionTest {
 
         applied(first.get());
         assertThat(script.get(leads, key, ConsistencyLevel.STRONG)).containsExactly("fourth");
+    }
+
+    @Test
+    void aFenceOutlastsARestartOfItsReplica() {
+        assertThat(valueAfterAPutThatFollowsAFence(NodeComponents.PRODUCTION)).containsExactly("put");
+        assertThat(valueAfterAPutThatFollowsAFence(GroupFault.FORGET_FENCES.components()))
+                .as("with the planted fault, the acknowledged put is lost")
+                .containsExactly("conditional");
+    }
+
+    /** Only the leader has the promotion's entry while the fenced replica restarts. The condition holds only before the put. */
+    private static List<String> valueAfterAPutThatFollowsAFence(NodeComponents components) {
+        MoveScript script = new MoveScript(components);
+        script.electLeaders();
+        Key key = script.keyOf(0);
+        SimMachine leader = script.leader(0);
+        SimMachine fenced = script.othersThan(leader).getFirst();
+        SimMachine third = script.othersThan(leader).getLast();
+        long old = applied(script.put(leader, key, "old", ConsistencyLevel.ALL));
+        script.cut(leader, List.of(third));
+        script.cluster.network.slow(fenced.name, leader.name, 60 * MILLIS);
+        AtomicReference<Outcome> conditional = new AtomicReference<>();
+        leader.submit(MoveScript.conditionalPut(leader, key, "conditional", old), conditional::set);
+        script.cluster.world.runForMillis(40);
+        script.cluster.network.partitionOneWay(leader.name, fenced.name);
+        script.cluster.world.runForMillis(60);
+        assertThat(new ReplicaProbe(script, fenced, 0).record(key).ownership()).isEqualTo(KeyOwnership.FENCED);
+
+        fenced.kill();
+        fenced.boot();
+        script.cluster.world.runForMillis(300);
+        AtomicReference<Outcome> put = script.putAsync(third, key, "put", ConsistencyLevel.QUORUM);
+        script.cluster.world.runForMillis(150);
+        script.cluster.network.slow(fenced.name, leader.name, 0);
+        script.heal();
+        script.await("both writes end", () -> put.get() != null && conditional.get() != null);
+        applied(put.get());
+        applied(conditional.get());
+        return script.get(leader, key, ConsistencyLevel.STRONG);
     }
 
     /** The write has a definite outcome, because no later write can have replaced it. */
