@@ -125,7 +125,7 @@ final class DashboardsCheck {
                                         prometheus.query(panel.withVariables()).findValuesAsText("pod"))
                                 .as(panel.source())
                                 .doesNotContain("other"));
-                assertThat(prometheus.number(Observability.panel("kvstore-performance: Memory of the nodes")
+                assertThat(prometheus.number(Observability.panel("kvstore-performance: Total memory")
                                 .withVariables()))
                         .isStrictlyBetween(0.0, 1e15);
             }
@@ -144,7 +144,7 @@ final class DashboardsCheck {
         both.addAll(nodesOf(broken));
         try (Prometheus nodesOnly = Prometheus.start(Files.createDirectory(folder.resolve("nodes")), nodesOf(broken));
                 Prometheus withOperator = Prometheus.start(Files.createDirectory(folder.resolve("all")), both)) {
-            Observability.Query serving = Observability.panel("kvstore-cap: Nodes that serve");
+            Observability.Query serving = Observability.panel("kvstore-cap: Ready nodes");
             await("the nodes and the operator are scraped")
                     .atMost(SCRAPES)
                     .until(() -> nodesOnly.number(serving.withVariables()) == 1

@@ -161,10 +161,15 @@ final class Chromium implements AutoCloseable {
     public void close() throws Exception {
         page.abort();
         http.close();
+        // Helper processes would go on writing to the profile while it is deleted.
+        List<ProcessHandle> helpers = process.descendants().toList();
         process.destroy();
         if (!process.waitFor(10, TimeUnit.SECONDS)) {
             process.destroyForcibly().waitFor();
         }
+        helpers.forEach(ProcessHandle::destroyForcibly);
+        helpers.forEach(helper ->
+                helper.onExit().completeOnTimeout(helper, 1, TimeUnit.SECONDS).join());
     }
 
     private final class Listener implements WebSocket.Listener {

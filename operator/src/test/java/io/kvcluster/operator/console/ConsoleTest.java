@@ -449,7 +449,7 @@ class ConsoleTest {
                         world.cluster(),
                         new io.kvcluster.operator.observation.EffectiveSpec(
                                 Optional.empty(), List.of("spec.replicas is 0 but must be 1 or more")),
-                        Statuses.PLAINTEXT,
+                        Statuses.SECURED,
                         FakeKubernetes.NOW),
                 FakeKubernetes.NOW);
         JsonNode cluster = console.json(CLUSTER_PATH);

@@ -42,7 +42,7 @@ class StatusCalculatorTest {
                         "Progressing=False Settled",
                         "Degraded=False FullyReplicated",
                         "Warning=False None",
-                        "Secured=False PeerTlsDisabled");
+                        "Secured=True Secured");
         assertThat(status.conditions())
                 .allSatisfy(condition ->
                         assertThat(condition.getObservedGeneration()).isEqualTo(1));
@@ -85,7 +85,7 @@ class StatusCalculatorTest {
                         "Progressing=False Stopped",
                         "Degraded=False Stopped",
                         "Warning=False None",
-                        "Secured=False PeerTlsDisabled");
+                        "Secured=True Secured");
         assertThat(status.members())
                 .as("no member has a down time that could trigger a replacement")
                 .hasSize(3)
@@ -338,7 +338,7 @@ class StatusCalculatorTest {
         KvClusterStatus status = StatusCalculator.invalid(
                 world.cluster(),
                 io.kvcluster.operator.observation.SpecRules.effectiveSpec(world.cluster()),
-                Statuses.PLAINTEXT,
+                Statuses.SECURED,
                 FakeKubernetes.NOW);
         assertThat(status.phase()).isEqualTo("Invalid");
         assertThat(status.blockedBy().getFirst().message())

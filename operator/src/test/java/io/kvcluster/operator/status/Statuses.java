@@ -13,12 +13,12 @@ import java.util.Map;
 
 /** Calculates the status of a cluster for tests that run neither the security nor the backup controller. */
 public final class Statuses {
-    public static final SecurityResult PLAINTEXT = new SecurityResult(
+    public static final SecurityResult SECURED = new SecurityResult(
             SecuritySetup.NONE,
             Serialization.unmarshal("{}", SecurityState.class),
-            false,
-            "PeerTlsDisabled",
-            "nodes use plaintext",
+            true,
+            "Secured",
+            "all traffic is protected",
             List.of(),
             List.of(),
             Map.of(),
@@ -31,6 +31,6 @@ public final class Statuses {
             Observation observation, List<Wait> waits, boolean working, MoveProgress progress) {
         KvClusterStatus before = observation.cluster().getStatus();
         return StatusCalculator.of(
-                observation, waits, working, progress, PLAINTEXT, before == null ? null : before.backup());
+                observation, waits, working, progress, SECURED, before == null ? null : before.backup());
     }
 }
