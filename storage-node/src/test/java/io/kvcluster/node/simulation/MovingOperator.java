@@ -116,12 +116,6 @@ final class MovingOperator {
         settled = false;
     }
 
-    /** For scripts: leaderless mode. The quorums stay as they are. */
-    void setLeaderlessMode() {
-        singleLeader = false;
-        settled = false;
-    }
-
     /**
      * Installs the ring of a forced recovery, as the operator does when an administrator confirms one.
      *
