@@ -448,11 +448,17 @@ K8S = -De2e.target=kubernetes -De2e.kubeconfig=$(KUBECONFIG) -De2e.s3.host=$(S3_
 	  '-De2e.hook.clock=$(CLOCK)' '-De2e.hook.nodeKill=$(NODE_KILL)' '-De2e.hook.nodeStart=$(NODE_START)'
 
 .PHONY: e2e
-e2e: jdk ## Run all local scenarios and the lengthy tests of all modules
+e2e: e2e-lengthy e2e-scenarios ## Run all local scenarios and the lengthy tests of all modules
 #> KUBECTL=kubectl  also run the scenarios that need kubectl
 #> MINIO=PATH  repeat the backup scenarios with this MinIO server binary
 #> E2E_ARGS="-De2e.NAME=VALUE"  properties listed in e2e/README.md
+
+.PHONY: e2e-lengthy
+e2e-lengthy: jdk ## Run only the lengthy tests of the modules
 	$(MVN) verify -De2e.skip=true -Dgroups=lengthy -Dtest.groups.excluded=timing
+
+.PHONY: e2e-scenarios
+e2e-scenarios: jdk ## Run only the local scenarios, with the variables of e2e
 	$(SCENARIOS) -De2e.history.seconds=300
 	$(BACKUP_E2E) '-Dgroups=backup$(if $(MINIO), & needs-s3, & needs-kill-operator)'
 

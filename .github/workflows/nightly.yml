@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [e2e, sim, torture, mutation, chaos, chaos-link, dist]
+        stage: [lengthy, scenarios, sim, torture, mutation, chaos, chaos-link, dist]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
