@@ -152,7 +152,11 @@ final class RecordTransfers {
             } else if (remote.get(remoteIndex).getGreatest() == 0
                     && local.get(localIndex).greatest() > 0) {
                 // The peer has only a fence for this key, and no version.
-                onLocalOnly(local.get(localIndex++), deletedUpTo);
+                Entry entry = local.get(localIndex++);
+                onLocalOnly(entry, deletedUpTo);
+                if (suspect) {
+                    waiting.add(new Work.Pull(entry.key(), 0, true)); // the local fence may be lost
+                }
                 remoteIndex++;
             } else {
                 onBothSides(local.get(localIndex++), remote.get(remoteIndex++));

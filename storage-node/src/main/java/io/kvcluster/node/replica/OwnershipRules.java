@@ -46,8 +46,7 @@ final class OwnershipRules {
     }
 
     /**
-     * Guards a record from repair. A fence is local to its replica and is not replicated. It must not block repair, or
-     * the copy that a move waits for would never complete.
+     * Guards a record from repair. A fence must not block repair, or the copy that a move waits for would never complete.
      */
     static Change guardRepair(KeyRecord incoming, Change change) {
         Change merge = behindFence(change);

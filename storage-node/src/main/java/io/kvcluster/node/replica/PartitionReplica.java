@@ -59,7 +59,8 @@ public final class PartitionReplica {
         this.stateMachine =
                 new RaftStateMachine(storage, this.gate, merging, timestamps, changes, reads, lifecycle, lateWrites);
         this.feed = new FeedReplica(storage, stateMachine);
-        this.repairWrites = new RepairWrites(storage, this.gate, merging, lateWrites, changes, lostDots, lifecycle);
+        this.repairWrites =
+                new RepairWrites(storage, this.gate, merging, lateWrites, changes, lostDots, lifecycle, stateMachine);
         this.repair = new RepairableReplica(
                 storage, this.gate, timestamps, promises, lifecycle, changes, reads, repairWrites, stateMachine);
     }

@@ -193,26 +193,23 @@ public final class RaftStateMachine {
      * @param listener receives the current record; for a key that the group already owns, the Raft-owned record
      */
     public void fence(Key key, long epoch, ReadListener listener) {
+        storeFence(key, epoch, WriteListener.of(() -> readFenced(key, listener), listener::refused));
+    }
+
+    void storeFence(Key key, long epoch, WriteListener listener) {
         changes.checkEpochAndChange(
                 key,
                 (meta, full) -> decideFence(key, meta, full),
-                new EpochCheckedWrite(gate, epoch, new WriteListener() {
-                            @Override
-                            public void durable() {
-                                if (gate.copies()) {
-                                    // The source replicas hold any missing data, and their quorums are fenced too.
-                                    changes.whenDurable(key, () -> reads.readEvenIfSuspect(key, listener));
-                                } else {
-                                    read(key, listener);
-                                }
-                            }
+                new EpochCheckedWrite(gate, epoch, listener).with(SpacePriority.REPLACEMENT));
+    }
 
-                            @Override
-                            public void refused(Refusal why) {
-                                listener.refused(why);
-                            }
-                        })
-                        .with(SpacePriority.REPLACEMENT));
+    private void readFenced(Key key, ReadListener listener) {
+        if (gate.copies()) {
+            // The source replicas hold any missing data, and their quorums are fenced too.
+            changes.whenDurable(key, () -> reads.readEvenIfSuspect(key, listener));
+        } else {
+            read(key, listener);
+        }
     }
 
     /**

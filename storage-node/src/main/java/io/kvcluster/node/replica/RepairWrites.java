@@ -23,6 +23,7 @@ final class RepairWrites {
     private final KeyChanges changes;
     private final LostDots lostDots;
     private final ReplicaLifecycle lifecycle;
+    private final RaftStateMachine stateMachine;
 
     RepairWrites(
             ReplicaStorage storage,
@@ -31,7 +32,8 @@ final class RepairWrites {
             LateWrites lateWrites,
             KeyChanges changes,
             LostDots lostDots,
-            ReplicaLifecycle lifecycle) {
+            ReplicaLifecycle lifecycle,
+            RaftStateMachine stateMachine) {
         this.storage = storage;
         this.gate = gate;
         this.merging = merging;
@@ -39,6 +41,7 @@ final class RepairWrites {
         this.changes = changes;
         this.lostDots = lostDots;
         this.lifecycle = lifecycle;
+        this.stateMachine = stateMachine;
     }
 
     /** Merges a record from a hint or a repair session. */
@@ -49,8 +52,22 @@ final class RepairWrites {
         if (!gate.copies()) {
             change = lateWrites.fenceIfResurrected(incoming, change);
         }
+        WriteListener merged = mayHaveLostFence(key, record)
+                ? WriteListener.of(() -> stateMachine.storeFence(key, epoch, listener), listener::refused)
+                : listener;
         changes.checkEpochAndChange(
-                key, OwnershipRules.releaseIfFencedSince(record, change), new EpochCheckedWrite(gate, epoch, listener));
+                key, OwnershipRules.releaseIfFencedSince(record, change), new EpochCheckedWrite(gate, epoch, merged));
+    }
+
+    /**
+     * <b>Must</b>: a damaged replica takes over the fences that it finds during its repair. It may have lost its own, together with the key's
+     * Raft entry, and would then form a leaderless quorum with a replica that missed the promotion. A joining replica had no fence to lose.
+     */
+    private boolean mayHaveLostFence(Key key, KeyRecord incoming) {
+        return incoming.ownership() == KeyOwnership.FENCED
+                && stateMachine.suspect()
+                && !gate.copies()
+                && !gate.imports(key);
     }
 
     /** Merges a read's result, which a quorum must hold before the read returns. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,14 @@ class FencedResurrectionTest {
         assertThat(valuesAfterRepair()).isEmpty();
     }
 
+    @Test
+    void theDamagedReplicaTakesOverAFenceWhenItRemovesTheValue() {
+        exposeDeletedValue(healthy);
+        awaitRepair();
+
+        assertThat(probe(damaged).record(key).ownership()).isEqualTo(KeyOwnership.FENCED);
+    }
+
     /** Leaves the damaged replica suspect, with a value whose tombstone every replica has collected. */
     private void exposeDeletedValue(List<SimMachine> fenced) {
         assertThat(script.put(damaged, key, "deleted", ConsistencyLevel.ALL)).isInstanceOf(Outcome.Applied.class);
@@ -52,11 +61,15 @@ class FencedResurrectionTest {
     }
 
     private List<String> valuesAfterRepair() {
+        awaitRepair();
+        return script.get(damaged, key, ConsistencyLevel.LOCAL);
+    }
+
+    private void awaitRepair() {
         script.heal();
         script.triggerRepair(damaged, PARTITION);
         script.await(
                 "the replica is repaired", () -> !probe(damaged).core().store().isSuspect(PARTITION));
-        return script.get(damaged, key, ConsistencyLevel.LOCAL);
     }
 
     private ReplicaProbe probe(SimMachine machine) {
