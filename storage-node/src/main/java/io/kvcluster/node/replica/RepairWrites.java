@@ -52,7 +52,7 @@ final class RepairWrites {
         if (!gate.copies()) {
             change = lateWrites.fenceIfResurrected(incoming, change);
         }
-        WriteListener merged = mayHaveLostFence(key, record)
+        WriteListener merged = takesOverFence(key, record)
                 ? WriteListener.of(() -> stateMachine.storeFence(key, epoch, listener), listener::refused)
                 : listener;
         changes.checkEpochAndChange(
@@ -62,10 +62,12 @@ final class RepairWrites {
     /**
      * <b>Must</b>: a damaged replica takes over the fences that it finds during its repair. It may have lost its own, together with the key's
      * Raft entry, and would then form a leaderless quorum with a replica that missed the promotion. A joining replica had no fence to lose.
+     *
+     * <p>A single leader does not promote a key of which it has no record, so it resolves a follower's fence only if it has that fence too.
      */
-    private boolean mayHaveLostFence(Key key, KeyRecord incoming) {
+    private boolean takesOverFence(Key key, KeyRecord incoming) {
         return incoming.ownership() == KeyOwnership.FENCED
-                && stateMachine.suspect()
+                && (stateMachine.suspect() || gate.isWrittenByLeader())
                 && !gate.copies()
                 && !gate.imports(key);
     }

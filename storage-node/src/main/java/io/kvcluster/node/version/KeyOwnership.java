@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public enum KeyOwnership {
     /** Leaderless quorums read and write the key. */
     LEADERLESS(0),
-    /** A Raft leader is promoting the key, so this replica refuses quorum writes. Only the repair of a damaged replica copies a fence. */
+    /** A Raft leader is promoting the key, so this replica refuses quorum writes. Repair copies a fence only to a damaged replica, or under a single leader. */
     FENCED(1),
     /** The Raft group controls the key. Its record replaces any leaderless record completely. */
     OWNED(2),
