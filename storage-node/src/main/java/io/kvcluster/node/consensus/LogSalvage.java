@@ -1,7 +1,6 @@
 package io.kvcluster.node.consensus;
 
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.RaftStateMachine;
 import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.node.replica.WriteListener;
@@ -62,17 +61,14 @@ final class LogSalvage {
             read(request, index + 1);
             return;
         }
-        request.copy().store(entry.key, entry.record, entry.encoded(), new WriteListener() {
-            @Override
-            public void durable() {
-                read(request, index + 1);
-            }
-
-            @Override
-            public void refused(Refusal why) {
-                context.loop().schedule(RETRY_NANOS, () -> read(request, index));
-            }
-        });
+        request.copy()
+                .store(
+                        entry.key,
+                        entry.record,
+                        entry.encoded(),
+                        WriteListener.of(
+                                () -> read(request, index + 1),
+                                _ -> context.loop().schedule(RETRY_NANOS, () -> read(request, index))));
     }
 
     /** Also true for a key that the group released and a quorum has written since. */

@@ -184,17 +184,13 @@ final class WriteBack {
     private void writeLocally(int replica, KeyRecord merged, byte[] encoded) {
         replication
                 .local()
-                .writeBack(read.key, merged, encoded, replication.ring().epoch(), true, new WriteListener() {
-                    @Override
-                    public void durable() {
-                        written(replica);
-                    }
-
-                    @Override
-                    public void refused(Refusal why) {
-                        notWritten(replica, why == Refusal.OWNED);
-                    }
-                });
+                .writeBack(
+                        read.key,
+                        merged,
+                        encoded,
+                        replication.ring().epoch(),
+                        true,
+                        WriteListener.of(() -> written(replica), why -> notWritten(replica, why == Refusal.OWNED)));
     }
 
     private void writeRemotely(int replica, byte[] encoded) {

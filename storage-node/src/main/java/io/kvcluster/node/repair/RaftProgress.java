@@ -22,24 +22,4 @@ public interface RaftProgress {
      * suspect until then.
      */
     boolean hasRecordedDamage(int partition);
-
-    RaftProgress NONE = new RaftProgress() {
-        @Override
-        public boolean lacksEntriesBefore(int partition, long changedEpoch) {
-            return false;
-        }
-
-        @Override
-        public long appliedIndex(int partition) {
-            return 0;
-        }
-
-        @Override
-        public void onStateTransferred(int partition, long itsApplied) {}
-
-        @Override
-        public boolean hasRecordedDamage(int partition) {
-            return true;
-        }
-    };
 }

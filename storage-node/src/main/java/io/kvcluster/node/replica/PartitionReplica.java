@@ -178,17 +178,8 @@ public final class PartitionReplica {
      */
     public void writeBack(
             Key key, KeyRecord incoming, byte[] encoded, long epoch, boolean fromRead, WriteListener listener) {
-        WriteListener pastExpiry = new WriteListener() {
-            @Override
-            public void durable() {
-                reads.afterExpiryIsDurable(incoming.meta(), listener::durable);
-            }
-
-            @Override
-            public void refused(Refusal why) {
-                listener.refused(why);
-            }
-        };
+        WriteListener pastExpiry = WriteListener.of(
+                () -> reads.afterExpiryIsDurable(incoming.meta(), listener::durable), listener::refused);
         if (fromRead) {
             repairWrites.writeBack(key, incoming, encoded, epoch, pastExpiry);
         } else {

@@ -5,13 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.replica.PartitionReplica;
-import io.kvcluster.node.replica.ReadListener;
-import io.kvcluster.node.replica.RecordView;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -39,7 +34,7 @@ class FencedCopyTest {
         SimMachine copies = script.cluster.machines.getLast();
         assertThat(script.put(copies, key, "acknowledged", ConsistencyLevel.ALL))
                 .isInstanceOf(Outcome.Applied.class);
-        script.othersThan(copies).forEach(other -> fence(script, other, key));
+        script.othersThan(copies).forEach(other -> new ReplicaProbe(script, other, PARTITION).fence(key));
 
         script.discardReplica(copies, PARTITION);
         script.triggerRepair(copies, PARTITION);
@@ -47,27 +42,5 @@ class FencedCopyTest {
                 "the copy is complete",
                 () -> !Objects.requireNonNull(copies.core()).store().isSuspect(PARTITION));
         return script.get(copies, key, ConsistencyLevel.LOCAL);
-    }
-
-    /** Fences the key like a leader that crashes immediately afterwards. */
-    private static void fence(MoveScript script, SimMachine machine, Key key) {
-        PartitionReplica replica =
-                Objects.requireNonNull(machine.core()).replicas().get(PARTITION);
-        AtomicBoolean fenced = new AtomicBoolean();
-        ReadListener leader = new ReadListener() {
-            @Override
-            public void onRecord(RecordView held) {
-                fenced.set(true);
-            }
-
-            @Override
-            public void refused(Refusal why) {
-                throw new AssertionError(why);
-            }
-        };
-        replica.repair()
-                .loop()
-                .post(() -> replica.stateMachine().fence(key, script.ring().epoch(), leader));
-        script.await(machine.name + " is fenced", fenced::get);
     }
 }

@@ -57,17 +57,12 @@ record ReplicaProbe(MoveScript script, SimMachine machine, int partition) {
     void merge(Key key, KeyRecord record) {
         boolean merged = call(done -> replica()
                 .repair()
-                .merge(key, record, RecordCodec.encode(record), script.ring().epoch(), new WriteListener() {
-                    @Override
-                    public void durable() {
-                        done.accept(true);
-                    }
-
-                    @Override
-                    public void refused(Refusal why) {
-                        done.accept(false);
-                    }
-                }));
+                .merge(
+                        key,
+                        record,
+                        RecordCodec.encode(record),
+                        script.ring().epoch(),
+                        WriteListener.of(() -> done.accept(true), _ -> done.accept(false))));
         assertThat(merged).as("%s accepts the record", machine.name).isTrue();
     }
 

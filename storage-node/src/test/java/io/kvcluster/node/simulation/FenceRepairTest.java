@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.version.KeyOwnership;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replica that loses a fence and the key's Raft entry must not form a leaderless quorum with one that never had them. */
-class LostFenceTest {
+/** The cases in which repair copies a fence. */
+class FenceRepairTest {
+    /** A replica that loses a fence and the key's Raft entry must not form a leaderless quorum with one that never had them. */
     @ParameterizedTest(name = "the key existed before: {0}")
     @ValueSource(booleans = {false, true})
     void repairRestoresTheFence(boolean existed) {
@@ -42,5 +45,20 @@ class LostFenceTest {
         script.heal();
         assertThat(script.get(unfenced, strong.key, ConsistencyLevel.QUORUM)).containsExactly("committed");
         applied(script.put(unfenced, strong.key, "next", ConsistencyLevel.QUORUM));
+    }
+
+    /** A leader that fails during a promotion leaves such a fence. */
+    @Test
+    void aSingleLeaderResolvesTheFenceOfAnAbsentKey() {
+        StrongScript strong = StrongScript.singleLeader(3, 2, NodeSetup.DEFAULT);
+        SimMachine follower = strong.followers().getFirst();
+        ReplicaProbe probe = new ReplicaProbe(strong.script, follower, PARTITION);
+        probe.fence(strong.key);
+
+        strong.script.triggerRepair(follower, PARTITION);
+        strong.runForMillis(5_000);
+
+        assertThat(probe.record(strong.key).ownership()).isNotEqualTo(KeyOwnership.FENCED);
+        assertThat(strong.get(strong.key)).isEmpty();
     }
 }
