@@ -29,6 +29,7 @@ public final class Forwarder implements AutoCloseable {
 
     private final ServerSocket listener;
     private final Supplier<List<InetSocketAddress>> targets;
+    private final Thread acceptor;
     private final AtomicInteger nextTarget = new AtomicInteger();
     private final Semaphore connectionPermits = new Semaphore(MAX_CONNECTIONS);
     private final Set<Socket> openSockets = ConcurrentHashMap.newKeySet();
@@ -36,7 +37,7 @@ public final class Forwarder implements AutoCloseable {
     private Forwarder(ServerSocket listener, Supplier<List<InetSocketAddress>> targets) {
         this.listener = listener;
         this.targets = targets;
-        Thread.ofPlatform()
+        this.acceptor = Thread.ofPlatform()
                 .name("forward-" + listener.getLocalPort())
                 .daemon(true)
                 .start(this::accept);
@@ -68,6 +69,7 @@ public final class Forwarder implements AutoCloseable {
             try {
                 Socket client = listener.accept();
                 if (connectionPermits.tryAcquire()) {
+                    openSockets.add(client);
                     Thread.ofVirtual().name("forward").start(() -> serve(client));
                 } else {
                     if (!warned) {
@@ -88,7 +90,6 @@ public final class Forwarder implements AutoCloseable {
     }
 
     private void serve(Socket client) {
-        openSockets.add(client);
         try (client;
                 Socket target = connect()) {
             openSockets.add(target);
@@ -150,9 +151,15 @@ public final class Forwarder implements AutoCloseable {
         }
     }
 
+    /** Waits for the accepting thread, because the kernel accepts connections until that thread wakes. */
     @Override
     public void close() throws IOException {
         listener.close();
+        try {
+            acceptor.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         openSockets.forEach(Forwarder::closeQuietly);
     }
 }
