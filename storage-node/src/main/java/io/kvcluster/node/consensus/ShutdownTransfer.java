@@ -1,10 +1,11 @@
 package io.kvcluster.node.consensus;
 
 import io.kvcluster.node.seams.Clock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Transfers the leaderships of one core loop during a graceful shutdown. Confined to that loop. */
 final class ShutdownTransfer {
@@ -16,8 +17,7 @@ final class ShutdownTransfer {
     private final Clock clock;
     private final Supplier<Stream<RaftReplica>> groups;
 
-    /** Null unless a shutdown is in progress. */
-    private @Nullable Runnable done;
+    private final List<Runnable> waiting = new ArrayList<>();
 
     private long deadlineNanos;
     private boolean requestSinceLastTick;
@@ -29,7 +29,7 @@ final class ShutdownTransfer {
 
     /** @param whenDone runs when all transferable leaderships are transferred and all proposals are decided */
     void start(Runnable whenDone) {
-        done = whenDone;
+        waiting.add(whenDone);
         deadlineNanos = clock.nanos() + TIMEOUT_NANOS;
         groups.get().forEach(RaftReplica::transferLeadership);
     }
@@ -40,15 +40,15 @@ final class ShutdownTransfer {
     }
 
     void tick(long ticks) {
-        Runnable waiting = done;
-        if (waiting == null) {
+        if (waiting.isEmpty()) {
             return;
         }
         boolean busy = requestSinceLastTick || groups.get().anyMatch(RaftReplica::isBusy);
         requestSinceLastTick = false;
         if (!busy || clock.nanos() >= deadlineNanos) {
-            done = null;
-            waiting.run();
+            List<Runnable> done = List.copyOf(waiting);
+            waiting.clear();
+            done.forEach(Runnable::run);
         } else if (ticks % RETRY_TICKS == 0) {
             groups.get().forEach(RaftReplica::transferLeadership);
         }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.NodeCore;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.consensus.RaftGroups;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +35,20 @@ class GracefulShutdownTest {
                 .isNotInstanceOf(Outcome.Unknown.class);
         strong.runForMillis(5_000);
         StrongScript.applied(strong.script.put(other, strong.key, "after", ConsistencyLevel.STRONG));
+    }
+
+    @Test
+    void aSecondTransferDoesNotCancelAShutdown() {
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
+        strong.put(strong.key, "before");
+        RaftGroups groups = StrongScript.core(strong.leader()).groups();
+        List<String> ended = new ArrayList<>();
+
+        groups.prepareShutdown(() -> ended.add("shutdown"));
+        groups.transferLeadership(() -> ended.add("transfer"));
+        strong.runForMillis(3_000);
+
+        assertThat(ended).containsExactly("shutdown", "transfer");
     }
 
     @Test
