@@ -1,19 +1,19 @@
 package io.kvcluster.node.membership;
 
 import io.kvcluster.node.seams.Disk;
+import io.kvcluster.node.seams.ForwardingDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A disk that records its mutations and fails all of them after the first {@code failAt}. */
-final class FaultyDisk implements Disk {
-    private final Disk real;
+final class FaultyDisk extends ForwardingDisk {
     private final int failAt;
     final List<String> changes = new ArrayList<>();
 
     FaultyDisk(Disk real, int failAt) {
-        this.real = real;
+        super(real);
         this.failAt = failAt;
     }
 
@@ -33,16 +33,6 @@ final class FaultyDisk implements Disk {
     @Override
     public DiskFile open(String name) throws IOException {
         return new FaultyFile(name, real.open(name));
-    }
-
-    @Override
-    public boolean exists(String name) throws IOException {
-        return real.exists(name);
-    }
-
-    @Override
-    public List<String> list(String directory) throws IOException {
-        return real.list(directory);
     }
 
     @Override
@@ -67,21 +57,6 @@ final class FaultyDisk implements Disk {
     public void syncDirectory(String name) throws IOException {
         change("syncDirectory " + name);
         real.syncDirectory(name);
-    }
-
-    @Override
-    public AutoCloseable lock(String name) throws IOException {
-        return real.lock(name);
-    }
-
-    @Override
-    public long freeBytes() throws IOException {
-        return real.freeBytes();
-    }
-
-    @Override
-    public long totalBytes() throws IOException {
-        return real.totalBytes();
     }
 
     private final class FaultyFile implements DiskFile {

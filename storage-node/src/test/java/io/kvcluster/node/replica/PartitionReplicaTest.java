@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.seams.memory.TestMemory;
@@ -27,7 +26,6 @@ import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.RingChange;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,43 +39,6 @@ class PartitionReplicaTest {
     private static final Actor SELF = new Actor(1, 1);
     private static final Actor OTHER = new Actor(2, 1);
     private static final Actor THIRD = new Actor(3, 1);
-
-    /** Runs tasks only on demand, so that the time between posting and running a task can represent an fsync. */
-    private static final class SteppedLoop implements Loop {
-        final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-
-        void runAll() {
-            while (!tasks.isEmpty()) {
-                tasks.poll().run();
-            }
-        }
-
-        @Override
-        public boolean offer(Runnable task) {
-            return tasks.add(task);
-        }
-
-        @Override
-        public void post(Runnable task) {
-            tasks.add(task);
-        }
-
-        @Override
-        public Timer schedule(long nanos, Runnable task) {
-            tasks.add(task);
-            return () -> tasks.remove(task);
-        }
-
-        @Override
-        public boolean isCurrent() {
-            return true;
-        }
-
-        @Override
-        public int depth() {
-            return tasks.size();
-        }
-    }
 
     private static final class RecordingListener implements ReadListener, CoordinatedWriteListener {
         final List<String> events = new ArrayList<>();

@@ -3,13 +3,11 @@ package io.kvcluster.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.membership.TestRings;
-import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.MemoryRecordStore;
 import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.HlcClock;
 import io.kvcluster.ring.Ring;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +16,8 @@ import org.junit.jupiter.api.Test;
 class ReservedTimestampsTest {
     private static final long FLOOR = Hlc.of(1_000, 0);
 
-    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final List<String> events = new ArrayList<>();
-    private final Loop loop = new QueueLoop();
+    private final SteppedLoop loop = new SteppedLoop();
     private final MemoryRecordStore store = new MemoryRecordStore(loop, FLOOR);
     private long wallMillis = 1_000;
     private long observed = FLOOR;
@@ -56,45 +53,11 @@ class ReservedTimestampsTest {
         }
     }
 
-    private final class QueueLoop implements Loop {
-        @Override
-        public boolean offer(Runnable task) {
-            return tasks.add(task);
-        }
-
-        @Override
-        public void post(Runnable task) {
-            tasks.add(task);
-        }
-
-        @Override
-        public Timer schedule(long nanos, Runnable task) {
-            tasks.add(task);
-            return () -> tasks.remove(task);
-        }
-
-        @Override
-        public boolean isCurrent() {
-            return true;
-        }
-
-        @Override
-        public int depth() {
-            return tasks.size();
-        }
-    }
-
-    private void runAll() {
-        while (!tasks.isEmpty()) {
-            tasks.poll().run();
-        }
-    }
-
     @Test
     void timestampWaitsForFirstReservation() {
         timestamps.whenReady(0, () -> events.add("ready"));
         assertThat(events).isEmpty();
-        runAll();
+        loop.runAll();
         assertThat(events).containsExactly("ready");
         assertThat(timestamps.next(0).orElseThrow().hlc()).isGreaterThan(FLOOR).isLessThanOrEqualTo(store.reservedHlc);
     }
@@ -113,7 +76,7 @@ class ReservedTimestampsTest {
         assertThat(observed)
                 .as("the clock advances immediately, so no later frame carries a lower timestamp")
                 .isEqualTo(expiry);
-        runAll();
+        loop.runAll();
         assertThat(events).containsExactly("past with true");
         assertThat(timestamps.now()).isGreaterThanOrEqualTo(expiry);
     }
@@ -122,16 +85,16 @@ class ReservedTimestampsTest {
     void repeatedWhenPastNeedsNoSecondReservation() {
         long expiry = Hlc.of(9_000, 0);
         timestamps.whenPast(expiry, () -> events.add("first"));
-        runAll();
+        loop.runAll();
         timestamps.whenPast(expiry, () -> events.add("second"));
         assertThat(events).containsExactly("first", "second");
-        assertThat(tasks).isEmpty();
+        assertThat(loop.tasks).isEmpty();
     }
 
     @Test
     void timestampSuffixIsMemberIndexAndNonMemberGetsNoTimestamp() {
         timestamps.whenReady(0, () -> events.add("ready"));
-        runAll();
+        loop.runAll();
         assertThat(timestamps.next(0).orElseThrow().hlc() % Hlc.SUFFIXES).isEqualTo(2);
         ring = Ring.require(TestRings.first("a", "b"));
         assertThat(timestamps.next(0)).isEmpty();
@@ -140,7 +103,7 @@ class ReservedTimestampsTest {
     @Test
     void timestampsNeedNotExceedThoseOfOtherLoops() {
         timestamps.whenReady(0, () -> events.add("ready"));
-        runAll();
+        loop.runAll();
         long ofTheOther = Hlc.of(1_200, 0);
         lastIssued = ofTheOther;
         assertThat(timestamps.next(0).orElseThrow().hlc()).isLessThan(ofTheOther);

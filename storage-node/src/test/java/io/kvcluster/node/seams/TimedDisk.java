@@ -2,27 +2,25 @@ package io.kvcluster.node.seams;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
  * Adds latency to a {@link SimulatedDisk}: each I/O call blocks its caller in virtual time. Every other page
  * of a file is in the page cache.
  */
-public final class TimedDisk implements Disk {
+public final class TimedDisk extends ForwardingDisk {
     private static final long CALL_NANOS = 5_000;
     private static final int PAGE_BYTES = 4_096;
 
     private final SimWorld world;
     private final RandomGenerator random;
-    private final SimulatedDisk disk;
     private long forceNanos = 200_000;
     private long powerCutAtNanos = Long.MAX_VALUE;
 
     public TimedDisk(SimWorld world, RandomGenerator random, SimulatedDisk disk) {
+        super(disk);
         this.world = world;
         this.random = random;
-        this.disk = disk;
         disk.enablePageCache();
     }
 
@@ -61,61 +59,36 @@ public final class TimedDisk implements Disk {
     @Override
     public DiskFile create(String name, long length) throws IOException {
         call();
-        return new TimedFile(disk.create(name, length));
+        return new TimedFile(real.create(name, length));
     }
 
     @Override
     public DiskFile open(String name) throws IOException {
         call();
-        return new TimedFile(disk.open(name));
-    }
-
-    @Override
-    public boolean exists(String name) {
-        return disk.exists(name);
-    }
-
-    @Override
-    public List<String> list(String directory) {
-        return disk.list(directory);
+        return new TimedFile(real.open(name));
     }
 
     @Override
     public void makeDirectory(String name) throws IOException {
         call();
-        disk.makeDirectory(name);
+        real.makeDirectory(name);
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
         call();
-        disk.rename(from, to);
+        real.rename(from, to);
     }
 
     @Override
     public void delete(String name) throws IOException {
         call();
-        disk.delete(name);
+        real.delete(name);
     }
 
     @Override
     public void syncDirectory(String name) throws IOException {
-        force(() -> disk.syncDirectory(name));
-    }
-
-    @Override
-    public AutoCloseable lock(String name) throws IOException {
-        return disk.lock(name);
-    }
-
-    @Override
-    public long freeBytes() {
-        return disk.freeBytes();
-    }
-
-    @Override
-    public long totalBytes() {
-        return disk.totalBytes();
+        force(() -> real.syncDirectory(name));
     }
 
     private final class TimedFile implements DiskFile {

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.FileDisk;
+import io.kvcluster.node.seams.ForwardingDisk;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.StoreException;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,60 +97,14 @@ class StoreTwinPropertyTest {
     /**
      * A disk without locking. All restarts happen in one JVM, so the lock of a killed store would never be released.
      */
-    private record NonLockingDisk(FileDisk files) implements Disk {
-        @Override
-        public DiskFile create(String name, long length) throws IOException {
-            return files.create(name, length);
-        }
-
-        @Override
-        public DiskFile open(String name) throws IOException {
-            return files.open(name);
-        }
-
-        @Override
-        public boolean exists(String name) {
-            return files.exists(name);
-        }
-
-        @Override
-        public List<String> list(String directory) throws IOException {
-            return files.list(directory);
-        }
-
-        @Override
-        public void makeDirectory(String name) throws IOException {
-            files.makeDirectory(name);
-        }
-
-        @Override
-        public void rename(String from, String to) throws IOException {
-            files.rename(from, to);
-        }
-
-        @Override
-        public void delete(String name) throws IOException {
-            files.delete(name);
-        }
-
-        @Override
-        public void syncDirectory(String name) throws IOException {
-            files.syncDirectory(name);
+    private static final class NonLockingDisk extends ForwardingDisk {
+        NonLockingDisk(FileDisk files) {
+            super(files);
         }
 
         @Override
         public AutoCloseable lock(String name) {
             return () -> {};
-        }
-
-        @Override
-        public long freeBytes() throws IOException {
-            return files.freeBytes();
-        }
-
-        @Override
-        public long totalBytes() throws IOException {
-            return files.totalBytes();
         }
     }
 

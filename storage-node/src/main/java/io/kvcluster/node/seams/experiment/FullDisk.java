@@ -2,9 +2,9 @@ package io.kvcluster.node.seams.experiment;
 
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.DiskFullException;
+import io.kvcluster.node.seams.ForwardingDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
@@ -12,12 +12,11 @@ import java.util.function.Supplier;
  * A disk with an injected limit on free space. It reports the limit and rejects file creation or growth beyond it. As
  * on a real disk, allocated space stays writable.
  */
-final class FullDisk implements Disk {
-    private final Disk real;
+final class FullDisk extends ForwardingDisk {
     private final Supplier<Faults> faults;
 
     FullDisk(Disk real, Supplier<Faults> faults) {
-        this.real = real;
+        super(real);
         this.faults = faults;
     }
 
@@ -41,48 +40,8 @@ final class FullDisk implements Disk {
     }
 
     @Override
-    public boolean exists(String name) throws IOException {
-        return real.exists(name);
-    }
-
-    @Override
-    public List<String> list(String directory) throws IOException {
-        return real.list(directory);
-    }
-
-    @Override
-    public void makeDirectory(String name) throws IOException {
-        real.makeDirectory(name);
-    }
-
-    @Override
-    public void rename(String from, String to) throws IOException {
-        real.rename(from, to);
-    }
-
-    @Override
-    public void delete(String name) throws IOException {
-        real.delete(name);
-    }
-
-    @Override
-    public void syncDirectory(String name) throws IOException {
-        real.syncDirectory(name);
-    }
-
-    @Override
-    public AutoCloseable lock(String name) throws IOException {
-        return real.lock(name);
-    }
-
-    @Override
     public long freeBytes() throws IOException {
         return Math.min(real.freeBytes(), faults.get().freeBytes().orElse(Long.MAX_VALUE));
-    }
-
-    @Override
-    public long totalBytes() throws IOException {
-        return real.totalBytes();
     }
 
     private final class GrowthChecked implements DiskFile {

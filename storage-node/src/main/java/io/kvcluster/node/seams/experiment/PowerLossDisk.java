@@ -1,6 +1,7 @@
 package io.kvcluster.node.seams.experiment;
 
 import io.kvcluster.node.seams.Disk;
+import io.kvcluster.node.seams.ForwardingDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,8 +15,7 @@ import java.util.function.BooleanSupplier;
  * A disk that can lose power. Killing a process leaves its writes in the page cache, so this disk keeps the previous contents of every range
  * that has not been forced, and restores them when the power is cut. Changes to directories and to closed files count as durable.
  */
-final class PowerLossDisk implements Disk {
-    private final Disk real;
+final class PowerLossDisk extends ForwardingDisk {
     private final BooleanSupplier tracksWrites;
     /** Operations hold the read lock. A power cut takes the write lock and never releases it. */
     private final ReentrantReadWriteLock power = new ReentrantReadWriteLock();
@@ -24,7 +24,7 @@ final class PowerLossDisk implements Disk {
 
     /** @param tracksWrites while it is false, writes survive a power cut */
     PowerLossDisk(Disk real, BooleanSupplier tracksWrites) {
-        this.real = real;
+        super(real);
         this.tracksWrites = tracksWrites;
     }
 
@@ -77,16 +77,6 @@ final class PowerLossDisk implements Disk {
     }
 
     @Override
-    public boolean exists(String name) throws IOException {
-        return real.exists(name);
-    }
-
-    @Override
-    public List<String> list(String directory) throws IOException {
-        return real.list(directory);
-    }
-
-    @Override
     public void makeDirectory(String name) throws IOException {
         change(() -> real.makeDirectory(name));
     }
@@ -104,21 +94,6 @@ final class PowerLossDisk implements Disk {
     @Override
     public void syncDirectory(String name) throws IOException {
         change(() -> real.syncDirectory(name));
-    }
-
-    @Override
-    public AutoCloseable lock(String name) throws IOException {
-        return real.lock(name);
-    }
-
-    @Override
-    public long freeBytes() throws IOException {
-        return real.freeBytes();
-    }
-
-    @Override
-    public long totalBytes() throws IOException {
-        return real.totalBytes();
     }
 
     /** The contents of a range and the length of its file before a write. */
