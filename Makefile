@@ -1,6 +1,8 @@
 # kvcluster. "make help" lists the common targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
+# All targets build into the same directories.
+.NOTPARALLEL:
 JAVA_HOME := $(shell build/jdk25)
 export JAVA_HOME
 # The wrapper downloads Maven if none is installed.
