@@ -192,13 +192,18 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
         if (isFinished()) {
             hintIfFenced(replica);
         }
+        queryLeaderIfBlocked();
+    }
+
+    /** A replica that is down cannot be expected to complete the quorum in place of a fenced one. */
+    private void queryLeaderIfBlocked() {
         JointQuorum.Tally possible = new JointQuorum.Tally(replicaSet);
         for (int each = 0; each < replicaSet.replicas().size(); each++) {
-            if ((fencedReplicas & 1 << each) == 0) {
+            if ((fencedReplicas & 1 << each) == 0 && (hasAcknowledged(each) || replicaSet.isUp(each))) {
                 possible.add(each);
             }
         }
-        if (!isQuorum(possible) && !queriedLeader) {
+        if (fencedReplicas != 0 && !isQuorum(possible) && !queriedLeader) {
             queriedLeader = true;
             execution.readFromLeader(this::resolveAfterPromotion);
         }
@@ -269,6 +274,7 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
             reportMissed(replica);
             return;
         }
+        queryLeaderIfBlocked();
         long wait = ReplicaRound.backoffNanos(
                 failedSends++ / replicaSet.replicas().size(), replicaSet.node().settings());
         after(wait, () -> {

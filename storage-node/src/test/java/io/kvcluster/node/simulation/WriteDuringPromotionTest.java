@@ -15,6 +15,8 @@ import io.kvcluster.node.version.Sibling;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A key is promoted while one replica still lacks a leaderless write. That write must take effect exactly once. */
 class WriteDuringPromotionTest {
@@ -114,6 +116,20 @@ class WriteDuringPromotionTest {
         assertThat(script.get(leader, key, ConsistencyLevel.STRONG)).containsExactly("new");
     }
 
+    /** A replica refuses like this for a long time after a release, until it has collected the tombstone. */
+    @ParameterizedTest(name = "{0} ms after the replica stopped")
+    @ValueSource(ints = {0, 1_000})
+    void aRefusedWriteDoesNotWaitForAReplicaThatIsDown(int downMillis) {
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
+        strong.followers().getLast().takeOffline();
+        strong.runForMillis(downMillis);
+        new ReplicaProbe(strong.script, strong.followers().getFirst(), StrongScript.PARTITION).fence(strong.key);
+
+        applied(strong.script.put(strong.leader(), strong.key, "new", ConsistencyLevel.EVENTUAL));
+
+        assertThat(strong.get(strong.key)).containsExactly("new");
+    }
+
     /** The first attempt's record can still take effect if other replicas lose the promotion. */
     @Test
     void aMissedWriteIsUnknownIfTheLeaderRefusesItsRetry() {
@@ -143,7 +159,10 @@ class WriteDuringPromotionTest {
         SimMachine coordinator = script.othersThan(leader).getFirst();
         long old = applied(script.put(coordinator, key, "old", ConsistencyLevel.ALL));
 
-        AtomicReference<Outcome> outcome = putAndIsolate(script, coordinator, key);
+        // The coordinator still hears the third replica, and therefore waits for its response.
+        script.othersThan(coordinator).forEach(to -> script.cluster.network.partitionOneWay(coordinator.name, to.name));
+        AtomicReference<Outcome> outcome = script.putAsync(coordinator, key, "new", ConsistencyLevel.EVENTUAL);
+        script.cluster.world.runForMillis(5);
         long first = applied(script.putIfVersion(leader, key, "first", old));
         script.cluster.network.heal(coordinator.name, leader.name);
         script.await(
@@ -151,7 +170,7 @@ class WriteDuringPromotionTest {
                 () -> script.get(coordinator, key, ConsistencyLevel.LOCAL).equals(List.of("first")));
         script.await("the coordinator leads", () -> {
             StrongScript.core(script.leader(0)).groups().transferLeadership(() -> {});
-            script.cluster.world.runForMillis(200);
+            script.cluster.world.runForMillis(50);
             return coordinator.leads(0);
         });
         applied(script.putIfVersion(coordinator, key, "second", first));
