@@ -24,6 +24,7 @@ public final class ListingQuorum {
     private final boolean leaderHasAllWrites;
 
     private boolean leaderListed;
+    private boolean reached;
 
     public ListingQuorum(Ring ring, int partition) {
         boolean readsTarget = ring.moves(partition) && ring.move(partition).getPhase() == MovePhase.READ_NEW;
@@ -36,7 +37,12 @@ public final class ListingQuorum {
 
     /** Returns the members whose listings count towards the quorum. */
     public List<Member> members() {
-        return sets.stream().flatMap(set -> set.members().stream()).distinct().toList();
+        return sets.size() == 1
+                ? sets.getFirst().members()
+                : sets.stream()
+                        .flatMap(set -> set.members().stream())
+                        .distinct()
+                        .toList();
     }
 
     /**
@@ -45,17 +51,17 @@ public final class ListingQuorum {
      * @param leader the store confirmed that it leads the partition's Raft group, and listed every committed write
      */
     public void add(String storeId, boolean leader) {
-        if (members().stream().anyMatch(member -> member.getStoreId().equals(storeId))) {
-            listed.add(storeId);
-            leaderListed |= leader;
+        for (Member member : members()) {
+            if (member.getStoreId().equals(storeId)) {
+                listed.add(storeId);
+                leaderListed |= leader;
+            }
         }
+        reached = (leaderListed && leaderHasAllWrites) || (isCovered(sets.getFirst()) && isCovered(sets.getLast()));
     }
 
     public boolean isReached() {
-        if (leaderListed && leaderHasAllWrites) {
-            return true;
-        }
-        return sets.stream().allMatch(this::isCovered);
+        return reached;
     }
 
     /** The leader has every Raft write, but leaderless writes require listings from a majority. */

@@ -5,6 +5,8 @@ import java.util.Optional;
 
 /** One key, or all keys with a prefix. Immutable. */
 public final class KeyRange {
+    public static final KeyRange ALL = withPrefix(new byte[0]);
+
     private final byte[] prefix;
     private final boolean exact;
 
@@ -36,25 +38,17 @@ public final class KeyRange {
         return contains(key.bytes(), 0, key.bytes().length);
     }
 
+    /** The inclusive start of a scan that continues after the key. It may lie beyond the range, and may not be a valid key. */
+    public byte[] firstAfter(Optional<Key> after) {
+        return after.map(Key::bytes)
+                .filter(key -> Arrays.compareUnsigned(key, prefix) >= 0)
+                .map(key -> Arrays.copyOf(key, key.length + 1))
+                .orElse(prefix);
+    }
+
     /** Tests a key that is part of a larger array. */
     public boolean contains(byte[] buffer, int offset, int length) {
         return (exact ? length == prefix.length : length >= prefix.length)
                 && Arrays.equals(buffer, offset, offset + prefix.length, prefix, 0, prefix.length);
-    }
-
-    /** The highest key below the range, as the exclusive start of a scan; empty if there is none. */
-    public Optional<Key> before() {
-        if (prefix.length == 0) {
-            return Optional.empty();
-        }
-        if (prefix[prefix.length - 1] == 0) {
-            return prefix.length == 1
-                    ? Optional.empty()
-                    : Optional.of(Key.of(Arrays.copyOf(prefix, prefix.length - 1)));
-        }
-        byte[] before = Arrays.copyOf(prefix, Limits.KEY_BYTES);
-        before[prefix.length - 1]--;
-        Arrays.fill(before, prefix.length, before.length, (byte) 0xFF);
-        return Optional.of(Key.of(before));
     }
 }

@@ -45,6 +45,9 @@ final class KeySearch implements KeyFinder {
     /** The delay before a retry when the nodes have different rings. */
     private static final long RING_POLL_NANOS = 20_000_000;
 
+    /** Allows for a few deleted keys. If there are more, the search is repeated with the largest limit. */
+    private static final int SPARE_KEYS = 8;
+
     private final String name;
     private final String storeId;
     private final Supplier<@Nullable Ring> rings;
@@ -69,21 +72,26 @@ final class KeySearch implements KeyFinder {
 
     @Override
     public void find(Query request, Consumer<Result> done) {
+        find(request, Math.min(request.limit() + SPARE_KEYS, Limits.KEYS_PER_PAGE), done);
+    }
+
+    /** @param replicaLimit the keys that each node returns at most, including deleted ones */
+    private void find(Query request, int replicaLimit, Consumer<Result> done) {
         Ring ring = rings.get();
         if (ring == null) {
             done.accept(refused(Reason.NO_RING, "node " + name + " has no ring yet"));
-        } else if (!loop.offer(() -> startWithMemory(request, ring, done))) {
+        } else if (!loop.offer(() -> startWithMemory(request, replicaLimit, ring, done))) {
             done.accept(overloaded());
         }
     }
 
-    private void startWithMemory(Query request, Ring ring, Consumer<Result> done) {
+    private void startWithMemory(Query request, int replicaLimit, Ring ring, Consumer<Result> done) {
         long waitNanos = MemoryQueue.waitNanos(request.deadlineNanos() - clock.nanos());
         account.queue().acquire(2 * LocalKeys.USUAL_PAGE_BYTES, Priority.LOW, waitNanos, loop, lease -> {
             if (lease == null) {
                 done.accept(overloaded());
             } else {
-                new Search(request, ring, lease, done).start();
+                new Search(request, replicaLimit, ring, lease, done).start();
             }
         });
     }
@@ -101,6 +109,7 @@ final class KeySearch implements KeyFinder {
     /** The search for one page. Confined to the loop. */
     private final class Search {
         private final Query question;
+        private final int replicaLimit;
         private final Ring ring;
         private final MemoryLease memory;
         private final Consumer<Result> done;
@@ -116,8 +125,9 @@ final class KeySearch implements KeyFinder {
         /** Some node has another ring, so a retry may succeed. */
         private boolean ringsDiffer;
 
-        Search(Query question, Ring ring, MemoryLease memory, Consumer<Result> done) {
+        Search(Query question, int replicaLimit, Ring ring, MemoryLease memory, Consumer<Result> done) {
             this.question = question;
+            this.replicaLimit = replicaLimit;
             this.memory = memory;
             this.ring = ring;
             this.done = done;
@@ -133,8 +143,7 @@ final class KeySearch implements KeyFinder {
                     .setAfter(question.after()
                             .map(key -> UnsafeByteOperations.unsafeWrap(key.bytes()))
                             .orElse(ByteString.EMPTY))
-                    // Replicas count deleted keys against this limit, so a small page must not reduce it.
-                    .setLimit(Limits.KEYS_PER_PAGE)
+                    .setLimit(replicaLimit)
                     .build();
             Set<Member> readers = new LinkedHashSet<>();
             quorums.forEach(quorum -> readers.addAll(quorum.members()));
@@ -185,16 +194,22 @@ final class KeySearch implements KeyFinder {
                 count(member, answer);
             }
             if (uncovered == 0) {
-                Result page = page();
+                Result.Page page = page();
                 end();
-                done.accept(page);
+                if (page.keys().size() < question.limit()
+                        && page.next().isPresent()
+                        && replicaLimit < Limits.KEYS_PER_PAGE) {
+                    find(question, Limits.KEYS_PER_PAGE, done);
+                } else {
+                    done.accept(page);
+                }
             } else if (!memory.tryGrowTo(foundBytes, Priority.HIGH) || (waiting == 1 && anyOverloaded)) {
                 end();
                 done.accept(overloaded());
             } else if (--waiting == 0) {
                 end();
                 if (ringsDiffer && clock.nanos() + RING_POLL_NANOS < question.deadlineNanos()) {
-                    loop.schedule(RING_POLL_NANOS, () -> find(question, done));
+                    loop.schedule(RING_POLL_NANOS, () -> find(question, replicaLimit, done));
                     return;
                 }
                 done.accept(refused(
@@ -251,7 +266,7 @@ final class KeySearch implements KeyFinder {
         }
 
         /** Merges the responses up to the end of the shortest one. */
-        private Result page() {
+        private Result.Page page() {
             List<Key> keys = new ArrayList<>();
             long bytes = 0;
             Key end = null;

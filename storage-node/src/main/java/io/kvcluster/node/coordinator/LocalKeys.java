@@ -21,7 +21,6 @@ import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -35,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  * most one page.
  */
 final class LocalKeys {
-    /** Rows per index scan. Most partitions contribute few keys to a page. */
-    private static final int ROWS = 128;
+    private static final int MAX_ROWS_PER_SCAN = 128;
 
     /** The heap that a found key takes besides its bytes. */
     static final int KEY_OVERHEAD_BYTES = 160;
@@ -166,7 +164,7 @@ final class LocalKeys {
     /** The scan of one loop's partitions. Confined to that loop until it ends. */
     private final class LoopScan {
         private final Loop loop;
-        private final byte[] prefix;
+        private final KeyRange range;
         private final Optional<Key> from;
         private final int limit;
         private final long epoch;
@@ -185,15 +183,12 @@ final class LocalKeys {
             this.reservedBytes = memory.bytes() / loops.size();
             this.loop = loops.get(loop);
             this.partition = loop;
-            this.prefix = question.getPrefix().toByteArray();
+            this.range = KeyRange.withPrefix(question.getPrefix().toByteArray());
             this.limit = limit(question);
             this.epoch = epoch;
-            Optional<Key> after = question.getAfter().isEmpty()
+            this.from = question.getAfter().isEmpty()
                     ? Optional.empty()
                     : Optional.of(Key.of(question.getAfter().toByteArray()));
-            Optional<Key> before = KeyRange.withPrefix(prefix).before();
-            this.from =
-                    after.isEmpty() || (before.isPresent() && before.get().compareTo(after.get()) > 0) ? before : after;
         }
 
         void next(Runnable ended) {
@@ -226,8 +221,10 @@ final class LocalKeys {
         /** Returns false if the replica refused the scan. */
         private boolean scan(PartitionReplica replica) {
             Optional<Key> after = from;
+            // Keys are hashed to partitions, so the n-th partition contributes about one n-th of the page so far.
+            int rows = Math.min(2 * limit / (covered.size() + 1) + 2, MAX_ROWS_PER_SCAN);
             while (true) {
-                if (!(replica.find(after, ROWS, epoch) instanceof FoundKeys.Page page)) {
+                if (!(replica.find(range, after, rows, epoch) instanceof FoundKeys.Page page)) {
                     return false;
                 }
                 for (FoundKeys.Found key : page.keys()) {
@@ -245,9 +242,6 @@ final class LocalKeys {
         /** Returns false if neither this key nor any later one belongs to the page. */
         private boolean keep(FoundKeys.Found key) {
             byte[] bytes = key.key().bytes();
-            if (bytes.length < prefix.length || !Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length)) {
-                return false;
-            }
             // Once a key was dropped, no later one may join the page.
             if ((more || found.size() == limit) && found.lastKey().compareTo(key.key()) < 0) {
                 more = true;

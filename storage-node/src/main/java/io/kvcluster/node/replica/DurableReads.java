@@ -1,6 +1,7 @@
 package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordStore.Lookup;
@@ -149,11 +150,11 @@ final class DurableReads {
         };
     }
 
-    FoundKeys find(Optional<Key> after, int limit) {
+    FoundKeys find(KeyRange range, Optional<Key> after, int limit) {
         if (isSuspect()) {
             return new FoundKeys.Refused(Refusal.CANNOT_SAY);
         }
-        return switch (store.scan(partition, after, limit)) {
+        return switch (store.scan(partition, range, after, limit)) {
             case RecordStore.Scan.Unavailable _ -> new FoundKeys.Refused(Refusal.RECOVERING);
             case RecordStore.Scan.Page page -> found(page);
         };

@@ -90,25 +90,19 @@ public final class FeedReplica {
      * @param limit the maximum number of stored records
      */
     public @Nullable Page scan(KeyRange range, Optional<Key> after, int limit) {
-        if (!(storage.store().scan(storage.partition(), after.or(range::before), range.isExact() ? 1 : limit)
-                instanceof RecordStore.Scan.Page stored)) {
+        if (!(storage.store().scan(storage.partition(), range, after, limit) instanceof RecordStore.Scan.Page stored)) {
             return null;
         }
         List<Row> rows = new ArrayList<>();
         for (IndexRow row : stored.rows()) {
-            if (!range.contains(row.key())) {
-                break;
-            }
             RecordMeta record = storage.records().meta(row.meta());
             if (record == null) {
                 return null;
             }
             rows.add(new Row(row.key(), record, false));
         }
-        boolean last =
-                stored.last() || range.isExact() || rows.size() < stored.rows().size();
         Optional<Key> upTo =
-                last ? Optional.empty() : Optional.of(rows.getLast().key());
+                stored.last() ? Optional.empty() : Optional.of(rows.getLast().key());
         stateMachine.unstored().forEach((key, record) -> {
             if (range.contains(key)
                     && (after.isEmpty() || key.compareTo(after.get()) > 0)

@@ -1,6 +1,7 @@
 package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.version.Actor;
@@ -134,9 +135,9 @@ public final class PartitionReplica {
     }
 
     /** Like {@link #keys}, with each key's version and liveness. */
-    public FoundKeys find(Optional<Key> after, int limit, long epoch) {
+    public FoundKeys find(KeyRange range, Optional<Key> after, int limit, long epoch) {
         Refusal refusal = gate.check(epoch);
-        return refusal == null ? reads.find(after, limit) : new FoundKeys.Refused(refusal);
+        return refusal == null ? reads.find(range, after, limit) : new FoundKeys.Refused(refusal);
     }
 
     /** Decodes a stored record. If it is malformed, schedules its repair and returns null. */

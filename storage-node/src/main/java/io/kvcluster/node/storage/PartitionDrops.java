@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.storage.index.Index;
 import io.kvcluster.node.storage.index.IndexRow;
 import java.util.List;
@@ -18,7 +19,7 @@ final class PartitionDrops {
      * @return the key after which to continue, or empty at the end of the partition
      */
     static Optional<Key> removeSlice(Index index, ShardUsage usage, int partition, long lsn, Optional<Key> after) {
-        List<IndexRow> rows = index.page(partition, after, SLICE_KEYS);
+        List<IndexRow> rows = index.page(partition, KeyRange.ALL, after, SLICE_KEYS);
         for (IndexRow row : rows) {
             if (row.lsn() < lsn) {
                 index.remove(partition, row.key());

@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.index.IndexRow;
@@ -101,12 +102,16 @@ public interface RecordStore {
     void beginCopy(int partition, long move, Loop caller, Runnable durable);
 
     /**
-     * Returns a page of index rows in key order.
+     * Returns a page of the range's index rows in key order. Rows outside the range are not read.
      *
      * @param after the last key of the previous page, or empty for the first page
      * @param limit maximum number of rows, 1..10,000
      */
-    Scan scan(int partition, Optional<Key> after, int limit);
+    Scan scan(int partition, KeyRange range, Optional<Key> after, int limit);
+
+    default Scan scan(int partition, Optional<Key> after, int limit) {
+        return scan(partition, KeyRange.ALL, after, limit);
+    }
 
     /** Returns the number of indexed keys, including tombstones, or 0 while the partition is unavailable. */
     long keyCount(int partition);

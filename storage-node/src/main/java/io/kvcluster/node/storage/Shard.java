@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Environment.Worker;
@@ -130,8 +131,8 @@ final class Shard {
         reads.read(partition, key, at, done);
     }
 
-    Scan scan(int partition, Optional<Key> after, int limit) {
-        return index.scan(partition, after, limit);
+    Scan scan(int partition, KeyRange range, Optional<Key> after, int limit) {
+        return index.scan(partition, range, after, limit);
     }
 
     void scrub(int partition, Optional<Key> after, int limit, Consumer<Scrub.Result> done) {

@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.RecordStore.Scan;
 import io.kvcluster.node.storage.index.Index;
@@ -123,12 +124,12 @@ final class ShardIndex {
         }
     }
 
-    Scan scan(int partition, Optional<Key> after, int limit) {
+    Scan scan(int partition, KeyRange range, Optional<Key> after, int limit) {
         if (state(partition) != State.AVAILABLE) {
             return new Scan.Unavailable(unavailableReason(partition));
         }
         try {
-            List<IndexRow> rows = index().page(partition, after, limit + 1);
+            List<IndexRow> rows = index().page(partition, range, after, limit + 1);
             boolean last = rows.size() <= limit;
             return new Scan.Page(last ? rows : rows.subList(0, limit), last);
         } catch (RuntimeException error) {

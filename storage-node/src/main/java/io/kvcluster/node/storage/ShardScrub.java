@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.RecordStore.ReadResult;
 import io.kvcluster.node.storage.RecordStore.Scan;
@@ -31,7 +32,7 @@ final class ShardScrub {
     private record Read(IndexRow row, ReadResult result) {}
 
     void run(Optional<Key> after, int limit) {
-        switch (shard.scan(partition, after, limit)) {
+        switch (shard.scan(partition, KeyRange.ALL, after, limit)) {
             case Scan.Unavailable(String why) -> done.accept(new Scrub.Result.Unavailable(why));
             case Scan.Page(List<IndexRow> rows, boolean last) -> {
                 List<IndexRow> slice = new ArrayList<>();

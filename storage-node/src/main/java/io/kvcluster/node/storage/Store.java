@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Environment.Worker;
@@ -269,9 +270,9 @@ public final class Store implements RecordStore, Scrub {
     }
 
     @Override
-    public Scan scan(int partition, Optional<Key> after, int limit) {
+    public Scan scan(int partition, KeyRange range, Optional<Key> after, int limit) {
         checkLimit(limit);
-        return shard(partition).scan(partition, after, limit);
+        return shard(partition).scan(partition, range, after, limit);
     }
 
     private static void checkLimit(int limit) {

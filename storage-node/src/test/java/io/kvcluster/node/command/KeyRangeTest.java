@@ -3,10 +3,8 @@ package io.kvcluster.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class KeyRangeTest {
@@ -41,30 +39,8 @@ class KeyRangeTest {
     }
 
     @Test
-    void theKeysAboveTheScanStartAreThoseFromThePrefixOn() {
-        for (Key prefix : KEYS) {
-            Optional<Key> before = KeyRange.withPrefix(prefix.bytes()).before();
-            assertThat(KEYS)
-                    .allMatch(key ->
-                            (before.isEmpty() || key.compareTo(before.get()) > 0) == (key.compareTo(prefix) >= 0));
-        }
-    }
-
-    @Test
-    void theScanStartIsNotBelowTheLongestKey() {
-        byte[] longest = new byte[Limits.KEY_BYTES];
-        Arrays.fill(longest, (byte) 0xFF);
-        longest[0] = 'a';
-
-        assertThat(KeyRange.of(Key.of("b")).before()).contains(Key.of(longest));
-    }
-
-    @Test
     void theEmptyPrefixContainsEveryKey() {
-        KeyRange all = KeyRange.withPrefix(new byte[0]);
-
-        assertThat(KEYS).allMatch(all::contains);
-        assertThat(all.before()).isEmpty();
+        assertThat(KEYS).allMatch(KeyRange.ALL::contains);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.kvcluster.node.coordinator;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.log.Location;
@@ -210,7 +211,7 @@ final class SimulatedStore {
         }
 
         @Override
-        public Scan scan(int partition, Optional<Key> after, int limit) {
+        public Scan scan(int partition, KeyRange range, Optional<Key> after, int limit) {
             return new Scan.Page(List.of(), true);
         }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.seams.memory.MemoryUse;
@@ -940,7 +941,8 @@ class PartitionReplicaTest {
     void refusesKeyScanOverMalformedIndexMetadata() {
         store.append(0, KEY, new byte[] {1, 2, 3}, new byte[1], 5, result -> {});
         loop.runAll();
-        assertThat(replica.find(Optional.empty(), 10, 1)).isEqualTo(new FoundKeys.Refused(Refusal.RECOVERING));
+        assertThat(replica.find(KeyRange.ALL, Optional.empty(), 10, 1))
+                .isEqualTo(new FoundKeys.Refused(Refusal.RECOVERING));
         assertThat(replica.keys(Optional.empty(), 10, 1)).isEqualTo(new ListedKeys.Refused(Refusal.RECOVERING));
     }
 

@@ -1,6 +1,7 @@
 package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.storage.ForwardingRecordStore;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.index.IndexRow;
@@ -49,8 +50,8 @@ final class ForgetsFences extends ForwardingRecordStore {
     }
 
     @Override
-    public Scan scan(int partition, Optional<Key> after, int limit) {
-        Scan held = super.scan(partition, after, limit);
+    public Scan scan(int partition, KeyRange range, Optional<Key> after, int limit) {
+        Scan held = super.scan(partition, range, after, limit);
         return held instanceof Scan.Page page
                 ? new Scan.Page(
                         page.rows().stream()

@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.SpacePriority;
@@ -78,8 +79,8 @@ public class ForwardingRecordStore implements RecordStore {
     }
 
     @Override
-    public Scan scan(int partition, Optional<Key> after, int limit) {
-        return records.scan(partition, after, limit);
+    public Scan scan(int partition, KeyRange range, Optional<Key> after, int limit) {
+        return records.scan(partition, range, after, limit);
     }
 
     @Override

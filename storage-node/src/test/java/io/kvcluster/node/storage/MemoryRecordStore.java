@@ -1,6 +1,8 @@
 package io.kvcluster.node.storage;
 
+import com.google.common.collect.Maps;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.index.IndexRow;
@@ -130,11 +132,12 @@ public final class MemoryRecordStore implements RecordStore {
     }
 
     @Override
-    public Scan scan(int partition, Optional<Key> after, int limit) {
+    public Scan scan(int partition, KeyRange range, Optional<Key> after, int limit) {
         if (beingRebuilt.contains(partition)) {
             return new Scan.Unavailable("the index is being rebuilt");
         }
         var rest = after.map(key -> recordsOf(partition).tailMap(key, false)).orElse(recordsOf(partition));
+        rest = Maps.filterKeys(rest, range::contains);
         List<IndexRow> rows = rest.entrySet().stream()
                 .limit(limit)
                 .map(e -> new IndexRow(e.getKey(), e.getValue().meta, e.getValue().at, e.getValue().lsn))

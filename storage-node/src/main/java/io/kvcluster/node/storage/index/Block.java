@@ -14,6 +14,8 @@ import org.mapdb.SortedTableMap;
  * <p>A block has six u32 fields: the CRC32C of all later bytes, its length, the numbers of rows and of removal markers,
  * and the offsets of its large values and of its table. A {@link BloomFilter}, the large values and a MapDB {@link
  * SortedTableMap} follow. In the table, a large value is represented by its u32 offset and length.
+ *
+ * <p>The filter has the rows' keys. If it is larger than they require, it also has their {@link RowPrefixes}.
  */
 final class Block {
     static final int HEADER_BYTES = 24;
@@ -29,6 +31,7 @@ final class Block {
     private final BloomFilter filter;
     private final SortedTableMap<byte[], byte[]> table;
     private final int largeValuesAt;
+    private final boolean filtersPrefixes;
 
     /** @throws IllegalStateException if the checksum is wrong */
     Block(ByteBuffer bytes) {
@@ -36,6 +39,7 @@ final class Block {
         verify();
         this.largeValuesAt = bytes.getInt(LARGE_VALUES_AT);
         this.filter = new BloomFilter(bytes.slice(HEADER_BYTES, largeValuesAt - HEADER_BYTES));
+        this.filtersPrefixes = largeValuesAt - HEADER_BYTES > BloomFilter.bytes(rows());
         int tableAt = bytes.getInt(TABLE_AT);
         this.table = SortedTableMap.open(
                 new BufferVolume(bytes.slice(tableAt, bytes.capacity() - tableAt)),
@@ -82,13 +86,18 @@ final class Block {
         return value == null ? null : resolve(value);
     }
 
+    /** @param prefix one of the {@link RowPrefixes} of some key */
+    boolean mayHavePrefix(byte[] prefix) {
+        return !filtersPrefixes || filter.mayContain(Row.hash(prefix));
+    }
+
     Iterator<Row> all() {
         return decode(table.entryIterator());
     }
 
     /** @param key not less than {@link #firstKey} */
-    Iterator<Row> after(byte[] key) {
-        return decode(table.entryIterator(key, false, null, false));
+    Iterator<Row> from(byte[] key) {
+        return decode(table.entryIterator(key, true, null, false));
     }
 
     private Iterator<Row> decode(Iterator<Map.Entry<byte[], byte[]>> entries) {

@@ -17,14 +17,16 @@ final class BlockBuilder {
     private static final int NODE_ROWS = 8;
     private static final int MAX_INLINE_VALUE_BYTES = 2 << 10;
 
-    /** Bounds the rows of a block with very short keys, and thus the array of their hashes. */
-    private static final int MIN_ROW_BYTES = 16;
+    /** Bounds the array of hashes if the rows are very short or have many prefixes. */
+    private static final int MAX_HASHES = (32 << 10) - 8;
 
     private final BufferVolume volume = new BufferVolume();
     private final ByteArrayOutputStream largeValues = new ByteArrayOutputStream();
     private SortedTableMap.@Nullable Sink<byte[], byte[]> sink;
     private ByteBuffer block = ByteBuffer.allocate(0);
     private long[] hashes = new long[64];
+    private int hashCount;
+    private byte[] previousKey = {};
     private int rows;
     private int removals;
     private int bytes;
@@ -34,7 +36,7 @@ final class BlockBuilder {
     }
 
     boolean isFull() {
-        return bytes >= BLOCK_BYTES;
+        return bytes >= BLOCK_BYTES || hashCount >= MAX_HASHES;
     }
 
     void add(Row row) {
@@ -56,19 +58,31 @@ final class BlockBuilder {
         } else {
             sink.put(row.key(), value);
         }
-        if (rows == hashes.length) {
-            hashes = Arrays.copyOf(hashes, 2 * rows);
+        addHash(row.key());
+        for (int length : RowPrefixes.lengths(row.key())) {
+            if (rows == 0 || !RowPrefixes.share(previousKey, row.key(), length)) {
+                addHash(Arrays.copyOf(row.key(), length));
+            }
         }
-        hashes[rows++] = Row.hash(row.key());
+        previousKey = row.key();
+        rows++;
         removals += row.isRemoval() ? 1 : 0;
-        bytes += Math.max(MIN_ROW_BYTES, row.key().length + value.length);
+        bytes += row.key().length + value.length;
+    }
+
+    private void addHash(byte[] key) {
+        if (hashCount == hashes.length) {
+            hashes = Arrays.copyOf(hashes, 2 * hashCount);
+        }
+        hashes[hashCount++] = Row.hash(key);
     }
 
     /** Returns the block, which is valid until the next call, and starts an empty one. */
     ByteBuffer finish() {
         Objects.requireNonNull(sink).create();
         ByteBuffer table = volume.withoutPadding();
-        int largeValuesAt = Block.HEADER_BYTES + BloomFilter.bytes(rows);
+        int filterBytes = BloomFilter.bytes(hashCount) + Long.BYTES; // the extra word shows that it has prefixes
+        int largeValuesAt = Block.HEADER_BYTES + filterBytes;
         int tableAt = largeValuesAt + largeValues.size();
         int length = tableAt + table.remaining();
         if (block.capacity() < length) {
@@ -82,12 +96,13 @@ final class BlockBuilder {
                 .putInt(removals)
                 .putInt(largeValuesAt)
                 .putInt(tableAt);
-        BloomFilter filter = new BloomFilter(block.slice(Block.HEADER_BYTES, BloomFilter.bytes(rows)));
-        Arrays.stream(hashes, 0, rows).forEach(filter::add);
+        BloomFilter filter = new BloomFilter(block.slice(Block.HEADER_BYTES, filterBytes));
+        Arrays.stream(hashes, 0, hashCount).forEach(filter::add);
         block.position(largeValuesAt).put(largeValues.toByteArray()).put(table).flip();
 
         sink = null;
         largeValues.reset();
+        hashCount = 0;
         rows = 0;
         removals = 0;
         bytes = 0;

@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage.index;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.log.Location;
@@ -25,8 +26,8 @@ public interface Index {
     /** Like {@link #put}, but saves the lookup of the previous location. */
     void insert(int partition, Key key, IndexEntry entry);
 
-    /** Returns up to {@code limit} rows with keys greater than {@code after}, in key order. */
-    List<IndexRow> page(int partition, Optional<Key> after, int limit);
+    /** Returns up to {@code limit} rows of the range with keys greater than {@code after}, in key order. */
+    List<IndexRow> page(int partition, KeyRange range, Optional<Key> after, int limit);
 
     void remove(int partition, Key key);
 

@@ -97,12 +97,12 @@ final class Memtable {
         }
     }
 
-    /** Returns the partition's changes with greater keys. The iterator is valid until the next change. */
-    Iterator<Row> changesAfter(byte[] key) {
+    /** Returns the partition's changes from this key on. The iterator is valid until the next change. */
+    Iterator<Row> changesFrom(byte[] key) {
         SortedAddresses addresses = changes.get(Row.partition(key));
         return addresses == null
                 ? Collections.emptyIterator()
-                : rows(addresses.from(address -> compare(address, key) > 0));
+                : rows(addresses.from(address -> compare(address, key) >= 0));
     }
 
     /** Returns all changes in key order. The table must not change any more. Another thread may use the iterator. */

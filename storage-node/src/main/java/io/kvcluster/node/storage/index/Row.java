@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage.index;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -15,7 +16,7 @@ import java.util.Arrays;
 @SuppressWarnings("ArrayRecordComponent") // Rows are never compared with equals.
 record Row(byte[] key, byte[] value) {
     static final byte[] REMOVED = {};
-    private static final int PARTITION_BYTES = 2;
+    static final int PARTITION_BYTES = 2;
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -49,6 +50,10 @@ record Row(byte[] key, byte[] value) {
     static long mix(long value) {
         long product = value * GOLDEN_GAMMA;
         return product ^ (product >>> 29);
+    }
+
+    boolean isIn(int partition, KeyRange range) {
+        return partition(key) == partition && range.contains(key, PARTITION_BYTES, key.length - PARTITION_BYTES);
     }
 
     boolean isRemoval() {

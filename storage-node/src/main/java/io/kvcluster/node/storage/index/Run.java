@@ -64,13 +64,31 @@ final class Run {
         }
     }
 
-    Iterator<Row> after(byte[] key) {
+    /** @param prefix one of the {@link RowPrefixes} of the scan, or empty; rows without it may be omitted */
+    Iterator<Row> from(byte[] key, byte[] prefix) {
         int first = blockOf(key);
+        if (prefix.length > 0 && !mayHavePrefix(first, prefix)) {
+            return Collections.emptyIterator();
+        }
         return rowsFrom(
                 Math.max(0, first),
                 block -> block == first
-                        ? blocks.get(block).after(key)
+                        ? blocks.get(block).from(key)
                         : blocks.get(block).all());
+    }
+
+    /** The rows with the prefix are consecutive, so they reach a later block only if the next one starts with it. */
+    private boolean mayHavePrefix(int block, byte[] prefix) {
+        if (block + 1 < firstKeys.length && RowPrefixes.share(firstKeys[block + 1], prefix, prefix.length)) {
+            return true;
+        }
+        try {
+            boolean may = block >= 0 && blocks.get(block).mayHavePrefix(prefix);
+            Disk.Mapping.throwPendingError();
+            return may;
+        } catch (RuntimeException | InternalError fault) {
+            throw damaged(fault);
+        }
     }
 
     /** <b>Must</b>: a merge verifies its inputs, because the checksums of its output would hide corruption. */

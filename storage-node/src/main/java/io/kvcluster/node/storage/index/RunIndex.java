@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage.index;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.storage.log.Location;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -139,17 +140,18 @@ final class RunIndex implements Index {
     }
 
     @Override
-    public List<IndexRow> page(int partition, Optional<Key> after, int limit) {
-        byte[] from = Row.key(partition, after.map(Key::bytes).orElseGet(() -> new byte[0]));
+    public List<IndexRow> page(int partition, KeyRange range, Optional<Key> after, int limit) {
+        byte[] from = Row.key(partition, range.firstAfter(after));
+        byte[] prefix = RowPrefixes.longest(Row.key(partition, range.prefix()));
         try {
             List<Iterator<Row>> sources = new ArrayList<>();
-            sources.add(active.changesAfter(from));
-            frozen.forEach(each -> sources.add(each.table.changesAfter(from)));
-            runs.forEach(run -> sources.add(run.after(from)));
+            sources.add(active.changesFrom(from));
+            frozen.forEach(each -> sources.add(each.table.changesFrom(from)));
+            runs.forEach(run -> sources.add(run.from(from, prefix)));
             List<IndexRow> page = new ArrayList<>();
             for (Iterator<Row> rows = new MergedRows(sources); page.size() < limit && rows.hasNext(); ) {
                 Row row = rows.next();
-                if (Row.partition(row.key()) != partition) {
+                if (!row.isIn(partition, range)) {
                     break;
                 }
                 if (!row.isRemoval()) {

@@ -39,6 +39,9 @@ final class SortedAddresses {
     }
 
     private void sort() {
+        if (sorted == size) {
+            return;
+        }
         List<Integer> added = Arrays.stream(addresses, sorted, size)
                 .boxed()
                 .sorted(order::applyAsInt)

@@ -3,12 +3,14 @@ package io.kvcluster.node.storage.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.log.Location;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,11 +69,17 @@ class RunIndexTest {
     }
 
     private static void assertPage(
-            Index index, int partition, NavigableMap<Key, IndexEntry> expected, Optional<Key> after, int limit) {
-        assertThat(index.page(partition, after, limit).stream()
+            Index index,
+            int partition,
+            NavigableMap<Key, IndexEntry> expected,
+            KeyRange range,
+            Optional<Key> after,
+            int limit) {
+        assertThat(index.page(partition, range, after, limit).stream()
                         .map(row -> text(row.key(), new IndexEntry(row.lsn(), row.at(), row.meta())))
                         .toList())
                 .isEqualTo(after.map(key -> expected.tailMap(key, false)).orElse(expected).entrySet().stream()
+                        .filter(each -> range.contains(each.getKey()))
                         .limit(limit)
                         .map(each -> text(each.getKey(), each.getValue()))
                         .toList());
@@ -78,7 +87,7 @@ class RunIndexTest {
 
     private void assertMatchesModel(Index actual) {
         model.forEach((partition, expected) -> {
-            assertPage(actual, partition, expected, Optional.empty(), Integer.MAX_VALUE);
+            assertPage(actual, partition, expected, KeyRange.ALL, Optional.empty(), Integer.MAX_VALUE);
             expected.forEach((key, entry) ->
                     assertThat(text(key, actual.get(partition, key))).isEqualTo(text(key, entry)));
         });
@@ -112,7 +121,15 @@ class RunIndexTest {
             Key key = keys.get(random.nextInt(keys.size()));
             switch (random.nextInt(8)) {
                 case 0 -> remove(partition, key);
-                case 1 -> assertPage(index, partition, model.get(partition), Optional.of(key), 1 + random.nextInt(20));
+                case 1 -> {
+                    KeyRange range = random.nextInt(4) == 0
+                            ? KeyRange.of(key)
+                            : KeyRange.withPrefix(Arrays.copyOf(key.bytes(), random.nextInt(3)));
+                    Optional<Key> after = List.of(
+                                    Optional.<Key>empty(), Optional.of(key), Optional.of(keys.get(i % keys.size())))
+                            .get(random.nextInt(3));
+                    assertPage(index, partition, model.get(partition), range, after, 1 + random.nextInt(20));
+                }
                 case 2, 3 ->
                     assertThat(text(key, index.get(partition, key)))
                             .isEqualTo(text(key, model.get(partition).get(key)));
@@ -141,8 +158,59 @@ class RunIndexTest {
         }
         snapshot().release();
         for (int i = 0; i <= 12_001; i++) {
-            assertPage(index, 1, model.get(1), Optional.of(Key.of("%05d".formatted(i))), 2);
+            assertPage(index, 1, model.get(1), KeyRange.ALL, Optional.of(Key.of("%05d".formatted(i))), 2);
         }
+    }
+
+    /** Each run lacks some prefixes, and the last one has a removal marker as the only row of others. */
+    @Test
+    void aScanFindsEveryPrefixInRunsWithSeveralBlocks() throws IOException {
+        start(disk, 8 << 20);
+        List<String> keys = IntStream.range(0, 6_000)
+                .mapToObj(i -> "%d/%d:%d/%d/%d/k".formatted(i % 3, i % 7, i % 11, i % 13, i % 2))
+                .distinct()
+                .toList();
+        for (String run : List.of("[01]/.*", "[12]/[0-3].*")) {
+            keys.stream().filter(key -> key.matches(run)).forEach(key -> put(1, Key.of(key), entry(run.length(), 900)));
+            snapshot().release();
+        }
+        keys.stream().filter(key -> key.startsWith("0/3:")).forEach(key -> remove(1, Key.of(key)));
+        snapshot().release();
+
+        keys.stream()
+                .flatMap(key -> IntStream.rangeClosed(1, key.length() - 2).mapToObj(length -> key.substring(0, length)))
+                .distinct()
+                .forEach(prefix -> {
+                    KeyRange range = KeyRange.withPrefix(Key.of(prefix).bytes());
+                    var expected = model.get(1).subMap(Key.of(prefix), true, Key.of(prefix + "~"), true);
+                    assertPage(index, 1, expected, range, Optional.empty(), 2);
+                    assertPage(index, 1, expected, range, Optional.of(Key.of(prefix + "5")), 2);
+                });
+    }
+
+    /** The release of commit 1c97c0a2 wrote the block, with the only key "cfg/a" in partition 1. */
+    @Test
+    void aBlockWithoutPrefixesInItsFilterIsNotSkipped() throws IOException {
+        byte[] prefix = Row.key(1, Key.of("cfg/").bytes());
+        try (InputStream file = RunIndexTest.class.getResourceAsStream("/earlier/block-1c97c0a2.sst")) {
+            Block block = new Block(ByteBuffer.wrap(file.readAllBytes()));
+            assertThat(block.mayHavePrefix(prefix)).isTrue();
+            assertThat(block.firstKey()).startsWith(prefix);
+        }
+    }
+
+    @Test
+    void aBlockRulesOutMostPrefixesThatItLacks() {
+        BlockBuilder builder = new BlockBuilder();
+        for (int i = 1_000; i < 2_000; i++) {
+            builder.add(new Row(Row.key(1, Key.of(i + "/name").bytes()), Row.REMOVED));
+        }
+        Block block = new Block(builder.finish().slice());
+
+        assertThat(IntStream.range(0, 1_000)
+                        .filter(i ->
+                                block.mayHavePrefix(Row.key(1, Key.of(i + "/").bytes()))))
+                .hasSizeLessThan(30);
     }
 
     /** MapDB fails an assertion if its estimate of a page's content is too low. */

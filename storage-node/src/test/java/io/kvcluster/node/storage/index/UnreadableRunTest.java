@@ -42,7 +42,7 @@ class UnreadableRunTest {
         } finally {
             child.destroyForcibly();
         }
-        for (String access : List.of("open", "filter", "merge", "scan", "lookup")) {
+        for (String access : List.of("open", "filter", "merge", "scan", "prefix", "lookup")) {
             assertThat(Files.readString(output)).contains(access + ": index/1.sst is damaged or unreadable");
         }
         assertThat(child.exitValue()).isZero();
@@ -83,7 +83,8 @@ class UnreadableRunTest {
             printFailure("filter", compiledLookup);
         }
         printFailure("merge", () -> Iterators.size(run.verifiedRows()));
-        printFailure("scan", () -> Iterators.size(run.after(key)));
+        printFailure("scan", () -> Iterators.size(run.from(key, new byte[0])));
+        printFailure("prefix", () -> Iterators.size(run.from(key, key)));
         printFailure("lookup", () -> run.get(key, Row.hash(key)) != null);
     }
 
