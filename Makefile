@@ -233,6 +233,11 @@ bench-peers: comparison-classes ## Compare with etcd and Redis (docs/results/pee
 #> LED=2  use single-leader mode with this write quorum
 	@LED=$(LED) build/bench-peers $(BENCH)
 
+.PHONY: bench-prefix
+bench-prefix: package ## Compare prefix reads with etcd (docs/results/prefix.md)
+#> BENCH="3 10 kvcluster@400000 etcd@400000"  rounds, seconds per round, and stores; see build/bench-prefix
+	@build/bench-prefix $(BENCH)
+
 .PHONY: bench-steady
 bench-steady: package ## Measure latency at fixed rates, and the slowest second at full load
 #> BENCH="300 20"  seconds at full load, and per rate
