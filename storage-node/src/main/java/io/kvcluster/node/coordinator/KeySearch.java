@@ -118,6 +118,7 @@ final class KeySearch implements KeyFinder {
         private final List<String> unresponsive = new ArrayList<>();
         private long foundBytes;
         private boolean anyOverloaded;
+        private boolean limitReached;
         private int uncovered;
         private int waiting;
         private @Nullable Key frontier;
@@ -198,6 +199,7 @@ final class KeySearch implements KeyFinder {
                 end();
                 if (page.keys().size() < question.limit()
                         && page.next().isPresent()
+                        && limitReached
                         && replicaLimit < Limits.KEYS_PER_PAGE) {
                     find(question, Limits.KEYS_PER_PAGE, done);
                 } else {
@@ -243,6 +245,7 @@ final class KeySearch implements KeyFinder {
                 foundBytes += LocalKeys.KEY_OVERHEAD_BYTES + 2L * key.getKey().size();
                 found.merge(Key.of(key.getKey().toByteArray()), key, this::merge);
             }
+            limitReached |= answer.getKeysCount() >= replicaLimit;
             if (!answer.getLast() && answer.getKeysCount() > 0) {
                 Key end = Key.of(
                         answer.getKeys(answer.getKeysCount() - 1).getKey().toByteArray());

@@ -232,10 +232,10 @@ final class LocalKeys {
                         return true;
                     }
                 }
-                if (page.last() || page.keys().isEmpty()) {
+                if (page.next().isEmpty()) {
                     return true;
                 }
-                after = Optional.of(page.keys().getLast().key());
+                after = page.next();
             }
         }
 

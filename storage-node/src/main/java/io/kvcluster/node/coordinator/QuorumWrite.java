@@ -256,7 +256,7 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
     private static Outcome unknownAfterPromotion() {
         return new Outcome.Unknown(
                 Reason.TIMEOUT,
-                "a concurrent strong write promoted the key to Raft; this write may have been applied before it");
+                "the key was promoted to Raft, or had not been fully released; the write may have been applied");
     }
 
     private Outcome applied(KeyRecord record) {

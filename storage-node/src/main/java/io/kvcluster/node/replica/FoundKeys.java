@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /** A page of a partition's keys with their versions, read from the index, or a refusal. */
 public sealed interface FoundKeys {
-    /** @param last whether this is the last page */
-    record Page(List<Found> keys, boolean last) implements FoundKeys {
+    /** @param next the exclusive start of the next page; empty on the last one. A page may have no keys although more follow. */
+    record Page(List<Found> keys, Optional<Key> next) implements FoundKeys {
         public Page {
             keys = List.copyOf(keys);
         }
@@ -32,7 +32,9 @@ public sealed interface FoundKeys {
                 page.rows().stream()
                         .flatMap(row -> found(row, nowMillis).stream())
                         .toList(),
-                page.last());
+                page.last()
+                        ? Optional.empty()
+                        : Optional.of(page.rows().getLast().key()));
     }
 
     private static Optional<Found> found(IndexRow row, long nowMillis) {

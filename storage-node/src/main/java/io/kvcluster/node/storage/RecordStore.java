@@ -102,7 +102,7 @@ public interface RecordStore {
     void beginCopy(int partition, long move, Loop caller, Runnable durable);
 
     /**
-     * Returns a page of the range's index rows in key order. Rows outside the range are not read.
+     * Returns a page of the range's index rows in key order.
      *
      * @param after the last key of the previous page, or empty for the first page
      * @param limit maximum number of rows, 1..10,000

@@ -31,6 +31,24 @@ class AcknowledgedKeysListedTest {
         }
     }
 
+    /** The fence of an absent key has no version and is not listed. These fill more than one scan of the index. */
+    @Test
+    void aSearchContinuesPastTheFencesOfAbsentKeys() {
+        List<Key> keys = IntStream.iterate(100_000, i -> i + 1)
+                .mapToObj(i -> Key.of("p/" + i))
+                .filter(each -> script.ring().partitionOf(each.bytes()) == PARTITION)
+                .limit(130)
+                .toList();
+        SimMachine first = script.cluster.machines.getFirst();
+        StrongScript.applied(script.put(first, keys.getLast(), "value", ConsistencyLevel.ALL));
+        for (SimMachine machine : script.cluster.machines) {
+            keys.subList(0, keys.size() - 1).forEach(probe(machine)::fence);
+        }
+
+        assertThat(((KeyFinder.Result.Page) probe(first).search(Key.of("p/"))).keys())
+                .containsExactly(keys.getLast());
+    }
+
     @Test
     void aRestartedReplicaDoesNotListBeforeItHasAppliedItsLog() {
         SimMachine leader = singleLeader(3);

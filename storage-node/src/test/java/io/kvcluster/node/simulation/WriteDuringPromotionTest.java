@@ -159,7 +159,7 @@ class WriteDuringPromotionTest {
         SimMachine coordinator = script.othersThan(leader).getFirst();
         long old = applied(script.put(coordinator, key, "old", ConsistencyLevel.ALL));
 
-        // The coordinator still hears the third replica, and therefore waits for its response.
+        // The coordinator still receives heartbeats from the third replica, and therefore waits for its response.
         script.othersThan(coordinator).forEach(to -> script.cluster.network.partitionOneWay(coordinator.name, to.name));
         AtomicReference<Outcome> outcome = script.putAsync(coordinator, key, "new", ConsistencyLevel.EVENTUAL);
         script.cluster.world.runForMillis(5);
