@@ -10,6 +10,12 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
+  <!-- Without these versions, jetcd selects a protobuf and a gRPC that are too old for the Java client. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency><groupId>io.kvcluster</groupId><artifactId>kvcluster</artifactId><version>${project.version}</version><type>pom</type><scope>import</scope></dependency>
+    </dependencies>
+  </dependencyManagement>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>0.8.7</version></dependency>

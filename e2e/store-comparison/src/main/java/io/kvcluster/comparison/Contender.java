@@ -1,16 +1,13 @@
 package io.kvcluster.comparison;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One store under test, with its load driver process and its measurements. */
-final class Contender implements AutoCloseable {
+/** One store under one workload, with its measurements. */
+final class Contender {
     private static final double TICKS_PER_SECOND = 100;
     private static final int SECTOR_BYTES = 512;
     private static final int SECTORS_WRITTEN_FIELD = 6;
@@ -29,36 +26,24 @@ final class Contender implements AutoCloseable {
     record InitialLoad(double perSecond, double amplification) {}
 
     private final InitialLoad initialLoad;
-    private final String name;
+    private final String store;
+    private final Workload workload;
     private final List<String> servers;
-    private final Process driver;
-    private final Writer commands;
-    private final BufferedReader results;
+    private final Driver driver;
     private final List<Run> runs = new ArrayList<>();
 
     /** @param pids comma-separated process IDs of the store's servers */
-    Contender(String name, String addresses, String pids, double reads) throws IOException {
-        this.name = name;
+    Contender(String store, Workload workload, Driver driver, String pids) throws IOException {
+        this.store = store;
+        this.workload = workload;
+        this.driver = driver;
         this.servers = List.of(pids.split(","));
-        List<String> command = new ArrayList<>();
-        ProcessHandle.current().info().command().ifPresent(command::add);
-        command.addAll(List.of(
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Driver.class.getName()));
-        command.addAll(List.of(name, addresses, Double.toString(reads)));
         double writtenBefore = writtenBytes();
-        this.driver = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        this.commands = driver.outputWriter(StandardCharsets.UTF_8);
-        this.results = driver.inputReader(StandardCharsets.UTF_8);
-        DataSet data = DataSet.of(name);
-        double seconds = Double.parseDouble(readResult());
+        double seconds = driver.fill(workload);
+        int keyBytes = workload.key(workload.prefix(store), workload.keys()).length();
+        long bytes = (long) workload.keys() * (keyBytes + workload.valueBytes());
         this.initialLoad = new InitialLoad(
-                data.keys() / seconds, (writtenBytes() - writtenBefore) / servers.size() / data.bytes());
+                workload.keys() / seconds, (writtenBytes() - writtenBefore) / servers.size() / bytes);
     }
 
     InitialLoad initialLoad() {
@@ -79,16 +64,13 @@ final class Contender implements AutoCloseable {
                 : Double.NaN;
     }
 
-    private String readResult() throws IOException {
-        String result = results.readLine();
-        if (result == null) {
-            throw new IllegalStateException("the load driver for " + name + " exited; see its output above");
-        }
-        return result;
+
+    String store() {
+        return store;
     }
 
-    String name() {
-        return name;
+    Workload workload() {
+        return workload;
     }
 
     List<Run> runs() {
@@ -107,14 +89,12 @@ final class Contender implements AutoCloseable {
         List<String> callers = List.of(Long.toString(driver.pid()));
         double serversBefore = cpuSeconds(servers);
         double callersBefore = cpuSeconds(callers);
-        commands.write(seconds + "\n");
-        commands.flush();
-        String[] parts = readResult().split(",");
-        double operations = Double.parseDouble(parts[0]);
+        Driver.Round round = driver.run(workload, seconds);
+        double operations = round.operations();
         return new Run(
                 operations / seconds,
-                Double.parseDouble(parts[1]) / 1e3,
-                Double.parseDouble(parts[2]) / 1e3,
+                round.p50() / 1e3,
+                round.p99() / 1e3,
                 (cpuSeconds(servers) - serversBefore) * 1e6 / operations,
                 (cpuSeconds(callers) - callersBefore) * 1e6 / operations);
     }
@@ -129,8 +109,4 @@ final class Contender implements AutoCloseable {
         return ticks / TICKS_PER_SECOND;
     }
 
-    @Override
-    public void close() throws IOException {
-        commands.close();
-    }
 }

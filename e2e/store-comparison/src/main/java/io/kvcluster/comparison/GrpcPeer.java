@@ -25,7 +25,7 @@ final class GrpcPeer implements Peer {
     }
 
     @Override
-    public Caller caller() {
+    public Caller caller(Workload workload) {
         KvServiceGrpc.KvServiceBlockingStub stub =
                 KvServiceGrpc.newBlockingStub(channels.get(callers++ % channels.size()));
         return new Caller() {

@@ -27,7 +27,7 @@ final class HttpPeer implements Peer {
     }
 
     @Override
-    public Caller caller() {
+    public Caller caller(Workload workload) {
         Connection connection = new Connection(nodes[connections.size() % nodes.length]);
         connections.add(connection);
         return connection;

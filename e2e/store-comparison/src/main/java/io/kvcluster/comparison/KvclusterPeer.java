@@ -1,5 +1,6 @@
 package io.kvcluster.comparison;
 
+import io.kvcluster.client.ValuePage;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.client.GetOutcome;
@@ -26,12 +27,13 @@ final class KvclusterPeer implements Peer {
     }
 
     @Override
-    public Caller caller() {
+    public Caller caller(Workload workload) {
+        RequestOptions writes = workload.ttl().isZero() ? options : options.lasting(workload.ttl());
         return new Caller() {
             @Override
             public void put(String key, byte[] value) {
                 WriteOutcome outcome =
-                        client.put(ByteString.copyFromUtf8(key), UnsafeByteOperations.unsafeWrap(value), options);
+                        client.put(ByteString.copyFromUtf8(key), UnsafeByteOperations.unsafeWrap(value), writes);
                 if (!(outcome instanceof WriteOutcome.Applied)) {
                     throw new IllegalStateException(outcome.toString());
                 }
@@ -44,6 +46,15 @@ final class KvclusterPeer implements Peer {
                     throw new IllegalStateException(outcome.toString());
                 }
                 return outcome instanceof GetOutcome.Found;
+            }
+
+            @Override
+            public void scan(String prefix, String after, int count) {
+                KvClient.Answer<ValuePage> page = client.values(
+                        ByteString.copyFromUtf8(prefix), ByteString.copyFromUtf8(after), count, options.timeout());
+                if (page instanceof KvClient.Answer.Failed<ValuePage> failed) {
+                    throw new IllegalStateException(failed.toString());
+                }
             }
         };
     }

@@ -8,46 +8,49 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.HdrHistogram.ConcurrentHistogram;
 
-/** A closed-loop workload of blocking callers on a {@link DataSet}. */
+/** Runs a {@link Workload} in a closed loop of blocking callers. */
 final class Load {
+
+    private static final int CALLERS = 50;
     private static final int LOAD_KEYS = 100;
+    private static final int MAX_SCAN_KEYS = 100;
+    private static final int LATEST_KEYS = 400;
 
-    private final DataSet data;
+    private final Workload workload;
+    private final String prefix;
     private final List<Peer.Caller> callers = new ArrayList<>();
-    private final double reads;
     private final KeyDistribution.Chooser keys;
+    private final KeyDistribution.Chooser ages = KeyDistribution.ZIPFIAN.over(LATEST_KEYS);
     private final byte[] value;
+    /** The number of keys that each caller has inserted. */
+    private final long[] inserted = new long[CALLERS];
 
-    /** @param reads fraction of operations that are reads */
-    Load(Peer peer, DataSet data, int callers, double reads) {
-        this.data = data;
-        this.keys = (data.uniform() ? KeyDistribution.UNIFORM : KeyDistribution.ZIPFIAN).over(data.keys());
-        this.value = new byte[data.valueBytes()];
-        this.reads = reads;
+    private int rounds;
+
+    Load(Peer peer, String store, Workload workload) {
+        this.workload = workload;
+        this.prefix = workload.prefix(store);
+        this.keys = (workload.isSized() ? KeyDistribution.UNIFORM : KeyDistribution.ZIPFIAN)
+                .over(Math.max(1, workload.keys()));
+        this.value = new byte[workload.valueBytes()];
         new SplittableRandom(1).nextBytes(value);
-        for (int i = 0; i < callers; i++) {
-            this.callers.add(peer.caller());
+        for (int i = 0; i < CALLERS; i++) {
+            callers.add(peer.caller(workload));
         }
     }
 
-    /** Runs the workload and returns the latencies in microseconds. */
+    /** Runs the workload and returns the latencies in microseconds. Each round chooses other keys. */
     ConcurrentHistogram run(double seconds) throws Exception {
         ConcurrentHistogram micros = new ConcurrentHistogram(60_000_000L, 3);
         AtomicReference<Exception> failed = new AtomicReference<>();
         long end = System.nanoTime() + (long) (seconds * 1e9);
+        int round = rounds++;
         each(
                 (caller, number) -> {
-                    SplittableRandom random = new SplittableRandom(number);
+                    SplittableRandom random = new SplittableRandom(round * CALLERS + number);
                     while (System.nanoTime() < end && failed.get() == null) {
-                        String key = data.key(keys.next(random));
                         long began = System.nanoTime();
-                        if (random.nextDouble() < reads) {
-                            if (!caller.get(key)) {
-                                throw new IllegalStateException("the loaded key " + key + " was not found");
-                            }
-                        } else {
-                            caller.put(key, value);
-                        }
+                        execute(caller, number, random);
                         micros.recordValue(Math.min(60_000_000L, (System.nanoTime() - began) / 1_000));
                     }
                 },
@@ -55,13 +58,44 @@ final class Load {
         return micros;
     }
 
+    private void execute(Peer.Caller caller, int number, SplittableRandom random) throws Exception {
+        Workload.Operation operation = random.nextDouble() < workload.share() ? workload.first() : workload.second();
+        switch (operation) {
+            case READ -> read(caller, loadedKey(random));
+            // The key may have expired while another store was measured.
+            case READ_LATEST -> caller.get(insertedKey(number, Math.max(0, inserted[number] - 1 - ages.next(random))));
+            case SCAN -> caller.scan(prefix, loadedKey(random), 1 + random.nextInt(MAX_SCAN_KEYS));
+            case UPDATE -> caller.put(loadedKey(random), value);
+            case INSERT -> caller.put(insertedKey(number, inserted[number]++), value);
+            case READ_THEN_UPDATE -> {
+                String key = loadedKey(random);
+                read(caller, key);
+                caller.put(key, value);
+            }
+        }
+    }
+
+    private String loadedKey(SplittableRandom random) {
+        return workload.key(prefix, keys.next(random));
+    }
+
+    private String insertedKey(int caller, long number) {
+        return workload.key(prefix, workload.keys() + number * CALLERS + caller);
+    }
+
+    private static void read(Peer.Caller caller, String key) throws Exception {
+        if (!caller.get(key)) {
+            throw new IllegalStateException("the loaded key " + key + " was not found");
+        }
+    }
+
     /** Puts every key once. */
     void fill() throws Exception {
         each(
                 (caller, number) -> {
-                    for (int first = number * LOAD_KEYS; first < data.keys(); first += callers.size() * LOAD_KEYS) {
-                        IntStream keys = IntStream.range(first, Math.min(first + LOAD_KEYS, data.keys()));
-                        caller.load(keys.mapToObj(data::key).toList(), value);
+                    for (int first = number * LOAD_KEYS; first < workload.keys(); first += CALLERS * LOAD_KEYS) {
+                        IntStream keys = IntStream.range(first, Math.min(first + LOAD_KEYS, workload.keys()));
+                        caller.load(keys.mapToObj(key -> workload.key(prefix, key)).toList(), value);
                     }
                 },
                 new AtomicReference<>());

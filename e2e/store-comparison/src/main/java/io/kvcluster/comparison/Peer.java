@@ -7,7 +7,7 @@ import java.util.List;
  * store responds.
  */
 interface Peer extends AutoCloseable {
-    Caller caller();
+    Caller caller(Workload workload);
 
     @Override
     void close();
@@ -24,6 +24,11 @@ interface Peer extends AutoCloseable {
 
         /** @return whether there is a value */
         boolean get(String key) throws Exception;
+
+        /** Reads up to {@code count} keys of the prefix that follow {@code after}, with their values. */
+        default void scan(String prefix, String after, int count) throws Exception {
+            throw new UnsupportedOperationException("this client has no scans");
+        }
     }
 
     /**

@@ -1,5 +1,10 @@
 package io.kvcluster.comparison;
 
+import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.io.File;
 import io.kvcluster.client.plot.BarChart;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,8 +24,6 @@ import java.util.stream.IntStream;
  * (versions of the stores).
  */
 public final class PeerBench {
-    private static final double READS = 0.5;
-
     private PeerBench() {}
 
     public static void main(String[] args) throws Exception {
@@ -28,25 +31,40 @@ public final class PeerBench {
         double seconds = Double.parseDouble(args[1]);
         double warm = Double.parseDouble(args[2]);
         List<Contender> stores = new ArrayList<>();
+        Map<String, Driver> drivers = new HashMap<>();
         try {
-            for (String store : Arrays.asList(args).subList(5, args.length)) {
-                String[] parts = store.split("=");
-                stores.add(new Contender(parts[0], parts[1], parts[2], READS));
+            for (String contender : Arrays.asList(args).subList(5, args.length)) {
+                String[] parts = contender.split("=");
+                String[] name = (parts[0] + "@").split("@", -1);
+                String client = name[0] + "=" + parts[1];
+                if (!drivers.containsKey(client)) {
+                    drivers.put(client, new Driver(name[0], parts[1]));
+                }
+                stores.add(new Contender(name[0], Workload.of(name[1]), drivers.get(client), parts[2]));
                 stores.getLast().warmUp(warm);
             }
             for (int run = 1; run <= runs; run++) {
                 for (Contender store : stores) {
                     store.measure(seconds);
-                    System.err.println(
-                            run + " " + store.name() + " " + store.runs().getLast());
+                    System.err.println(run + " " + title(store) + " " + store.runs().getLast() + ", all files: " + (storedBytes() >> 20) + " MiB");
                 }
             }
         } finally {
-            for (Contender store : stores) {
-                store.close();
+            for (Driver driver : drivers.values()) {
+                driver.close();
             }
         }
         write(Path.of(args[3]), args[4], runs, stores);
+    }
+
+    /** The size of the files of all stores. A file that is deleted meanwhile has size 0. */
+    private static long storedBytes() {
+        return size(new File(System.getProperty("comparison.directory")));
+    }
+
+    private static long size(File file) {
+        File[] children = file.listFiles();
+        return children == null ? file.length() : Arrays.stream(children).mapToLong(PeerBench::size).sum();
     }
 
     private static void write(Path folder, String command, int runs, List<Contender> stores) throws IOException {
@@ -63,9 +81,10 @@ public final class PeerBench {
                 .append(
                         "20,000 keys with a Zipfian distribution and 1 KiB values. Servers and clients are warmed up first.\n")
                 .append(
-                        stores.stream().anyMatch(store -> DataSet.of(store.name()).uniform())
+                        stores.stream().anyMatch(store -> store.workload().isSized())
                                 ? "A row with a number of keys uses that many uniformly chosen UUID keys and the stated value size instead.\n"
                                 : "")
+                .append(stores.stream().anyMatch(store -> !table(store).isEmpty()) ? "`build/bench-peers --help` describes the named workloads.\n" : "")
                 .append("The stores are measured in alternation. Each figure is the median of ")
                 .append(runs)
                 .append(" rounds. CPU time is per operation.\n\n")
@@ -91,7 +110,10 @@ public final class PeerBench {
                     median(store, Contender.Run::callers)));
         }
         page.append("\n![rates](peers.svg)\n");
-        ratios(page, stores);
+        stores.stream()
+                .collect(Collectors.groupingBy(PeerBench::table, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .forEach(compared -> ratios(page, compared));
         initialLoads(page, stores);
         Files.writeString(folder.resolve("peers.md"), page);
         List<String> names = stores.stream().map(PeerBench::title).toList();
@@ -103,6 +125,11 @@ public final class PeerBench {
                 new BarChart("Throughput with 50% reads and 50 callers", "op/s", names, List.of("op/s"), List.of(rates))
                         .svg());
         System.out.println(page);
+    }
+
+    /** Each named workload has its own table of ratios. */
+    private static String table(Contender store) {
+        return store.workload().isSized() ? "" : store.workload().name();
     }
 
     /**
@@ -127,7 +154,7 @@ public final class PeerBench {
         page.append("\nThe initial load writes each key once, without a warm-up. Only Redis is loaded through a pipeline.\n\n")
                 .append("| store | keys/s | bytes written to disk per byte of key and value, on each node |\n")
                 .append("|---|---|---|\n");
-        for (Contender store : stores) {
+        for (Contender store : stores.stream().filter(each -> table(each).isEmpty()).toList()) {
             Contender.InitialLoad load = store.initialLoad();
             page.append(String.format(
                     Locale.ROOT, "| %s | %,.0f | %.1f |%n", title(store), load.perSecond(), load.amplification()));
@@ -157,19 +184,20 @@ public final class PeerBench {
     }
 
     private static String title(Contender store) {
-        DataSet data = DataSet.of(store.name());
+        Workload data = store.workload();
         String title =
-                switch (data.store()) {
+                switch (store.store()) {
                     case "redis" -> "Redis, WAIT 1";
                     case "etcd" -> "etcd";
-                    default -> data.store()
+                    default -> store.store()
                             .replace("kvcluster:", "kvcluster, ")
                             .replace("grpc:", "kvcluster, gRPC stubs, ")
                             .replace("http:", "kvcluster, HTTP, ")
                             .replace("other:", "other build, ");
                 };
-        return data.uniform()
-                ? String.format(Locale.ROOT, "%s, %,d keys of %,d B", title, data.keys(), data.valueBytes())
-                : title;
+        if (data.isSized()) {
+            return String.format(Locale.ROOT, "%s, %,d keys of %,d B", title, data.keys(), data.valueBytes());
+        }
+        return data.name().isEmpty() ? title : title + ", workload " + data.name();
     }
 }

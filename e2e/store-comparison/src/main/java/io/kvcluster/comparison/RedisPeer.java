@@ -1,5 +1,6 @@
 package io.kvcluster.comparison;
 
+import redis.clients.jedis.params.SetParams;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -8,9 +9,10 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Response;
 
-/** Accesses Redis. Each write waits for the acknowledgement of one replica. */
+/** Accesses Redis. Each write waits for the acknowledgement of one replica. As in YCSB, a sorted set orders the keys for scans. */
 final class RedisPeer implements Peer {
     private static final int WAIT_MILLIS = 10_000;
+    private static final String INDEX = "index";
 
     private final HostAndPort master;
     private final List<Jedis> open = new CopyOnWriteArrayList<>();
@@ -20,9 +22,10 @@ final class RedisPeer implements Peer {
     }
 
     @Override
-    public Caller caller() {
+    public Caller caller(Workload workload) {
         Jedis connection = new Jedis(master);
         open.add(connection);
+        SetParams expiry = workload.ttl().isZero() ? new SetParams() : new SetParams().ex(workload.ttl().toSeconds());
         return new Caller() {
             @Override
             public void put(String key, byte[] value) {
@@ -32,7 +35,10 @@ final class RedisPeer implements Peer {
             @Override
             public void load(List<String> keys, byte[] value) {
                 Pipeline both = connection.pipelined();
-                keys.forEach(key -> both.set(key.getBytes(StandardCharsets.UTF_8), value));
+                keys.forEach(key -> both.set(key.getBytes(StandardCharsets.UTF_8), value, expiry));
+                if (workload.first() == Workload.Operation.SCAN) {
+                    keys.forEach(key -> both.zadd(INDEX, 0, key));
+                }
                 Response<Long> replicas = both.waitReplicas(1, WAIT_MILLIS);
                 both.sync();
                 if (replicas.get() < 1) {
@@ -44,6 +50,16 @@ final class RedisPeer implements Peer {
             @Override
             public boolean get(String key) {
                 return connection.get(key.getBytes(StandardCharsets.UTF_8)) != null;
+            }
+
+            @Override
+            public void scan(String prefix, String after, int count) {
+                byte[][] keys = connection.zrangeByLex(INDEX, "(" + after, "+", 0, count).stream()
+                        .map(key -> key.getBytes(StandardCharsets.UTF_8))
+                        .toArray(byte[][]::new);
+                if (keys.length > 0) {
+                    connection.mget(keys);
+                }
             }
         };
     }
