@@ -307,6 +307,16 @@ final class KeyChanges {
         }
     }
 
+    /** Like {@link #whenDurable}, but waits only if the key is being fenced or stored as Raft-owned. */
+    void whenOwnershipIsDurable(Key key, Runnable read) {
+        PendingKey state = pending.get(key);
+        if (state == null || state.loading || state.newest.ownership() == KeyOwnership.LEADERLESS) {
+            read.run();
+        } else {
+            state.last.await(read);
+        }
+    }
+
     boolean isPending(Key key) {
         return pending.containsKey(key);
     }

@@ -83,11 +83,14 @@ public final class PartitionReplica {
 
     // --- reads
 
-    /** Serves a version query from the index: the key's highest dot, or null if it is absent. */
+    /**
+     * Serves a version query from the index: the key's highest durable dot, or null if it is absent. It does not wait for
+     * the writes in flight, because no quorum has counted this replica for them.
+     */
     public void queryVersion(Key key, long epoch, Consumer<@Nullable Dot> callback, Consumer<Refusal> refused) {
         Refusal refusal = gate.check(epoch);
         if (refusal == null) {
-            changes.whenDurable(key, () -> reads.queryVersion(key, callback, refused));
+            changes.whenOwnershipIsDurable(key, () -> reads.queryVersion(key, callback, refused));
         } else {
             refused.accept(refusal);
         }
