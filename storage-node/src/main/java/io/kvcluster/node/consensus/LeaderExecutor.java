@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -47,7 +48,9 @@ final class LeaderExecutor {
     /** The operations that wait for each key promotion in progress. */
     private final Map<Key, List<Waiter>> promotions = new HashMap<>();
 
-    private record Waiter(Callback callback, Runnable retry) {}
+    /** @param write null for a read */
+    private record Waiter(
+            Callback callback, Runnable retry, @Nullable Write write) {}
 
     LeaderExecutor(
             RaftContext context,
@@ -72,7 +75,8 @@ final class LeaderExecutor {
         if (!mayServe(callback) || isRefused(callback, replica.writeObstacle(write.value()))) {
             return;
         }
-        RecordMeta current = ownedMetaOrPromote(write.key(), callback, () -> tryWrite(write, callback));
+        RecordMeta current =
+                ownedMetaOrPromote(write.key(), new Waiter(callback, () -> tryWrite(write, callback), write));
         if (current == null) {
             return;
         }
@@ -244,7 +248,8 @@ final class LeaderExecutor {
     }
 
     private void tryRead(Key key, Callback callback) {
-        if (mayServe(callback) && ownedMetaOrPromote(key, callback, () -> tryRead(key, callback)) != null) {
+        if (mayServe(callback)
+                && ownedMetaOrPromote(key, new Waiter(callback, () -> tryRead(key, callback), null)) != null) {
             afterReadIndex(
                     callback,
                     () -> whenPromotionCommitted(
@@ -302,7 +307,7 @@ final class LeaderExecutor {
      * @param retry repeats the operation afterwards
      */
     private void deleteExpired(Key key, RecordMeta expired, Callback callback, Runnable retry) {
-        RecordMeta current = ownedMetaOrPromote(key, callback, retry);
+        RecordMeta current = ownedMetaOrPromote(key, new Waiter(callback, retry, null));
         if (current == null) {
             return;
         }
@@ -345,9 +350,10 @@ final class LeaderExecutor {
 
     /**
      * Returns the latest metadata of a key that the group owns. Otherwise returns null, after either refusing the
-     * operation or scheduling {@code retry} to run once the key is promoted.
+     * operation or scheduling its retry to run once the key is promoted.
      */
-    private @Nullable RecordMeta ownedMetaOrPromote(Key key, Callback callback, Runnable retry) {
+    private @Nullable RecordMeta ownedMetaOrPromote(Key key, Waiter waiter) {
+        Callback callback = waiter.callback();
         if (!replica.isLeader()) {
             callback.refused(LeaderRefusal.NOT_THE_LEADER);
             return null;
@@ -358,7 +364,7 @@ final class LeaderExecutor {
                 return entry.meta();
             }
             replica.storeNow(); // store the release now; the key can be promoted again afterwards
-            context.loop().schedule(RETRY_NANOS, () -> replica.run(retry));
+            context.loop().schedule(RETRY_NANOS, () -> replica.run(waiter.retry()));
             return null;
         }
         RecordView held = replica.stateMachine().lookup(key);
@@ -379,7 +385,7 @@ final class LeaderExecutor {
         if (!policies.get().equals(ConflictPolicy.LAST_WRITER_WINS)) {
             callback.refused(LeaderRefusal.NEEDS_LAST_WRITER_WINS);
         } else {
-            promote(key, meta == null ? 0 : meta.valueBytes(), new Waiter(callback, retry));
+            promote(key, meta == null ? 0 : meta.valueBytes(), waiter);
         }
         return null;
     }
@@ -471,6 +477,10 @@ final class LeaderExecutor {
 
         @Override
         public void fenced(KeyRecord merged) {
+            if (merged.siblings().isEmpty() && proposeFirstWrite(merged.meta())) {
+                retryWaiting(key);
+                return;
+            }
             Optional<KeyRecord> adopted = firstOwnedRecord(merged);
             if (adopted.isEmpty()) {
                 whenTimestampReserved(merged.meta(), () -> replica.run(() -> retryWaiting(key)));
@@ -487,6 +497,26 @@ final class LeaderExecutor {
             } else {
                 outdated();
             }
+        }
+
+        /** An absent key has nothing to adopt, so a waiting write can be its first entry. Returns false if there is no such write. */
+        private boolean proposeFirstWrite(RecordMeta absent) {
+            List<Waiter> waiting = Objects.requireNonNull(promotions.get(key));
+            Write write = waiting.getFirst().write();
+            if (write == null
+                    || (write.condition() != null && !write.condition().holds(0))
+                    || replica.writeObstacle(write.value()) != null) {
+                return false;
+            }
+            Optional<KeyRecord> record = replica.stateMachine().buildRecord(absent, write.value(), write.expiry());
+            record.ifPresent(first -> {
+                Callback callback = waiting.removeFirst().callback();
+                propose(key, first, callback, () -> {
+                    context.events().keyPromoted(partition);
+                    callback.written(first);
+                });
+            });
+            return record.isPresent();
         }
 
         @Override

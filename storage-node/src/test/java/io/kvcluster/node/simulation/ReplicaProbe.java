@@ -114,6 +114,11 @@ record ReplicaProbe(MoveScript script, SimMachine machine, int partition) {
         return call(done -> done.accept(core().repair().coverage(partition, false)));
     }
 
+    /** The last Raft index whose record is durable in the replica. */
+    long storedEntries() {
+        return call(done -> done.accept(core().groups().applied(partition)));
+    }
+
     /** Marks the replica as repaired, as anti-entropy repair does. That does not restore its Raft log. */
     void clearSuspicion() {
         this.<Boolean>call(done -> replica().repair().clearSuspicion(() -> done.accept(true)));
