@@ -27,6 +27,14 @@ public interface Disk {
         return create(name, length);
     }
 
+    /**
+     * Like {@link #createSlowly}, but does not write the zeros if the file system can allocate space without that. Each fsync of
+     * new content must then commit file metadata too.
+     */
+    default DiskFile createUnwritten(String name, long length, BooleanSupplier urgent) throws IOException {
+        return createSlowly(name, length, urgent);
+    }
+
     DiskFile open(String name) throws IOException;
 
     boolean exists(String name) throws IOException;

@@ -61,13 +61,25 @@ public final class FileDisk implements Disk {
 
     @Override
     public DiskFile createSlowly(String name, long length, BooleanSupplier urgent) throws IOException {
+        return create(name, length, true, urgent);
+    }
+
+    @Override
+    public DiskFile createUnwritten(String name, long length, BooleanSupplier urgent) throws IOException {
+        return create(name, length, false, urgent);
+    }
+
+    private DiskFile create(String name, long length, boolean written, BooleanSupplier urgent) throws IOException {
         FileChannel channel = withFileName(
                 name,
                 () -> FileChannel.open(
                         path(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE));
         OpenFile file = new OpenFile(name, path(name), channel);
         try {
-            file.fill(length, urgent);
+            // Filling also reports why the allocation failed, if the cause is a full disk.
+            if (written || !Libc.allocate(path(name), length)) {
+                file.fill(length, urgent);
+            }
             return file;
         } catch (IOException failed) {
             file.close();

@@ -3,7 +3,7 @@ package io.kvcluster.node.seams;
 import java.io.IOException;
 import java.util.List;
 
-/** The base of disks that inject faults. {@link #createSlowly} is not forwarded, so that it calls {@link #create}. */
+/** The base of disks that inject faults. {@link #createSlowly} and {@link #createUnwritten} are not forwarded, so that they call {@link #create}. */
 public abstract class ForwardingDisk implements Disk {
     protected final Disk real;
 

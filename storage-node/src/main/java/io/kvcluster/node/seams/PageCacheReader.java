@@ -1,15 +1,9 @@
 package io.kvcluster.node.seams;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,9 +16,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class PageCacheReader {
     private static final int MAX_BYTES = Disk.DiskFile.MAX_CACHED_READ_BYTES;
     private static final int NOT_OPENED = -2;
-    private static final int UNAVAILABLE = -1;
-    private static final int O_RDONLY_CLOEXEC = 0x80000;
-    private static final int RWF_NOWAIT = 8;
     private static final int IOVEC_BYTES = 16;
 
     /** An iovec, followed by its buffer. */
@@ -41,7 +32,7 @@ final class PageCacheReader {
     /** Opens the file, unless that was already tried. Blocks, and the first call of the process links the C functions. */
     void open() {
         if (descriptor.get() == NOT_OPENED) {
-            int opened = Libc.open(path);
+            int opened = Libc.openForReading(path);
             if (!descriptor.compareAndSet(NOT_OPENED, opened)) {
                 close(opened);
             }
@@ -66,58 +57,12 @@ final class PageCacheReader {
     }
 
     void close() {
-        close(descriptor.getAndSet(UNAVAILABLE));
+        close(descriptor.getAndSet(Libc.UNAVAILABLE));
     }
 
     private static void close(int file) {
         if (file >= 0) {
             Libc.close(file);
-        }
-    }
-
-    /** The C functions. A separate class, so that they are linked at the first use instead of at startup. */
-    @SuppressWarnings("restricted")
-    private static final class Libc {
-        private static final Linker LINKER = Linker.nativeLinker();
-        private static final boolean SUPPORTED = ADDRESS.byteSize() == Long.BYTES
-                && LINKER.defaultLookup().find("preadv2").isPresent();
-
-        private static final MethodHandle OPEN =
-                link("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT), Linker.Option.firstVariadicArg(2));
-        private static final MethodHandle CLOSE = link("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
-        private static final MethodHandle PREADV2 =
-                link("preadv2", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT));
-
-        private static MethodHandle link(String name, FunctionDescriptor type, Linker.Option... options) {
-            return SUPPORTED
-                    ? LINKER.downcallHandle(LINKER.defaultLookup().findOrThrow(name), type, options)
-                    : MethodHandles.empty(type.toMethodType());
-        }
-
-        static int open(Path path) {
-            try (Arena arena = Arena.ofConfined()) {
-                return SUPPORTED
-                        ? (int) OPEN.invokeExact(arena.allocateFrom(path.toString()), O_RDONLY_CLOEXEC)
-                        : UNAVAILABLE;
-            } catch (Throwable failed) {
-                throw new IllegalStateException("failed to call open", failed);
-            }
-        }
-
-        static long readWithoutWaiting(int file, MemorySegment iovec, long position) {
-            try {
-                return (long) PREADV2.invokeExact(file, iovec.address(), 1, position, RWF_NOWAIT);
-            } catch (Throwable failed) {
-                throw new IllegalStateException("failed to call preadv2", failed);
-            }
-        }
-
-        static void close(int file) {
-            try {
-                int _ = (int) CLOSE.invokeExact(file);
-            } catch (Throwable failed) {
-                throw new IllegalStateException("failed to call close", failed);
-            }
         }
     }
 }

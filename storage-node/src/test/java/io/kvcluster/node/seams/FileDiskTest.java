@@ -63,6 +63,18 @@ class FileDiskTest {
     }
 
     @Test
+    void anUnwrittenFileReadsAsZerosAndKeepsWhatIsWritten() throws IOException {
+        try (DiskFile file = disk.createUnwritten("a", 3_000_000, () -> true)) {
+            assertThat(file.length()).isEqualTo(3_000_000);
+            file.write(ByteBuffer.wrap("hello".getBytes()), 2_500_000);
+            file.force();
+            assertThat(text(file, 2_499_999, 7)).isEqualTo("\0hello\0");
+            assertThatThrownBy(() -> disk.createUnwritten("a", 1, () -> true))
+                    .isInstanceOf(FileAlreadyExistsException.class);
+        }
+    }
+
+    @Test
     void aNewFileIsZeroFilledAndKeepsWhatIsWritten() throws IOException {
         try (DiskFile file = disk.create("a", 3_000_000)) {
             assertThat(file.length()).isEqualTo(3_000_000);

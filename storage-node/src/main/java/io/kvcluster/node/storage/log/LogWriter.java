@@ -340,6 +340,7 @@ final class LogWriter {
             return false;
         }
         segments.force();
+        allocator.setBytesPerSync(segments.bytesPerSync());
         SealedSegment finished = segments.rotate(next, minFormatVersion, batchWriter.hlcFloor());
         if (finished == null) {
             allocator.markAllocationFailed(); // a replacement is allocated once there is space

@@ -7,17 +7,21 @@ import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Preallocates the next segment (zero-filled, synced, under a temporary name) and monitors free space. Owned by the log
+ * Preallocates the next segment (all zeros, synced, under a temporary name) and monitors free space. Owned by the log
  * loop; a worker creates the files.
  *
  * <p>The disk counts as full when free space is below the reserve. A segment is allocated only if the reserve stays
  * free, except for deletes and compaction, which free more space than they use.
  */
 final class SegmentAllocator {
+    /** From this mean size of a synced batch, zero-filling costs more than the metadata commits that it saves (ADR 42). */
+    private static final int LARGE_BATCH_BYTES = 128 << 10;
+
     private final LogConfig config;
     private final Disk disk;
     private final Worker worker;
@@ -36,6 +40,7 @@ final class SegmentAllocator {
     private volatile boolean allocationFailed;
     private volatile boolean full;
     private volatile boolean urgent = true;
+    private volatile boolean largeBatches;
     private volatile long freeBytes;
     private volatile long totalBytes;
 
@@ -97,6 +102,11 @@ final class SegmentAllocator {
      */
     void setUrgent(boolean now) {
         urgent = now;
+    }
+
+    /** Sets the mean number of bytes per fsync in the last segment, which predicts that of the next ones. */
+    void setBytesPerSync(int bytes) {
+        largeBatches = bytes >= LARGE_BATCH_BYTES;
     }
 
     /** Removes and returns the preallocated segment, or null if it is not ready. */
@@ -198,7 +208,10 @@ final class SegmentAllocator {
     private @Nullable DiskFile allocate(int number) throws IOException {
         disk.delete(temporary(number));
         try {
-            DiskFile file = disk.createSlowly(temporary(number), config.segmentBytes(), () -> urgent || full);
+            BooleanSupplier needed = () -> urgent || full;
+            DiskFile file = largeBatches
+                    ? disk.createUnwritten(temporary(number), config.segmentBytes(), needed)
+                    : disk.createSlowly(temporary(number), config.segmentBytes(), needed);
             try {
                 file.force();
                 return file;

@@ -32,6 +32,10 @@ final class Segments {
     private long length;
     private long writtenLsn;
     private boolean hasUnsyncedData;
+    /** The bytes and fsyncs of the active segment since it was opened. */
+    private int writtenBytes;
+
+    private int syncs;
     private volatile long durableLsn;
     private volatile Map<Integer, SegmentFile> files = Map.of();
 
@@ -112,6 +116,11 @@ final class Segments {
         return writtenLsn;
     }
 
+    /** Returns the mean number of bytes per fsync in the active segment. */
+    int bytesPerSync() {
+        return writtenBytes / Math.max(1, syncs);
+    }
+
     boolean hasUnsyncedData() {
         return hasUnsyncedData;
     }
@@ -125,6 +134,7 @@ final class Segments {
         int length = batch.remaining();
         active.file().write(batch, position);
         position += length;
+        writtenBytes += length;
         meter.recordAppend(length);
         writtenLsn = lastLsn;
         hasUnsyncedData = true;
@@ -137,6 +147,7 @@ final class Segments {
         }
         long before = clock.nanos();
         active.file().force();
+        syncs++;
         meter.recordFsync(before, clock.nanos());
         hasUnsyncedData = false;
         durableLsn = writtenLsn;
@@ -185,6 +196,8 @@ final class Segments {
         version = header.format();
         format = formats.of(number);
         position = SegmentHeader.BYTES;
+        writtenBytes = 0;
+        syncs = 0;
         publish();
         return finished;
     }
