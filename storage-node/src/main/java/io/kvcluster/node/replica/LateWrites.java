@@ -72,7 +72,8 @@ final class LateWrites {
     Change ofGroup(KeyRecord incoming, Change merge) {
         return (meta, full) -> {
             boolean old = !store.isSuspect(partition) && incoming.greatestHlc() <= store.repairedUpTo(partition);
-            boolean collected = old && OwnershipRules.isLeaderless(meta) && !isSeen(incoming, meta);
+            boolean collected = old
+                    && (isCollectableRelease(meta) || (OwnershipRules.isLeaderless(meta) && !isSeen(incoming, meta)));
             return collected || OwnershipRules.predatesRelease(incoming, meta)
                     ? Decision.Covered.COVERED
                     : merge.decide(meta, full);
@@ -112,7 +113,8 @@ final class LateWrites {
     Change ofGroupFromReplacedMember(KeyRecord incoming, Change merge) {
         return (meta, full) -> {
             boolean old = !store.isSuspect(partition) && incoming.greatestHlc() <= promises.upTo();
-            return (old && !OwnershipRules.isWrittenByGroup(meta)) || OwnershipRules.predatesRelease(incoming, meta)
+            return (old && (!OwnershipRules.isWrittenByGroup(meta) || isCollectableRelease(meta)))
+                            || OwnershipRules.predatesRelease(incoming, meta)
                     ? Decision.Covered.COVERED
                     : merge.decide(meta, full);
         };
@@ -129,6 +131,13 @@ final class LateWrites {
         return (meta, full) -> !store.isSuspect(partition) && oldestUnknown(incoming, meta) <= promises.upTo()
                 ? Decision.Covered.COVERED
                 : change.decide(meta, full);
+    }
+
+    /** <b>Must</b>: such a release counts as absent. An index rebuild can restore it after later records of the key were collected. */
+    private boolean isCollectableRelease(@Nullable RecordMeta meta) {
+        return meta != null
+                && meta.ownership() == KeyOwnership.RELEASED
+                && Collectable.isCollectableAt(meta, store.repairedUpTo(partition));
     }
 
     /** The lowest timestamp among the incoming versions that the current context does not cover. */

@@ -28,11 +28,18 @@ final class RecordLogUser implements LogUser {
     private final Shard[] shards;
     private final IndexRecovery indexes;
     private final Checkpoints checkpoints;
+    private final Watermarks watermarks;
     private final RetentionRule.Factory rule;
 
     /** @param rule decides which unindexed records compaction retains */
     RecordLogUser(
-            Log storeLog, Shard[] shards, IndexRecovery indexes, Checkpoints checkpoints, RetentionRule.Factory rule) {
+            Log storeLog,
+            Shard[] shards,
+            IndexRecovery indexes,
+            Checkpoints checkpoints,
+            Watermarks watermarks,
+            RetentionRule.Factory rule) {
+        this.watermarks = watermarks;
         this.checkpoints = checkpoints;
         this.storeLog = storeLog;
         this.shards = shards;
@@ -79,7 +86,7 @@ final class RecordLogUser implements LogUser {
 
     @Override
     public SegmentRewrite beginRewrite() {
-        return new RecordRewrite(shards, storeLog.loop(), indexes, rule);
+        return new RecordRewrite(shards, storeLog.loop(), indexes, watermarks, rule);
     }
 
     /**

@@ -67,6 +67,18 @@ final class RecordPayload {
         return bytes;
     }
 
+    static ByteBuffer encode(byte[] key, byte[] meta, byte[] record) {
+        return put(ByteBuffer.allocate(PREFIX_BYTES + key.length + meta.length + record.length), key, meta, record);
+    }
+
+    private static ByteBuffer put(ByteBuffer into, byte[] key, byte[] meta, byte[] record) {
+        return into.putShort((short) key.length)
+                .putInt(meta.length)
+                .put(key)
+                .put(meta)
+                .put(record);
+    }
+
     /** The log entry that appends a record. */
     static final class Entry extends LogEntry {
         private final byte[] key;
@@ -97,11 +109,7 @@ final class RecordPayload {
 
         @Override
         protected void putPayload(ByteBuffer into) {
-            into.putShort((short) key.length)
-                    .putInt(meta.length)
-                    .put(key)
-                    .put(meta)
-                    .put(record);
+            put(into, key, meta, record);
         }
 
         /** The record of a fenced or Raft-owned key must be synced before it is acknowledged. */

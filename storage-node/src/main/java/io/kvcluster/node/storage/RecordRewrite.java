@@ -21,6 +21,7 @@ final class RecordRewrite implements SegmentRewrite {
     private final Shard[] shards;
     private final Loop logLoop;
     private final IndexRecovery indexes;
+    private final Watermarks watermarks;
     private final long rebuildsBefore;
     private final RetentionRule.Factory rule;
     /** Records whose keys are in no index. */
@@ -31,7 +32,9 @@ final class RecordRewrite implements SegmentRewrite {
     /** A partition drop, with its original LSN and its offset in the segment. */
     private record Drop(int partition, long lsn, int offset) {}
 
-    RecordRewrite(Shard[] shards, Loop logLoop, IndexRecovery indexes, RetentionRule.Factory rule) {
+    RecordRewrite(
+            Shard[] shards, Loop logLoop, IndexRecovery indexes, Watermarks watermarks, RetentionRule.Factory rule) {
+        this.watermarks = watermarks;
         this.shards = shards;
         this.logLoop = logLoop;
         this.indexes = indexes;
@@ -64,6 +67,9 @@ final class RecordRewrite implements SegmentRewrite {
     }
 
     private void add(StoredEntry record) {
+        if (!DeadRecords.mayBeLast(RecordPayload.meta(record), watermarks.upTo(record.partition()))) {
+            return;
+        }
         long hash = SegmentSummary.hash(record.partition(), RecordPayload.keyBytes(record));
         unindexed.add(hash, record.partition(), record.lsn(), record.at().offset());
     }

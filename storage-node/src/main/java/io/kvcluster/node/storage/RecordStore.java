@@ -69,8 +69,8 @@ public interface RecordStore {
     /**
      * Removes a collected tombstone or expired version from the index, if the key's record is still at {@code at}.
      *
-     * <p>The removal is not durable: an index rebuild may restore the record. It never restores an older record of the
-     * key, because this record stays in the log while any segment holds an older one.
+     * <p>The removal is not durable: an index rebuild may restore the record. It may also restore an older tombstone of the
+     * key, but never an older value, because a tombstone stays in the log while any segment holds one.
      *
      * @return false, without effect, if the record was replaced or relocated, or the partition is unavailable
      */

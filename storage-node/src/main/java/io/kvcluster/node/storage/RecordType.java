@@ -19,6 +19,16 @@ enum RecordType implements EntryType {
                     RecordPayload.keyBytes(entry),
                     RecordPayload.meta(entry));
         }
+
+        @Override
+        public boolean needsShadow(IndexedEntry entry) {
+            return DeadRecords.needsShadow(entry.meta());
+        }
+
+        @Override
+        public StoredEntry asRetained(StoredEntry entry) {
+            return DeadRecords.emptied(entry);
+        }
     },
     /** Shadows all records of the partition with lower LSNs. Has no payload. */
     PARTITION_DROPPED(5) {

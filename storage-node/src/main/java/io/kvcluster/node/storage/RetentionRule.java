@@ -18,7 +18,7 @@ interface RetentionRule {
 
     /**
      * Returns true if the record must be retained. An unindexed record is a collected tombstone, or is shadowed by one
-     * or by a partition drop. It is retained while another segment may hold an older record of its key, unless a drop
+     * or by a partition drop. It is retained while another segment may hold an older value of its key, unless a drop
      * shadows them all.
      *
      * @param lastDropLsn LSN of the partition's last drop in the segment under compaction, or 0

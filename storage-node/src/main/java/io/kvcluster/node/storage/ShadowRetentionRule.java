@@ -1,7 +1,9 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.storage.log.SegmentSummary;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Decides from the summaries of the other segments which unindexed records compaction must retain.
@@ -11,6 +13,11 @@ import java.util.List;
  */
 final class ShadowRetentionRule implements RetentionRule {
     private final List<SegmentSummary> others;
+    private final Map<Integer, Partition> partitions = new HashMap<>();
+
+    /** @param firstLsns of the partition's records, for each of the other segments */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Partition(long lastDrop, long[] firstLsns) {}
 
     /** @param others summaries of all segments except the one under compaction, including the active one */
     ShadowRetentionRule(List<SegmentSummary> others) {
@@ -19,22 +26,31 @@ final class ShadowRetentionRule implements RetentionRule {
 
     @Override
     public boolean mustRetain(Candidate record, long dropped) {
-        int partition = record.partition();
-        if (record.lsn() < dropped
-                || others.stream()
-                        .anyMatch(other -> record.lsn() < other.lastLsn(RecordType.PARTITION_DROPPED, partition))) {
+        Partition partition = partitions.computeIfAbsent(record.partition(), this::summarize);
+        if (record.lsn() < Math.max(dropped, partition.lastDrop)) {
             return false;
         }
-        return others.stream()
-                .anyMatch(other -> holdsOlderRecord(record.lsn(), partition, other) && other.mayContain(record.hash()));
+        for (int i = 0; i < others.size(); i++) {
+            if (partition.firstLsns[i] < record.lsn() && others.get(i).mayContain(record.hash())) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    private static boolean holdsOlderRecord(long lsn, int partition, SegmentSummary segment) {
-        return segment.firstLsn(RecordType.RECORD, partition) < lsn;
+    private Partition summarize(int partition) {
+        return new Partition(
+                others.stream()
+                        .mapToLong(other -> other.lastLsn(RecordType.PARTITION_DROPPED, partition))
+                        .max()
+                        .orElse(0),
+                others.stream()
+                        .mapToLong(other -> other.firstLsn(RecordType.RECORD, partition))
+                        .toArray());
     }
 
     @Override
     public boolean mustRetainDrop(int partition, long lsn) {
-        return others.stream().anyMatch(other -> holdsOlderRecord(lsn, partition, other));
+        return others.stream().anyMatch(other -> other.firstLsn(RecordType.RECORD, partition) < lsn);
     }
 }

@@ -177,7 +177,9 @@ public final class Store implements RecordStore, Scrub {
                                 shard, environment.clock(), runs, storeLog, config.segmentBytes(), checkpoints)),
                 loops.length);
         storeLog.registerUsers(List.of(
-                new RecordLogUser(storeLog, shards, indexRecovery, checkpoints, retentionRule), hints, raftLogs));
+                new RecordLogUser(storeLog, shards, indexRecovery, checkpoints, watermarks, retentionRule),
+                hints,
+                raftLogs));
     }
 
     private void start() {

@@ -355,16 +355,28 @@ class PartitionReplicaTest {
     }
 
     @Test
-    void versionQueryWaitsForNewestVersionAtArrival() {
+    void versionQueryReturnsTheDurableVersionWithoutWaitingForWrites() {
         write(record(5, "a"), 1);
-        List<Long> answers = new ArrayList<>();
-        replica.queryVersion(KEY, 1, dot -> answers.add(dot == null ? 0 : dot.hlc()), why -> answers.add(-1L));
-        write(record(9, "b"), 1);
-        loop.tasks.poll().run();
-        assertThat(answers).containsExactly(5L);
         loop.runAll();
+        RecordingListener pending = write(record(9, "b"), 1);
+        List<Long> answers = new ArrayList<>();
+        replica.queryVersion(KEY, 1, dot -> answers.add(dot.hlc()), why -> answers.add(-1L));
         assertThat(answers).containsExactly(5L);
-        assertThat(replica.pendingKeys()).isZero();
+        assertThat(pending.events).isEmpty();
+
+        loop.runAll();
+        replica.queryVersion(KEY, 1, dot -> answers.add(dot.hlc()), why -> answers.add(-1L));
+        assertThat(answers).containsExactly(5L, 9L);
+    }
+
+    /** The write then goes to the leader before it has a timestamp, so its outcome is definite. */
+    @Test
+    void versionQueryIsRefusedByAFenceInFlight() {
+        replica.stateMachine().fence(KEY, 1, new RecordingListener());
+        RecordingListener told = new RecordingListener();
+        replica.queryVersion(KEY, 1, dot -> told.events.add("dot"), told::refused);
+        loop.runAll();
+        assertThat(told.events).containsExactly("OWNED");
     }
 
     @Test
@@ -738,6 +750,26 @@ class PartitionReplicaTest {
         assertThat(mergeFromReplacedMember(record(9, "old").withOwnership(KeyOwnership.OWNED)).events)
                 .containsExactly("durable");
         assertThat(read().events).containsExactly("values later");
+    }
+
+    /** An index rebuild has restored the release. The later value was deleted, released and collected since. */
+    @Test
+    void aReleaseBelowTheWatermarkAdmitsNoOldRaftOwnedRecord() {
+        Dot dot = new Dot(5, OTHER);
+        KeyRecord released = new KeyRecord(KeyOwnership.RELEASED, List.of(Sibling.tombstone(dot)), Context.of(dot));
+        replica.stateMachine().store(KEY, released, RecordCodec.encode(released), new RecordingListener());
+        loop.runAll();
+        promise(10);
+        store.raiseRepairedUpTo(0, 10, loop, () -> {});
+        loop.runAll();
+        KeyRecord deleted = record(9, "deleted").withOwnership(KeyOwnership.OWNED);
+
+        mergeFromReplacedMember(deleted);
+        assertThat(replica.repair().digest(KEY)).isEqualTo(released.digest());
+
+        replica.stateMachine().store(KEY, deleted, RecordCodec.encode(deleted), new RecordingListener());
+        loop.runAll();
+        assertThat(replica.repair().digest(KEY)).isEqualTo(released.digest());
     }
 
     @Test

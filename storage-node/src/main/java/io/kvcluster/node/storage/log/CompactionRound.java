@@ -282,8 +282,9 @@ final class CompactionRound {
             List<StoredEntry> batch = new ArrayList<>();
             int bytes = 0;
             while (offsets.hasNext() && batch.size() < RETAINED_PER_SLICE && bytes < SLICE_BYTES) {
-                batch.add(read(offsets.next()));
-                bytes += batch.getLast().at().length();
+                StoredEntry entry = read(offsets.next());
+                batch.add(entry.type().asRetained(entry));
+                bytes += entry.at().length();
             }
             return () -> {
                 Relocation relocation = host.newRelocation(result -> {

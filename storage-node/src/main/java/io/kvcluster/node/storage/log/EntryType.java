@@ -58,4 +58,14 @@ public interface EntryType {
     default long summaryKey(IndexedEntry entry) {
         return entry.partition();
     }
+
+    /** Returns true if later entries of the key must outlast this one. A {@link SegmentSummary} has only the keys of such entries. */
+    default boolean needsShadow(IndexedEntry entry) {
+        return entry.key().length > 0;
+    }
+
+    /** Returns the form in which compaction retains a dead entry that shadows others. */
+    default StoredEntry asRetained(StoredEntry entry) {
+        return entry;
+    }
 }

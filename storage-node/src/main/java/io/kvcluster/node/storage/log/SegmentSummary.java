@@ -56,7 +56,7 @@ public final class SegmentSummary implements EntryVisitor {
                 .computeIfAbsent(entry.type().summaryKey(entry), absent -> new Range());
         range.first = Math.min(range.first, entry.lsn());
         range.last = Math.max(range.last, entry.lsn());
-        if (entry.key().length > 0) {
+        if (entry.type().needsShadow(entry)) {
             add(hash(entry.partition(), entry.key()));
         }
     }
@@ -79,7 +79,7 @@ public final class SegmentSummary implements EntryVisitor {
     }
 
     /**
-     * Returns false if the segment definitely has no entry for the key.
+     * Returns false if the segment definitely has no entry for the key that {@linkplain EntryType#needsShadow needs a shadow}.
      *
      * @param hash the result of {@link #hash}
      */
