@@ -55,7 +55,10 @@ final class ExpirySweep {
         long expiredByMillis = agreedMillis(ring) - config.coverLag().toMillis();
         for (int i = first; i < partitions.size() && expiredByMillis > 0; i++) {
             PartitionRepair partition = partitions.get(i);
-            if (partition.isAssigned() && partition.replica().expiredValues().isDue(expiredByMillis)) {
+            boolean needed = !partition.collectsEarly() || node.peers().isDiskFull(node.storeId());
+            if (needed
+                    && partition.isAssigned()
+                    && partition.replica().expiredValues().isDue(expiredByMillis)) {
                 runSlice(i, expiredByMillis, ring.epoch());
                 return;
             }

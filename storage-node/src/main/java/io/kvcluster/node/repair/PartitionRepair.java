@@ -26,6 +26,13 @@ import org.slf4j.LoggerFactory;
  */
 final class PartitionRepair {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRepair.class);
+    private static final int MIN_DELETIONS_FOR_EARLY_SESSIONS = 256;
+    /** Bounds the cost of early sessions, because a collection scans all keys. */
+    private static final int MAX_KEYS_PER_DELETION = 4;
+
+    // Multiples of RepairConfig.coverLag.
+    private static final int LAGS_UNTIL_REPEAT = 2;
+    private static final int LAGS_UNTIL_EMPTYING = 4;
 
     private final RepairContext setup;
     private final RepairEvents events;
@@ -34,6 +41,9 @@ final class PartitionRepair {
     private final WatermarkProgress watermark;
     private LocalReplicaState state = new Absent(0);
     private long collectedUpTo;
+    private long deletionsAtEarlySessions;
+    private long earlySessionsHlc;
+    private boolean mustRepeatEarlySessions;
 
     /** @param firstDueNanos due time of the first sessions after startup */
     PartitionRepair(RepairContext setup, RepairEvents events, RepairableReplica replica, long firstDueNanos) {
@@ -419,6 +429,35 @@ final class PartitionRepair {
     boolean isMoving() {
         Ring ring = setup.node().rings().get();
         return ring != null && ring.moves(partition());
+    }
+
+    /**
+     * Starts sessions early after many deletes or writes with a TTL. Those keys would otherwise fill the index until the watermark
+     * advances. Sessions do not cover the latest writes, so the last early ones are repeated once.
+     */
+    void expediteCollection() {
+        long deletions = replica.deletions() - deletionsAtEarlySessions;
+        if (deletions >= MIN_DELETIONS_FOR_EARLY_SESSIONS
+                && deletions * MAX_KEYS_PER_DELETION >= replica.keys()
+                && !collectionDue()) {
+            earlySessionsHlc = replica.now();
+            deletionsAtEarlySessions += deletions;
+            mustRepeatEarlySessions = true;
+            pairs().forEach(schedule::expedite);
+        } else if (mustRepeatEarlySessions && !isWithinCoverLags(earlySessionsHlc, LAGS_UNTIL_REPEAT)) {
+            mustRepeatEarlySessions = false;
+            pairs().forEach(schedule::expedite);
+        }
+    }
+
+    /** Whether early sessions keep the watermark recent, so that expired values are collected without being emptied first. */
+    boolean collectsEarly() {
+        return isWithinCoverLags(Math.min(earlySessionsHlc, replica.repairedUpTo()), LAGS_UNTIL_EMPTYING);
+    }
+
+    private boolean isWithinCoverLags(long hlc, int lags) {
+        return Hlc.millis(replica.now()) - Hlc.millis(hlc)
+                < lags * setup.config().coverLag().toMillis();
     }
 
     boolean collectionDue() {

@@ -150,6 +150,7 @@ final class RepairScheduler {
             if (partition.applyRing(ring)) {
                 partition.advanceSingleReplicaWatermark();
                 partition.tryClearSuspect();
+                partition.expediteCollection();
             }
         }
         startDrains();

@@ -65,6 +65,11 @@ final class SessionSchedule {
      */
     void markDirty(ReplicaPair pair) {
         pair.dirty = true;
+        expedite(pair);
+    }
+
+    /** Like {@link #markDirty}, for replicas that are not known to differ. */
+    void expedite(ReplicaPair pair) {
         if (pair.backoffNanos == 0) {
             pair.dueNanos = Math.min(pair.dueNanos, setup.node().clock().nanos());
         }

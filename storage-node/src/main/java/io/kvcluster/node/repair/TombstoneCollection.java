@@ -15,7 +15,9 @@ import java.util.concurrent.TimeUnit;
 final class TombstoneCollection {
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A slice that finds nothing is followed by a pause of this multiple of its duration. */
+    /** A removal costs an index lookup, and each step of a client's operation may wait for one slice. */
+    private static final int MAX_SLICE_ROWS = 128;
+    /** A slice is followed by a pause of the same duration, or of this multiple if it found nothing. */
     private static final int IDLE_PAUSE_FACTOR = 19;
 
     private final PartitionRepair partition;
@@ -35,7 +37,7 @@ final class TombstoneCollection {
         this.partition = partition;
         this.replica = partition.replica();
         this.client = client;
-        this.rows = rows;
+        this.rows = Math.min(rows, MAX_SLICE_ROWS);
         this.events = events;
         this.done = done;
         this.watermark = replica.repairedUpTo();
@@ -93,7 +95,7 @@ final class TombstoneCollection {
             events.tombstonesCollected(collected.keys());
         }
         after = collected.upTo();
-        long pauseNanos = collected.keys() > 0 ? 0 : IDLE_PAUSE_FACTOR * (client.nanos() - startNanos);
+        long pauseNanos = (collected.keys() > 0 ? 1 : IDLE_PAUSE_FACTOR) * (client.nanos() - startNanos);
         if (after.isPresent() && pauseNanos > 0) {
             replica.loop().schedule(pauseNanos, this::collectSlice);
         } else if (after.isPresent()) {

@@ -30,6 +30,7 @@ final class PartitionTree {
     private long expiring;
 
     private long firstExpiryMillis = Long.MAX_VALUE;
+    private long deletions;
     /** Keys that are being promoted. */
     private final Set<Key> fenced = new LinkedHashSet<>();
 
@@ -62,9 +63,18 @@ final class PartitionTree {
         return ready ? releasable : 0;
     }
 
+    /** The number of times since startup that a key was deleted or given an expiry. */
+    long deletions() {
+        return deletions;
+    }
+
     /** True until the tree is built. */
     boolean mayHaveExpiringKeys() {
         return !ready || expiring > 0;
+    }
+
+    private static boolean isDeletedOrExpiring(@Nullable RecordMeta meta) {
+        return meta != null && (Collectable.mayBecomeCollectable(meta) || Collectable.mayBeReleased(meta));
     }
 
     private void count(@Nullable RecordMeta meta, int by) {
@@ -149,6 +159,7 @@ final class PartitionTree {
     /** Records a change of the key's durable record. Null stands for an absent key. */
     void replaced(Key key, @Nullable RecordMeta before, @Nullable RecordMeta after) {
         trackFence(key, after);
+        deletions += isDeletedOrExpiring(after) && !isDeletedOrExpiring(before) ? 1 : 0;
         if (!ready && (lastScanned == null || key.compareTo(lastScanned) > 0)) {
             return;
         }

@@ -145,6 +145,11 @@ public final class RepairableReplica {
         return storage.tree().tombstones();
     }
 
+    /** The number of times since startup that a key was deleted or given an expiry. */
+    public long deletions() {
+        return storage.tree().deletions();
+    }
+
     /** Like {@link #tombstones}, including the keys that a Raft group must release first. */
     public long allTombstones() {
         return storage.tree().tombstones() + storage.tree().releasable();

@@ -270,6 +270,64 @@ class RepairSimTest {
         assertThat(cluster.replicasEqual()).isTrue();
     }
 
+    /** Routine sessions are ten minutes apart. */
+    @ParameterizedTest(name = "{0} new keys per second beside {1} permanent ones")
+    @CsvSource({"1000, 0, true", "100, 0, false", "300, 16000, false"})
+    void collectsEarlyOnlyIfManyOfTheKeysExpire(int keysPerSecond, int permanent, boolean early) {
+        RepairCluster cluster = new RepairCluster(5, 3).start();
+        cluster.load(cluster.machine(0), "permanent-", 0, permanent, 1);
+
+        writeSessions(cluster, keysPerSecond, 12);
+
+        assertThat(cluster.machine(0).keys()).isPositive();
+        assertThat(cluster.counts.collected > 0)
+                .as("%d were collected", cluster.counts.collected)
+                .isEqualTo(early);
+    }
+
+    @Test
+    void collectsABurstOfDeletesWithoutWaitingForRoutineSessions() {
+        RepairCluster cluster = new RepairCluster(5, 3).start();
+        for (int i = 0; i < 2_800; i++) {
+            RequestContext request = RequestContexts.of(ConsistencyLevel.EVENTUAL, cluster.deadline());
+            cluster.machine(0)
+                    .core()
+                    .clients()
+                    .handle(new Command.Delete(Key.of("key-" + i), new byte[0], request), _ -> {});
+            cluster.world.runForMillis(i % 100 == 0 ? 10 : 0);
+        }
+
+        cluster.world.runUntil("all tombstones are collected", 20_000, () -> cluster.counts.collected == 3 * 2_800);
+    }
+
+    @Test
+    void emptiesExpiredValuesOnceAnOutageStopsEarlyCollection() {
+        RepairCluster cluster = new RepairCluster(5, 3).start();
+        writeSessions(cluster, 1_000, 5);
+        cluster.machine(2).kill();
+        writeSessions(cluster, 1_000, 3);
+
+        cluster.world.runForMillis(10_000);
+
+        assertThat(cluster.machine(0).keys()).isPositive();
+        assertThat(cluster.machine(0).core().replicas())
+                .noneMatch(replica -> replica.repair().expiredValues().isDue(Long.MAX_VALUE - 1));
+    }
+
+    private static void writeSessions(RepairCluster cluster, int keysPerSecond, int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            for (int i = 0; i < keysPerSecond; i++) {
+                RequestContext request = RequestContexts.of(ConsistencyLevel.EVENTUAL, cluster.deadline());
+                Key key = Key.of("session-" + cluster.world.nanos() + "-" + i);
+                cluster.machine(0)
+                        .core()
+                        .clients()
+                        .handle(new Command.Put(key, new byte[1], new byte[0], 1_000, request), _ -> {});
+            }
+            cluster.world.runForMillis(1_000);
+        }
+    }
+
     /** The watermark of a single replica rises on every tick, and a key with a TTL keeps its partition due for collection. */
     @Test
     void aSingleReplicaCollectsTheTombstonesOfEveryPartition() {
