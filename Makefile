@@ -288,7 +288,7 @@ bench-overload: linux jdk ## Measure throughput at four times the saturating rat
 
 .PHONY: bench-security
 bench-security: linux jdk ## Measure the cost of TLS and tokens (docs/results/security.md)
-#> SECURITY_PARTS="start throughput reconnects"  parts to run
+#> SECURITY_PARTS="start throughput reconnects"  parts to run; or "backup" alone, which adds an S3 archive
 #> WARM=60 ROUND=3  seconds of warm-up, and per round
 	$(E2E) -q -Dit.test=SecurityBench -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g \
 	  '-De2e.bench.parts=$(SECURITY_PARTS)' '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)'
@@ -548,13 +548,14 @@ e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
 #> EARLIER_TAG=b0fcee6 CURL_IMAGE=IMAGE  also run the upgrades (which need images tagged 1c97c0a2 too), and ServiceAccount tokens
 #> FEATURE=backup|link|security  only the scenarios of this feature
 #> REQUIRE=s3,partition  fail if the target lacks one of these abilities
-#> SUITE=chaos|overload|healing  run the chaos suite, the overload scenario or the healing benchmark
+#> SUITE=chaos|overload|healing|protected  run the chaos suite, the overload scenario, or the benchmark of healing or of TLS with backups
 	$(SUITE_$(SUITE))
 
 SUITE_scenarios = $(SCENARIOS) $(ON_KUBERNETES) $(K8S) \
 	  -De2e.earlierTag=$(EARLIER_TAG) -De2e.curlImage=$(CURL_IMAGE) \
 	  -De2e.sharedStorageClass=$(SHARED_STORAGE_CLASS) '-De2e.minio=$(MINIO)' -De2e.auditLog=$(AUDIT_LOG)
 SUITE_healing = $(SUITE_scenarios) -Dit.test=HealingBench -Dfailsafe.failIfNoSpecifiedTests=false
+SUITE_protected = $(SUITE_scenarios) -Dit.test=SecurityBench -Dfailsafe.failIfNoSpecifiedTests=false -De2e.bench.parts=backup '-De2e.bench.warm=$(WARM)'
 SUITE_security = $(SUITE_scenarios)
 FEATURE = $(filter security,$(SUITE))
 

@@ -17,7 +17,11 @@
     </dependencies>
   </dependencyManagement>
   <dependencies>
-    <dependency><groupId>io.kvcluster</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
+    <dependency>
+      <groupId>io.kvcluster</groupId><artifactId>cli</artifactId><version>${project.version}</version>
+      <!-- Unconfigured, it would log every HTTP/2 frame of the load. -->
+      <exclusions><exclusion><groupId>ch.qos.logback</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>0.8.7</version></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>6.2.0</version></dependency>
   </dependencies>

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Starts and observes the node processes of a benchmark in local mode. */
+/** Starts and observes the node processes of a benchmark. Methods that use the processes themselves need local mode. */
 public final class BenchNodes {
     private static final String MARKER = "-Dbench.cluster=";
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
@@ -76,9 +76,10 @@ public final class BenchNodes {
     }
 
     public static Duration cpuTime(Cluster cluster) {
-        return processes(cluster).stream()
-                .map(process -> process.info().totalCpuDuration().orElseThrow())
-                .reduce(Duration.ZERO, Duration::plus);
+        double seconds = cluster.nodes().stream()
+                .mapToDouble(node -> greatest(List.of(node), "process_cpu_seconds_total"))
+                .sum();
+        return Duration.ofMillis(Math.round(seconds * 1_000));
     }
 
     /** Waits for compaction and snapshots to end, so that they do not slow down the next measurement. */

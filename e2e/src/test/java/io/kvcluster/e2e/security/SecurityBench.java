@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.client.Level;
 import io.kvcluster.crd.SecurityState.PeerTlsStage;
+import io.kvcluster.e2e.backup.Backups;
+import io.kvcluster.e2e.backup.Bucket;
 import io.kvcluster.e2e.bench.BenchLoad;
 import io.kvcluster.e2e.bench.BenchNodes;
 import io.kvcluster.e2e.bench.BenchReport;
 import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.security.Credentials;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,37 +24,47 @@ import java.util.LongSummaryStatistics;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Compares a protected cluster with one that has no TLS. See docs/results/security.md. */
 @Scenario
 final class SecurityBench {
-    private static final List<String> PARTS = List.of("start", "throughput", "reconnects");
+    private static final List<String> PARTS = List.of("start", "throughput", "reconnects", "backup");
+    private static final String THROUGHPUT_HEADER =
+            "%n| level | plaintext, op/s (range) | protected, op/s (range) | ratio | target | plaintext, µs of CPU time per operation (range) | protected, µs (range) |%n|---|---|---|---|---|---|---|";
     private static final int ROUNDS = 15;
     private static final int RECONNECT_ROUNDS = 9;
     private static final double MIN_RATIO = 0.85;
+    private static final double MIN_RATIO_WITH_BACKUP = 0.8;
     private static final int KEYS = 10_000;
     private static final int READ_PERCENT = 50;
     private static final int RECONNECTING_CLIENTS = 500;
 
     private final Duration warmUp = Duration.ofSeconds(BenchReport.setting("warm", "WARM", 60, 1));
     private final Duration round = Duration.ofSeconds(BenchReport.setting("round", "ROUND", 3, 1));
+    private final Target target;
     private final Cluster plain;
     private final Cluster tls;
     private final User user = User.of("orders", "order/");
 
     SecurityBench(Target target) {
+        this.target = target;
         this.plain = new Cluster(target, "plain");
         this.tls = new Cluster(target, "tls");
     }
 
     @Test
-    void measure() throws IOException {
+    void measure(@TempDir Path directory) throws IOException {
         List<String> parts = Settings.text("bench.parts")
                 .map(text -> List.of(text.strip().split(" +")))
-                .orElse(PARTS);
+                .orElse(PARTS.subList(0, 3));
         assertThat(parts).as("SECURITY_PARTS").isSubsetOf(PARTS);
+        assertThat(!parts.contains("backup") || parts.size() == 1)
+                .as("the part backup runs alone, because the other parts leave Raft-owned keys")
+                .isTrue();
         plain.apply(BenchNodes.spec(plain.name()));
-        tls.apply(BenchNodes.spec(tls.name()).requiringAuthentication(List.of(user.rule())));
+        Spec secure = BenchNodes.spec(tls.name()).requiringAuthentication(List.of(user.rule()));
+        tls.apply(secure);
         new SecuredCluster(plain).awaitStage(PeerTlsStage.OFF);
         new SecuredCluster(tls).awaitStage(PeerTlsStage.STRICT);
         Credentials credentials = new SecuredCluster(tls).credentials(user.token());
@@ -60,15 +74,23 @@ final class SecurityBench {
             StartBench.run(plain, tls, report);
         }
         if (parts.contains("throughput")) {
-            report.line(
-                    "%n| level | plaintext, op/s (range) | protected, op/s (range) | ratio | target | plaintext, µs of CPU time per operation (range) | protected, µs (range) |%n|---|---|---|---|---|---|---|");
+            report.line(THROUGHPUT_HEADER);
             // In this order, because Raft keeps the keys that it has taken over.
             for (Level level : List.of(Level.QUORUM, Level.STRONG)) {
-                compareThroughput(level, credentials, report);
+                compareThroughput(level, credentials, MIN_RATIO, report);
             }
         }
         if (parts.contains("reconnects")) {
             countElections(credentials, report);
+        }
+        if (parts.contains("backup")) {
+            try (Bucket bucket = new Bucket(target, directory)) {
+                tls.apply(secure.with("backup", bucket.location()));
+                Backups.awaitRecoverable(tls);
+                report.line(THROUGHPUT_HEADER);
+                compareThroughput(Level.QUORUM, credentials, MIN_RATIO_WITH_BACKUP, report);
+                tls.awaitStatus("recoverable after the load", _ -> tls.has("Recoverable", "True"));
+            }
         }
         plain.delete();
         tls.delete();
@@ -76,7 +98,8 @@ final class SecurityBench {
 
     private record Round(long perSecond, long cpuMicros) {}
 
-    private void compareThroughput(Level level, Credentials credentials, BenchReport report) throws IOException {
+    private void compareThroughput(Level level, Credentials credentials, double minRatio, BenchReport report)
+            throws IOException {
         List<Round> without = new ArrayList<>();
         List<Round> with = new ArrayList<>();
         try (BenchLoad plainLoad = BenchLoad.full(plain.connect(), level, KEYS);
@@ -100,8 +123,8 @@ final class SecurityBench {
                 cell(without, Round::perSecond),
                 cell(with, Round::perSecond),
                 ratio,
-                MIN_RATIO,
-                BenchReport.verdict(ratio >= MIN_RATIO),
+                minRatio,
+                BenchReport.verdict(ratio >= minRatio),
                 cell(without, Round::cpuMicros),
                 cell(with, Round::cpuMicros));
     }
