@@ -50,15 +50,6 @@ final class Collectable {
 
     /** Whether every version is deleted or expired at or below the watermark, regardless of ownership. */
     static boolean isDeletedBelow(RecordMeta meta, long watermark) {
-        if (meta.greatestHlc() > watermark) {
-            return false;
-        }
-        for (SiblingMeta sibling : meta.siblings()) {
-            boolean expired = sibling.expiryMillis() != 0 && sibling.expiryMillis() <= Hlc.millis(watermark);
-            if (!sibling.tombstone() && !expired) {
-                return false;
-            }
-        }
-        return true;
+        return meta.greatestHlc() <= watermark && meta.isDeletedAt(Hlc.millis(watermark));
     }
 }

@@ -24,11 +24,7 @@ final class DeadRecords {
     /** Whether the record can be the one that was collected. Any other is shadowed by a later one, and need not be retained. */
     static boolean mayBeLast(byte[] encodedMeta, long watermark) {
         RecordMeta meta = decode(encodedMeta);
-        return meta == null
-                || (!meta.ownership().requiresLeader()
-                        && meta.siblings().stream()
-                                .allMatch(each -> each.tombstone()
-                                        || (each.expiryMillis() != 0 && each.expiryMillis() <= Hlc.millis(watermark))));
+        return meta == null || (!meta.ownership().requiresLeader() && meta.isDeletedAt(Hlc.millis(watermark)));
     }
 
     /** False for tombstones. If an index rebuild restores one, it is collected again. */

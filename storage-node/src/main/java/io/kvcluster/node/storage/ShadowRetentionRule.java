@@ -15,9 +15,8 @@ final class ShadowRetentionRule implements RetentionRule {
     private final List<SegmentSummary> others;
     private final Map<Integer, Partition> partitions = new HashMap<>();
 
-    /** @param firstLsns of the partition's records, for each of the other segments */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Partition(long lastDrop, long[] firstLsns) {}
+    /** The LSNs of a partition's last drop and oldest record in the other segments. */
+    private record Partition(long lastDrop, long firstRecord) {}
 
     /** @param others summaries of all segments except the one under compaction, including the active one */
     ShadowRetentionRule(List<SegmentSummary> others) {
@@ -27,11 +26,11 @@ final class ShadowRetentionRule implements RetentionRule {
     @Override
     public boolean mustRetain(Candidate record, long dropped) {
         Partition partition = partitions.computeIfAbsent(record.partition(), this::summarize);
-        if (record.lsn() < Math.max(dropped, partition.lastDrop)) {
+        if (record.lsn() < Math.max(dropped, partition.lastDrop) || record.lsn() <= partition.firstRecord) {
             return false;
         }
-        for (int i = 0; i < others.size(); i++) {
-            if (partition.firstLsns[i] < record.lsn() && others.get(i).mayContain(record.hash())) {
+        for (SegmentSummary other : others) {
+            if (other.mayContain(record.hash()) && other.firstLsn(RecordType.RECORD, record.partition()) < record.lsn()) {
                 return true;
             }
         }
@@ -46,11 +45,12 @@ final class ShadowRetentionRule implements RetentionRule {
                         .orElse(0),
                 others.stream()
                         .mapToLong(other -> other.firstLsn(RecordType.RECORD, partition))
-                        .toArray());
+                        .min()
+                        .orElse(Long.MAX_VALUE));
     }
 
     @Override
     public boolean mustRetainDrop(int partition, long lsn) {
-        return others.stream().anyMatch(other -> other.firstLsn(RecordType.RECORD, partition) < lsn);
+        return partitions.computeIfAbsent(partition, this::summarize).firstRecord < lsn;
     }
 }

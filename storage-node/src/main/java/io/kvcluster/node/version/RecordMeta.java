@@ -51,6 +51,16 @@ public record RecordMeta(KeyOwnership ownership, List<SiblingMeta> siblings, Con
         return first;
     }
 
+    /** Whether every sibling is a tombstone, or has expired at or before the HLC time {@code millis}. */
+    public boolean isDeletedAt(long millis) {
+        for (SiblingMeta sibling : siblings) {
+            if (!sibling.tombstone() && (sibling.expiryMillis() == 0 || sibling.expiryMillis() > millis)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Whether a sibling is that write, emptied or not. */
     public boolean hasWrite(SiblingMeta write) {
         for (int i = 0; i < siblings.size(); i++) {
