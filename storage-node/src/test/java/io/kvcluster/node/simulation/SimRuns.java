@@ -158,6 +158,10 @@ final class SimRuns {
                 throw new IllegalStateException(interrupted);
             }
         }
+        if (sum.runs != seeds) {
+            throw new IllegalStateException("only " + sum.runs + " of " + seeds + " seeds of " + kind
+                    + " finished; a thread has logged the cause");
+        }
         return sum;
     }
 
