@@ -30,7 +30,8 @@ final class ShadowRetentionRule implements RetentionRule {
             return false;
         }
         for (SegmentSummary other : others) {
-            if (other.mayContain(record.hash()) && other.firstLsn(RecordType.RECORD, record.partition()) < record.lsn()) {
+            if (other.mayContain(record.hash())
+                    && other.firstLsn(RecordType.RECORD, record.partition()) < record.lsn()) {
                 return true;
             }
         }

@@ -53,10 +53,14 @@ final class SimulatedStore {
     }
 
     static StoreConfig config(Durability durability, CompactionBounds compaction) {
+        return config(durability, compaction, SEGMENT_BYTES);
+    }
+
+    static StoreConfig config(Durability durability, CompactionBounds compaction, int segmentBytes) {
         return new StoreConfig(
                 PARTITIONS,
                 durability,
-                SEGMENT_BYTES,
+                segmentBytes,
                 8 << 10,
                 256,
                 256 << 10,

@@ -9,14 +9,18 @@ import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.RetentionRule.Candidate;
 import io.kvcluster.node.storage.hints.HintLog;
+import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.CompactionBounds;
 import io.kvcluster.node.storage.log.CompactionReport;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.LogFiles;
 import io.kvcluster.node.storage.log.StoreException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -112,6 +116,53 @@ class StoreCompactionTest {
         assertThat((double) report.rewrittenBytes() / report.freedBytes())
                 .as("rewritten bytes per freed byte")
                 .isBetween(0.25, 0.6);
+    }
+
+    /** All segments of a bulk load reach any fixed live ratio at the same time. */
+    @Test
+    void aBulkLoadIsCompactedGraduallyWhileItsKeysAreOverwritten() throws StoreException {
+        disk = new SimulatedDisk(new SplittableRandom(23));
+        StoreConfig config =
+                SimulatedStore.config(new Durability.Fsync(), new CompactionBounds(50, 1 << 20), 256 << 10);
+        node = SimulatedStore.open(1, disk, "boot", config, IndexFactory.of(1 << 20, 64 << 20));
+        node.awaitReady();
+        int keys = 7_000;
+        String value = "v".repeat(1_000);
+        IntStream.range(0, keys).forEach(key -> node.append(key % 4, "key-" + key, value));
+        SplittableRandom random = new SplittableRandom(5);
+        List<Long> roundsPerStep = new ArrayList<>();
+        for (int step = 0; step < 24; step++) {
+            long before = node.store.report().compaction().rounds();
+            for (int i = 0; i < keys / 20; i++) {
+                int key = random.nextInt(keys);
+                node.append(key % 4, "key-" + key, value);
+            }
+            runForSeconds(3);
+            roundsPerStep.add(node.store.report().compaction().rounds() - before);
+        }
+
+        assertThat(node.store.report().compaction().rounds()).isGreaterThan(25);
+        assertThat(roundsPerStep).allMatch(rounds -> rounds <= 9);
+    }
+
+    /** The writes exceed the limit on entries, and the disk is full before the amplification would raise that limit. */
+    @Test
+    void aDiskWithLittleFreeSpaceDoesNotFillWithSmallDeadRecords() throws StoreException {
+        StoreConfig config = SimulatedStore.config(new Durability.Fsync(), new CompactionBounds(50, 2 << 20));
+        disk = new SimulatedDisk(new SplittableRandom(23));
+        node = SimulatedStore.open(1, disk, "boot", config, IndexFactory.of(1 << 20, 64 << 20));
+        node.awaitReady();
+        node.fillSegments(120);
+        runForSeconds(10);
+        long reserve = config.log().reserveBytes() + node.store.report().index().fileBytes();
+        disk.capacity(disk.totalBytes() - disk.freeBytes() + reserve + 45L * config.segmentBytes());
+
+        for (int i = 0; i < 25_000; i++) {
+            assertThat(node.append(i % 4, "hot-" + i % 8, "v"))
+                    .as("write %d", i)
+                    .isInstanceOf(AppendResult.Durable.class);
+            node.environment.runFor(1_000_000);
+        }
     }
 
     @Test

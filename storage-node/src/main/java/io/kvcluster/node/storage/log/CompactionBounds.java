@@ -1,11 +1,13 @@
 package io.kvcluster.node.storage.log;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * Compaction thresholds and rate. The rate rises with space amplification, the ratio of sealed bytes to live bytes; see
  * {@link #urgency}.
  *
- * @param belowLivePercent a sealed segment is compacted when its live percentage is below this value, 1..90
- * @param bytesPerSecond rate at which segments are read while space amplification is low
+ * @param belowLivePercent a sealed segment is compacted when its live percentage is below this value, 1..90; see {@link #liveThresholdPercent}
+ * @param bytesPerSecond rate at which segments are read while space amplification is low; see {@link #pauseNanos}
  * @param minLogBytes up to this log size, only nearly empty segments are compacted; reduced on a small disk
  */
 public record CompactionBounds(int belowLivePercent, long bytesPerSecond, long minLogBytes) {
@@ -13,10 +15,10 @@ public record CompactionBounds(int belowLivePercent, long bytesPerSecond, long m
     static final int LOW_SPACE_LIVE_PERCENT = 90;
 
     /**
-     * Live-percentage threshold at {@link #HIGH_AMPLIFICATION}. Segments just above the normal threshold would
-     * otherwise keep the amplification that high.
+     * Live-percentage threshold above {@link #LOW_AMPLIFICATION}, where some segment is always below it. Compaction then
+     * follows the writes. The segments of a bulk load would otherwise reach the normal threshold all at once.
      */
-    static final int HIGH_AMPLIFICATION_LIVE_PERCENT = 65;
+    static final int URGENT_LIVE_PERCENT = 65;
 
     /**
      * Space amplification up to which compaction runs at its base rate. A segment that is compacted later has less live
@@ -26,6 +28,9 @@ public record CompactionBounds(int belowLivePercent, long bytesPerSecond, long m
 
     static final double HIGH_AMPLIFICATION = 1.85;
     static final double MAX_URGENCY = 16;
+
+    /** The least size with which an entry counts against the base rate, because the CPU time depends on the number of entries. */
+    private static final int MIN_ENTRY_BYTES = 4 << 10;
 
     private static final int NEARLY_EMPTY_LIVE_PERCENT = 5;
     private static final int MIN_LOG_DISK_DIVISOR = 32;
@@ -63,6 +68,18 @@ public record CompactionBounds(int belowLivePercent, long bytesPerSecond, long m
     }
 
     /**
+     * Returns the delay after reading entries. The limit on their number rises with the square of the urgency.
+     *
+     * @param entries 0 if only the bytes are limited
+     */
+    long pauseNanos(int bytes, int entries, double urgency) {
+        double rate = urgency * bytesPerSecond;
+        // Bounded, because the urgency can drop after a large read, and a shutdown waits for the pause.
+        double entrySeconds = Math.min(1, (double) entries * MIN_ENTRY_BYTES / urgency / rate);
+        return (long) (Math.max(bytes / rate, entrySeconds) * TimeUnit.SECONDS.toNanos(1));
+    }
+
+    /**
      * Returns the live percentage below which a segment is compacted now.
      *
      * @param smallLog whether the log is no larger than {@link #effectiveMinLogBytes}
@@ -74,6 +91,6 @@ public record CompactionBounds(int belowLivePercent, long bytesPerSecond, long m
         if (smallLog) {
             return NEARLY_EMPTY_LIVE_PERCENT;
         }
-        return urgency >= MAX_URGENCY ? Math.max(belowLivePercent, HIGH_AMPLIFICATION_LIVE_PERCENT) : belowLivePercent;
+        return urgency > 1 ? Math.max(belowLivePercent, URGENT_LIVE_PERCENT) : belowLivePercent;
     }
 }

@@ -65,8 +65,8 @@ final class CompactionRound {
         /** Returns the maximum number of slices in flight. */
         int maxSlicesInFlight();
 
-        /** Returns the rate-limiting delay after reading the given number of bytes. */
-        long pauseNanos(int bytes);
+        /** Returns the rate-limiting delay after reading entries. */
+        long pauseNanos(int bytes, int entries);
 
         /** Records that a dead entry was retained and is durable at this location. It now counts as live. */
         void onRetained(Location at);
@@ -190,7 +190,8 @@ final class CompactionRound {
         reading = false;
         hasMoreSlices = moreFollows;
         pausing = true;
-        host.loop().schedule(host.pauseNanos(SLICE_BYTES * slices.size()), () -> {
+        int entries = slices.stream().mapToInt(slice -> slice.entries.size()).sum();
+        host.loop().schedule(host.pauseNanos(SLICE_BYTES * slices.size(), entries), () -> {
             pausing = false;
             advance();
         });

@@ -82,6 +82,13 @@ final class Compactor implements CompactionRound.Host {
     private SegmentGaps releasedGaps;
 
     private @Nullable CompactionRound round;
+    /** The bytes that the current round has appended to the active segment. They count as live, or the round would raise its own urgency. */
+    private long unsealedCopyBytes;
+
+    private int lastSealed;
+    /** Whether the disk has space for the log to grow until compaction is most urgent. */
+    private boolean mayFallBehind;
+
     private double urgency = 1;
 
     private boolean saving;
@@ -184,6 +191,10 @@ final class Compactor implements CompactionRound.Host {
             long live = referencedBytes.getOrDefault(number, 0L) + retainedBytes.getOrDefault(number, 0L);
             sealedBytes += segment.end();
             liveBytes += live;
+            if (number > lastSealed) {
+                lastSealed = number;
+                unsealedCopyBytes = 0;
+            }
             // The header cannot be reclaimed. If it counted, a small, fully live segment could be rewritten forever.
             double ratio = (double) live / Math.max(1, segment.end() - SegmentHeader.BYTES);
             if (ratio < least && setup.clock.nanos() >= retryAtNanos.getOrDefault(number, Long.MIN_VALUE)) {
@@ -193,9 +204,10 @@ final class Compactor implements CompactionRound.Host {
         }
         boolean shortOfSpace = setup.log.isLowOnSpace();
         long rest = setup.bounds.effectiveMinLogBytes(setup.log.diskBytes());
-        urgency = shortOfSpace
-                ? CompactionBounds.MAX_URGENCY
-                : CompactionBounds.urgency(sealedBytes, Math.max(liveBytes, rest));
+        long neededBytes = Math.max(liveBytes + unsealedCopyBytes, rest);
+        urgency = shortOfSpace ? CompactionBounds.MAX_URGENCY : CompactionBounds.urgency(sealedBytes, neededBytes);
+        mayFallBehind =
+                sealedBytes + setup.log.bytesAboveReserve() >= CompactionBounds.HIGH_AMPLIFICATION * neededBytes;
         publish();
         int limit = setup.bounds.liveThresholdPercent(shortOfSpace, sealedBytes <= rest, urgency);
         boolean mayBegin = round == null && !stopped && 100 * least < limit;
@@ -231,6 +243,7 @@ final class Compactor implements CompactionRound.Host {
     public void finishRound(@Nullable String abortReason) {
         CompactionRound ended = round;
         round = null;
+        unsealedCopyBytes = 0;
         if (ended == null) {
             throw new IllegalStateException("no compaction round is in progress");
         }
@@ -402,8 +415,8 @@ final class Compactor implements CompactionRound.Host {
     }
 
     @Override
-    public long pauseNanos(int bytes) {
-        return (long) (bytes * TimeUnit.SECONDS.toNanos(1) / (urgency * setup.bounds.bytesPerSecond()));
+    public long pauseNanos(int bytes, int entries) {
+        return setup.bounds.pauseNanos(bytes, mayFallBehind ? entries : 0, urgency);
     }
 
     @Override
@@ -414,5 +427,6 @@ final class Compactor implements CompactionRound.Host {
     @Override
     public void addRewrittenBytes(long bytes) {
         rewrittenBytes += bytes;
+        unsealedCopyBytes += bytes;
     }
 }

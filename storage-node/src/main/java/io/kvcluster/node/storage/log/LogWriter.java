@@ -210,6 +210,11 @@ final class LogWriter {
         return allocator.freeBytes();
     }
 
+    /** The free space that normal writes may use; negative if the reserve is in use. */
+    long bytesAboveReserve() {
+        return allocator.freeBytes() - allocator.reserveBytes();
+    }
+
     /** See {@link Log#barrier}. Call on the log loop. */
     Optional<LogPosition> barrier(LogEntry mark) {
         if (closing || batchWriter.isRolledBack() || (isLowOnSpace() && !batchWriter.hasSpaceFor(mark))) {

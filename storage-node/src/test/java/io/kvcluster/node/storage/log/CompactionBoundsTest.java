@@ -26,12 +26,24 @@ class CompactionBoundsTest {
     @Test
     void liveThresholdDependsOnFreeSpaceAndUrgency() {
         assertThat(BOUNDS.liveThresholdPercent(false, false, 1)).isEqualTo(50);
-        assertThat(BOUNDS.liveThresholdPercent(false, false, CompactionBounds.MAX_URGENCY))
-                .isEqualTo(65);
+        assertThat(BOUNDS.liveThresholdPercent(false, false, 1.01)).isEqualTo(65);
         assertThat(new CompactionBounds(80, 1 << 20).liveThresholdPercent(false, false, CompactionBounds.MAX_URGENCY))
                 .isEqualTo(80);
         assertThat(BOUNDS.liveThresholdPercent(true, false, CompactionBounds.MAX_URGENCY))
                 .isEqualTo(90);
+    }
+
+    @Test
+    void smallEntriesAreLimitedByTheirNumber() {
+        int bytes = 1 << 20;
+        long second = 1_000_000_000;
+
+        assertThat(BOUNDS.pauseNanos(bytes, 1, 1)).isEqualTo(second / 32);
+        assertThat(BOUNDS.pauseNanos(bytes, 4_096, 1)).isEqualTo(second / 2);
+        assertThat(BOUNDS.pauseNanos(bytes, 4_096, 2)).isEqualTo(second / 8);
+        assertThat(BOUNDS.pauseNanos(bytes, 4_096, CompactionBounds.MAX_URGENCY))
+                .isEqualTo(second / 512);
+        assertThat(BOUNDS.pauseNanos(8 * bytes, 131_072, 1)).isEqualTo(second);
     }
 
     @Test
