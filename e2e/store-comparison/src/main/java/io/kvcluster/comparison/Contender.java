@@ -77,7 +77,9 @@ final class Contender {
         return runs;
     }
 
-    void warmUp(double seconds) throws IOException {
+    /** @param overwritePercent the updates that precede the warm-up, as a percentage of the keys */
+    void warmUp(double seconds, int overwritePercent) throws IOException {
+        driver.overwrite(workload, overwritePercent);
         run(seconds);
     }
 

@@ -54,6 +54,10 @@ final class Driver implements AutoCloseable {
         return call("fill@" + workload.name()).sum();
     }
 
+    void overwrite(Workload workload, int percent) throws IOException {
+        call("overwrite@" + workload.name() + "@" + percent);
+    }
+
     Round run(Workload workload, double seconds) throws IOException {
         double[] figures = call(seconds + "@" + workload.name()).toArray();
         return new Round(figures[0], figures[1], figures[2]);
@@ -88,6 +92,9 @@ final class Driver implements AutoCloseable {
                     long start = System.nanoTime();
                     load.fill();
                     results.println((System.nanoTime() - start) / 1e9);
+                } else if (command[0].equals("overwrite")) {
+                    load.overwrite(Integer.parseInt(command[2]));
+                    results.println(0);
                 } else {
                     ConcurrentHistogram micros = load.run(Double.parseDouble(command[0]));
                     results.println(micros.getTotalCount() + "," + micros.getValueAtPercentile(50) + ","

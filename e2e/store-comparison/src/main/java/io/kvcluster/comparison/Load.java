@@ -101,6 +101,18 @@ final class Load {
                 new AtomicReference<>());
     }
 
+    /** Updates randomly chosen keys, this percentage of their number in total. */
+    void overwrite(int percent) throws Exception {
+        each(
+                (caller, number) -> {
+                    SplittableRandom random = new SplittableRandom(-1 - number);
+                    for (long i = number; i < (long) workload.keys() * percent / 100; i += CALLERS) {
+                        caller.put(loadedKey(random), value);
+                    }
+                },
+                new AtomicReference<>());
+    }
+
     private interface Work {
         void run(Peer.Caller caller, int number) throws Exception;
     }

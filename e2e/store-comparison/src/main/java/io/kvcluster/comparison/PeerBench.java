@@ -41,7 +41,7 @@ public final class PeerBench {
                     drivers.put(client, new Driver(name[0], parts[1]));
                 }
                 stores.add(new Contender(name[0], Workload.of(name[1]), drivers.get(client), parts[2]));
-                stores.getLast().warmUp(warm);
+                stores.getLast().warmUp(warm, Integer.getInteger("comparison.overwrite", 0));
             }
             for (int run = 1; run <= runs; run++) {
                 for (Contender store : stores) {
