@@ -106,17 +106,14 @@ final class PutCommand implements Callable<Integer> {
             return options;
         }
         try {
-            return options.lasting(positive(requested));
-        } catch (IllegalArgumentException wrong) {
-            throw new ParameterException(spec.commandLine(), "--ttl: " + wrong.getMessage());
+            if (!requested.isZero()) {
+                return options.lasting(requested);
+            }
+        } catch (IllegalArgumentException _) {
+            // The client's message would neither quote the argument nor exclude 0.
         }
-    }
-
-    private static Duration positive(Duration requested) {
-        if (requested.isZero()) {
-            throw new IllegalArgumentException("ttl is 0, but must be between 1 ms and ten years");
-        }
-        return requested;
+        String typed = spec.findOption("--ttl").originalStringValues().getLast();
+        throw new ParameterException(spec.commandLine(), "--ttl is " + typed + ", but must be from 1ms to 3650d");
     }
 
     private ByteString bytes() throws IOException {

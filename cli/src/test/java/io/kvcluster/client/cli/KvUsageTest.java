@@ -24,6 +24,8 @@ class KvUsageTest {
                 "get k --server host:port              | port 'port' is not a number",
                 "get k --base64                        | is not base64",
                 "get k -o xml                          | xml",
+                "put k v --ttl 3651d                   | --ttl is 3651d, but must be from 1ms to 3650d",
+                "put k v --ttl 0s                      | --ttl is 0s, but must be from 1ms to 3650d",
                 "put k v --context !!                  | is not base64",
                 "local up --nodes 3                    | must be started through the bin/kv launcher",
                 "delete --prefix=p                     | Pass the prefix as KEY: kv delete --prefix p",

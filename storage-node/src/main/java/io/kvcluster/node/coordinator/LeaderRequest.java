@@ -362,7 +362,7 @@ final class LeaderRequest implements GroupLeaders.Callback {
                         Reason.DISK_FULL,
                         true,
                         "partition " + execution.partition()
-                                + " has too few replicas with free disk space; reads and deletes still work");
+                                + " has too few replicas with free disk space; reads and deletes still work; delete data or increase spec.storage.size");
             case NEEDS_LAST_WRITER_WINS ->
                 new Outcome.NotApplied(
                         Reason.NEEDS_LAST_WRITER_WINS,

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Reason;
@@ -46,7 +47,9 @@ final class HttpKeys {
         boolean values = HttpParameters.flag(query, VALUES, false);
         if (query.raw(PARTITION).isEmpty()) {
             byte[] prefix = HttpParameters.prefixInUrl(PREFIX, query.raw(PREFIX).orElse(""), query);
-            Optional<Key> from = query.text(NEXT).map(HttpKeys::decodePageToken).or(() -> after);
+            Optional<Key> from = query.text(NEXT)
+                    .map(token -> decodePageToken(token, prefix))
+                    .or(() -> after);
             KeyFinder.Query request = new KeyFinder.Query(prefix, from, limit, deadline);
             return values
                     ? valuesResponse(operations.findValues(keys, request, call))
@@ -69,17 +72,22 @@ final class HttpKeys {
         };
     }
 
-    /** Decodes a page token. It is a key that is always in base64url, regardless of keyEncoding. */
-    private static Key decodePageToken(String given) {
+    /** Decodes a page token. It is a key with the prefix, and is always in base64url, regardless of keyEncoding. */
+    private static Key decodePageToken(String given, byte[] prefix) {
+        Key key;
         try {
-            return RequestRules.key(NEXT, Base64.getUrlDecoder().decode(given));
+            key = RequestRules.key(NEXT, Base64.getUrlDecoder().decode(given));
         } catch (IllegalArgumentException e) {
+            key = null;
+        }
+        if (key == null || !KeyRange.withPrefix(prefix).contains(key)) {
             throw HttpParameters.refusal(
                     Reason.INVALID_PARAMETER,
                     NEXT,
                     given,
-                    "the unmodified 'next' value of the previous page (base64url)");
+                    "the unmodified 'next' value of the previous page with the same prefix (base64url)");
         }
+        return key;
     }
 
     private static HttpReply prefixResponse(KeyFinder.Result response) {

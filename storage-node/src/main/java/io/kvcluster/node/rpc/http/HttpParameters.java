@@ -5,7 +5,6 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
-import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.InvalidRequestException;
 import io.kvcluster.node.wire.Levels;
@@ -153,7 +152,7 @@ final class HttpParameters {
         String text = PercentDecoding.utf8(given)
                 .orElseThrow(() -> badKey(
                         field,
-                        Problem.BASE64URL.encodeToString(given),
+                        PercentDecoding.escapeNonAscii(given),
                         "valid UTF-8; send a binary key as base64url with keyEncoding=base64url"));
         if (!base64) {
             return given;

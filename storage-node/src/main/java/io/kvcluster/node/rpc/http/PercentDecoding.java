@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -35,6 +36,19 @@ final class PercentDecoding {
             }
         }
         return Optional.of(out.toByteArray());
+    }
+
+    /** Shows bytes as a client probably wrote them in the URL. */
+    static String escapeNonAscii(byte[] bytes) {
+        StringBuilder text = new StringBuilder();
+        for (byte each : bytes) {
+            if (each > ' ' && each < 0x7f && each != '%') {
+                text.append((char) each);
+            } else {
+                HexFormat.of().withUpperCase().toHexDigits(text.append('%'), each);
+            }
+        }
+        return text.toString();
     }
 
     /** Unlike Character.digit, accepts only ASCII. */

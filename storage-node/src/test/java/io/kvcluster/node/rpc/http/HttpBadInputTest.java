@@ -151,6 +151,7 @@ class HttpBadInputTest {
                 400,
                 Reason.INVALID_KEY_ENCODING,
                 "key",
+                "'%FF%FE'",
                 "UTF-8",
                 "keyEncoding=base64url");
         bad(table, "overlong UTF-8", "GET /kv/%c0%af", 400, Reason.INVALID_KEY_ENCODING, "key", "UTF-8");
@@ -964,6 +965,15 @@ class HttpBadInputTest {
                 "next",
                 "'??'",
                 "previous page");
+        bad(
+                table,
+                "next outside the prefix",
+                "GET /keys?prefix=a&next=junk",
+                400,
+                Reason.INVALID_PARAMETER,
+                "next",
+                "'junk'",
+                "same prefix");
         bad(
                 table,
                 "prefix longer than any key",
