@@ -105,15 +105,20 @@ final class PutCommand implements Callable<Integer> {
         if (requested == null) {
             return options;
         }
-        try {
-            if (!requested.isZero()) {
-                return options.lasting(requested);
-            }
-        } catch (IllegalArgumentException _) {
-            // The client's message would neither quote the argument nor exclude 0.
+        if (requested.isZero()) {
+            throw ttlOutOfRange();
         }
+        try {
+            return options.lasting(requested);
+        } catch (IllegalArgumentException _) {
+            throw ttlOutOfRange();
+        }
+    }
+
+    /** Unlike the client's error, quotes the argument and excludes 0. */
+    private ParameterException ttlOutOfRange() {
         String typed = spec.findOption("--ttl").originalStringValues().getLast();
-        throw new ParameterException(spec.commandLine(), "--ttl is " + typed + ", but must be from 1ms to 3650d");
+        return new ParameterException(spec.commandLine(), "--ttl is " + typed + ", but must be from 1ms to 3650d");
     }
 
     private ByteString bytes() throws IOException {

@@ -39,9 +39,6 @@ public sealed interface FoundKeys {
 
     private static Optional<Found> found(IndexRow row, long nowMillis) {
         RecordMeta meta = RecordCodec.decodeMeta(row.meta());
-        boolean live = meta.siblings().stream()
-                .anyMatch(sibling ->
-                        !sibling.tombstone() && (sibling.expiryMillis() == 0 || sibling.expiryMillis() > nowMillis));
-        return meta.greatest().map(dot -> new Found(row.key(), dot, live));
+        return meta.greatest().map(dot -> new Found(row.key(), dot, !meta.isDeletedAt(nowMillis)));
     }
 }

@@ -74,12 +74,7 @@ public final class ImportedRecords {
                         .filter(newest -> newest.compareTo(version) > 0)
                         .isPresent()
                 : held.context().covers(version);
-        return Optional.of(
-                replaced
-                        ? held.siblings().stream()
-                                .allMatch(sibling -> sibling.tombstone()
-                                        || (sibling.expiryMillis() != 0 && sibling.expiryMillis() <= nowMillis))
-                        : version.hlc() <= watermark && !state.hasEntry(key));
+        return Optional.of(replaced ? held.isDeletedAt(nowMillis) : version.hlc() <= watermark && !state.hasEntry(key));
     }
 
     private void mergeWithValues(Key key, KeyRecord incoming, long epoch, Listener listener) {

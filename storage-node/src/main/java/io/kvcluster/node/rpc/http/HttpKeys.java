@@ -11,6 +11,7 @@ import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.ValuePageRead;
+import io.kvcluster.node.wire.InvalidRequestException;
 import io.kvcluster.node.wire.RequestRules;
 import java.util.Base64;
 import java.util.List;
@@ -77,17 +78,21 @@ final class HttpKeys {
         Key key;
         try {
             key = RequestRules.key(NEXT, Base64.getUrlDecoder().decode(given));
-        } catch (IllegalArgumentException e) {
-            key = null;
+        } catch (IllegalArgumentException _) {
+            throw badPageToken(given);
         }
-        if (key == null || !KeyRange.withPrefix(prefix).contains(key)) {
-            throw HttpParameters.refusal(
-                    Reason.INVALID_PARAMETER,
-                    NEXT,
-                    given,
-                    "the unmodified 'next' value of the previous page with the same prefix (base64url)");
+        if (!KeyRange.withPrefix(prefix).contains(key)) {
+            throw badPageToken(given);
         }
         return key;
+    }
+
+    private static InvalidRequestException badPageToken(String given) {
+        return HttpParameters.refusal(
+                Reason.INVALID_PARAMETER,
+                NEXT,
+                given,
+                "the unmodified 'next' value of the previous page with the same prefix (base64url)");
     }
 
     private static HttpReply prefixResponse(KeyFinder.Result response) {

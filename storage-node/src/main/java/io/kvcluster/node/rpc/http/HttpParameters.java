@@ -152,7 +152,7 @@ final class HttpParameters {
         String text = PercentDecoding.utf8(given)
                 .orElseThrow(() -> badKey(
                         field,
-                        PercentDecoding.escapeNonAscii(given),
+                        PercentDecoding.asInUrl(given),
                         "valid UTF-8; send a binary key as base64url with keyEncoding=base64url"));
         if (!base64) {
             return given;

@@ -39,7 +39,7 @@ final class PercentDecoding {
     }
 
     /** Shows bytes as a client probably wrote them in the URL. */
-    static String escapeNonAscii(byte[] bytes) {
+    static String asInUrl(byte[] bytes) {
         StringBuilder text = new StringBuilder();
         for (byte each : bytes) {
             if (each > ' ' && each < 0x7f && each != '%') {
