@@ -188,7 +188,7 @@ final class IndexRecovery {
                 deps.log.visit(segments.get(i), runs).ifPresent(damages::add);
                 reportProgress(Phase.READING_SEGMENTS, i + 1, segments.size(), clock.nanos() - startedAtNanos);
             }
-            deps.logLoop.post(() -> deps.suspects.add(damages, () -> loadShards(shards, runs)));
+            deps.logLoop.post(() -> deps.suspects.addSkipped(damages, () -> loadShards(shards, runs)));
         } catch (IOException failed) {
             log.error("Failed to read the log for an index rebuild; retrying", failed);
             runs.abandon();

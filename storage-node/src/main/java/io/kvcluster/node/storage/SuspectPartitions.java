@@ -45,15 +45,22 @@ final class SuspectPartitions {
      * The contents of the file.
      *
      * @param damage number of missing records by segment, or -1 if unknown
+     * @param skipped the part of that damage that an index rebuild has skipped. Null in files of earlier releases
      * @param unsynced the suspect partitions that lost only unsynced writes. Null in files of earlier releases, which
      *     drop the field when they write the file, so that all their suspect partitions count as damaged
      */
-    record Saved(List<Integer> partitions, Map<Integer, Long> damage, List<Integer> unsynced) {
-        static final Saved NONE = new Saved(List.of(), Map.of(), List.of());
+    record Saved(
+            List<Integer> partitions, Map<Integer, Long> damage, Map<Integer, Long> skipped, List<Integer> unsynced) {
+        static final Saved NONE = new Saved(List.of(), Map.of(), Map.of(), List.of());
 
-        Saved(List<Integer> partitions, Map<Integer, Long> damage, @Nullable List<Integer> unsynced) {
+        Saved(
+                List<Integer> partitions,
+                Map<Integer, Long> damage,
+                @Nullable Map<Integer, Long> skipped,
+                @Nullable List<Integer> unsynced) {
             this.partitions = List.copyOf(partitions);
             this.damage = Map.copyOf(damage);
+            this.skipped = skipped == null ? Map.of() : Map.copyOf(skipped);
             this.unsynced = unsynced == null ? List.of() : List.copyOf(unsynced);
         }
 
@@ -77,7 +84,26 @@ final class SuspectPartitions {
                     newDamage = true;
                 }
             }
-            return newDamage ? new Saved(all(partitionCount).boxed().toList(), known, List.of()) : this;
+            return newDamage ? new Saved(all(partitionCount).boxed().toList(), known, skipped, List.of()) : this;
+        }
+
+        /**
+         * Like {@link #with(Collection, int)}, for the damage that an index rebuild skipped.
+         *
+         * <p><b>Must</b>: damage is new unless an earlier rebuild skipped it too. Until then the index listed the damaged
+         * records, so a repair saw no difference and did not restore them.
+         */
+        Saved withSkipped(Collection<Damage> damages, int partitionCount) {
+            Map<Integer, Long> nowSkipped = new TreeMap<>(skipped);
+            for (Damage found : damages) {
+                nowSkipped.merge(found.segment(), found.records(), Math::max);
+            }
+            Saved recorded = with(damages, partitionCount);
+            if (nowSkipped.equals(skipped)) {
+                return recorded;
+            }
+            log.warn("The rebuilt index lacks damaged records; marking all partitions as suspect");
+            return new Saved(all(partitionCount).boxed().toList(), recorded.damage, nowSkipped, List.of());
         }
 
         /**
@@ -89,6 +115,7 @@ final class SuspectPartitions {
             return new Saved(
                     all(partitionCount).boxed().toList(),
                     damage,
+                    skipped,
                     all(partitionCount)
                             .filter(partition -> !damaged.get(partition))
                             .boxed()
@@ -106,6 +133,7 @@ final class SuspectPartitions {
             return new Saved(
                     suspects.stream().boxed().toList(),
                     damage,
+                    skipped,
                     unsynced.stream().filter(each -> each != partition).toList());
         }
 
@@ -164,7 +192,15 @@ final class SuspectPartitions {
 
     /** @param then runs once the damage is durably recorded, or immediately if it already is */
     void add(Collection<Damage> damages, Runnable then) {
-        Saved now = requested.with(damages, partitions);
+        changeIfNeeded(requested.with(damages, partitions), then);
+    }
+
+    /** Like {@link #add(Collection, Runnable)}, for the damage that an index rebuild skipped. */
+    void addSkipped(Collection<Damage> damages, Runnable then) {
+        changeIfNeeded(requested.withSkipped(damages, partitions), then);
+    }
+
+    private void changeIfNeeded(Saved now, Runnable then) {
         if (now.equals(requested) && isSaved()) {
             then.run();
         } else {

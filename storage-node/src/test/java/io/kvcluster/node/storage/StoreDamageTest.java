@@ -290,6 +290,39 @@ class StoreDamageTest {
     }
 
     @Test
+    void theFirstRebuildThatLosesAKnownDamagedRecordMakesAllPartitionsSuspectAgain() throws Exception {
+        node.append(0, "key-0", "0");
+        damage(0);
+        node.fillOtherPartitions(2);
+        node.environment.runFor(IDLE_NANOS);
+        assertThat(suspects()).isEqualTo(4);
+        assertThat(node.keys(0, 10)).as("a repair finds no difference").containsExactly("key-0");
+        trustAll();
+
+        restartWithoutIndex();
+
+        assertThat(node.keys(0, 10)).isEmpty();
+        assertThat(suspects()).isEqualTo(4);
+
+        trustAll();
+        restartWithoutIndex();
+        assertThat(suspects()).isZero();
+    }
+
+    private void trustAll() {
+        for (int partition = 0; partition < 4; partition++) {
+            node.store.clearSuspect(partition, node.loop(partition), () -> {});
+        }
+        node.environment.runUntil(() -> suspects() == 0);
+    }
+
+    private void restartWithoutIndex() throws Exception {
+        node.close();
+        disk.delete(Checkpoint.NAME);
+        kill();
+    }
+
+    @Test
     void readAtWrongLocationNeverReturnsAnotherKeysValue() throws StoreException {
         node.append(0, "a", "1");
         node.append(0, "b", "2");
