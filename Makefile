@@ -148,7 +148,7 @@ torture: jdk ## Run the storage crash tests at full length (100 kills)
 
 SEEDS ?= 1000
 FIRST ?= 1
-KIND = STILL,GROUPS,MOVING,MOVING_GROUPS,MODES,RECOVERY,FEED,BACKUP,LINK,PROMOTION,DISASTER
+KIND = STILL,GROUPS,MOVING,MOVING_GROUPS,MODES,RECOVERY,FEED,BACKUP,LINK,PROMOTION,TXN,DISASTER
 SIM_CLASSPATH = storage-node/target/test-classes:storage-node/target/classes:$$(cat storage-node/target/sim.classpath)
 
 .PHONY: sim

@@ -12,6 +12,7 @@ import io.kvcluster.proto.kv.Reason;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The error of one attempt, classified for the retry logic.
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param context the causal context of a read that found no value, or empty
  * @param version the key's current version if a write's condition was not met
  * @param leader the name of the partition's leader if the node redirected the write, or empty
+ * @param index the position of the condition or operation that failed a transaction
  */
 record CallFailure(
         String reason,
@@ -33,11 +35,12 @@ record CallFailure(
         long ringEpoch,
         ByteString context,
         long version,
-        String leader) {
+        String leader,
+        OptionalInt index) {
     private static final String DOMAIN = "kvcluster.io";
 
     CallFailure(String reason, String message, boolean nothingApplied, boolean retryable, boolean nodeSuspect) {
-        this(reason, message, nothingApplied, retryable, nodeSuspect, 0, ByteString.EMPTY, 0, "");
+        this(reason, message, nothingApplied, retryable, nodeSuspect, 0, ByteString.EMPTY, 0, "", OptionalInt.empty());
     }
 
     /** @param reachedTransport whether a connection accepted the request; if not, it cannot have been applied */
@@ -67,11 +70,28 @@ record CallFailure(
                 failure.getServedBy().getRingEpoch(),
                 failure.getContext(),
                 failure.getVersion(),
-                failure.getLeader());
+                failure.getLeader(),
+                failure.hasIndex() ? OptionalInt.of(failure.getIndex()) : OptionalInt.empty());
     }
 
     static CallFailure of(ClientReason reason, String message) {
         return new CallFailure(reason.name(), message, true, false, false);
+    }
+
+    /**
+     * Returns a retryable NOT_BUILT if this is how an earlier release rejects a transaction, and otherwise this failure. A
+     * session calls the operation invalid, which a {@link Txn} never is, and a unary call is unimplemented.
+     */
+    CallFailure ofTransaction(String node) {
+        boolean unimplemented = reason.equals(ClientReason.PROTOCOL.name()) && nothingApplied && !retryable;
+        return unimplemented || reason.equals(Reason.INVALID_OPERATION.name())
+                ? new CallFailure(
+                        Reason.NOT_BUILT.name(),
+                        node + " does not support transactions; check that it is a kvcluster node, and upgrade it",
+                        true,
+                        true,
+                        false)
+                : this;
     }
 
     boolean isMismatch() {
@@ -92,12 +112,12 @@ record CallFailure(
 
     CallFailure withRetryable(boolean nowRetryable) {
         return new CallFailure(
-                reason, message, nothingApplied, nowRetryable, nodeSuspect, ringEpoch, context, version, leader);
+                reason, message, nothingApplied, nowRetryable, nodeSuspect, ringEpoch, context, version, leader, index);
     }
 
     CallFailure withMessage(String newMessage) {
         return new CallFailure(
-                reason, newMessage, nothingApplied, retryable, nodeSuspect, ringEpoch, context, version, leader);
+                reason, newMessage, nothingApplied, retryable, nodeSuspect, ringEpoch, context, version, leader, index);
     }
 
     /**
@@ -132,7 +152,12 @@ record CallFailure(
                 epoch(info.getMetadataOrDefault("ringEpoch", "0")),
                 context(info.getMetadataOrDefault("context", "")),
                 version(info.getMetadataOrDefault("version", "0")),
-                info.getMetadataOrDefault("leader", ""));
+                info.getMetadataOrDefault("leader", ""),
+                index(info.getMetadataOrDefault("index", "")));
+    }
+
+    private static OptionalInt index(String text) {
+        return text.matches("[0-9]{1,9}") ? OptionalInt.of(Integer.parseInt(text)) : OptionalInt.empty();
     }
 
     private static long epoch(String text) {

@@ -15,6 +15,8 @@ import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.ListKeysRequest;
 import io.kvcluster.proto.kv.ListKeysResponse;
 import io.kvcluster.proto.kv.PutRequest;
+import io.kvcluster.proto.kv.TxnRequest;
+import io.kvcluster.proto.kv.TxnResponse;
 import io.kvcluster.proto.kv.WriteResponse;
 import io.kvcluster.ring.Ring;
 import java.time.Duration;
@@ -195,6 +197,56 @@ public final class KvClient implements AutoCloseable {
     /** Deletes a key only if the condition is met. Always uses {@link Level#STRONG}. */
     public ConditionalOutcome deleteIf(Condition condition, ByteString key, RequestOptions options) {
         return await(deleteIfAsync(condition, key, options), () -> new ConditionalOutcome.Ended(interruptedWrite()));
+    }
+
+    /**
+     * Adds to a counter atomically. The only {@link TxnResult} has the new value. A key without a value counts as 0, and
+     * gets the TTL of the options. For bounds, use {@link Txn.Builder#increment}.
+     */
+    public TxnOutcome increment(ByteString key, long by, RequestOptions options) {
+        return awaitTxn(incrementAsync(key, by, options));
+    }
+
+    /** The asynchronous form of {@link #increment}. */
+    public CompletableFuture<TxnOutcome> incrementAsync(ByteString key, long by, RequestOptions options) {
+        return txnAsync(
+                Txn.builder()
+                        .increment(key, Increment.by(by).lasting(options.ttl()))
+                        .build(),
+                options);
+    }
+
+    /** Runs a transaction at {@link Level#STRONG}, with the timeout and the replication mode of the options. */
+    public TxnOutcome txn(Txn txn, RequestOptions options) {
+        return awaitTxn(txnAsync(txn, options));
+    }
+
+    /** The asynchronous form of {@link #txn}. */
+    public CompletableFuture<TxnOutcome> txnAsync(Txn txn, RequestOptions options) {
+        Function<CallFailure, TxnOutcome> failed = failure -> Messages.txnFailure(txn, failure);
+        return withInFlightLimit(failed, () -> {
+            RetryingCall<TxnRequest, TxnResponse, TxnOutcome> call = new RetryingCall<>(
+                    engine,
+                    txn.writes() ? RetryingCall.Kind.WRITE : RetryingCall.Kind.READ,
+                    KvServiceGrpc.getTxnMethod(),
+                    targets.ofKey(txn.firstKey()),
+                    options.timeout(),
+                    epoch -> txn.request(options, epoch, engine.nodes().forwardsToLeader()),
+                    response -> {
+                        engine.discovery().onRingEpoch(response.getServedBy().getRingEpoch());
+                        return Messages.applied(response);
+                    },
+                    failed);
+            return txn.writes()
+                    ? linkCheck.guard(
+                            options, call::start, refusal -> CompletableFuture.completedFuture(failed.apply(refusal)))
+                    : call.start();
+        });
+    }
+
+    private static TxnOutcome awaitTxn(CompletableFuture<TxnOutcome> outcome) {
+        return await(
+                outcome, () -> new TxnOutcome.Unknown(ClientReason.INTERRUPTED.name(), "interrupted while waiting"));
     }
 
     /**

@@ -9,6 +9,8 @@ import io.kvcluster.proto.kv.DeleteRequest;
 import io.kvcluster.proto.kv.GetRequest;
 import io.kvcluster.proto.kv.GetResponse;
 import io.kvcluster.proto.kv.PutRequest;
+import io.kvcluster.proto.kv.Reason;
+import io.kvcluster.proto.kv.TxnResponse;
 import io.kvcluster.proto.kv.WriteResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -181,6 +183,26 @@ final class Messages {
         return failure.isMismatch()
                 ? new ConditionalOutcome.Mismatch(failure.version())
                 : new ConditionalOutcome.Ended(writeFailure(failure));
+    }
+
+    static TxnOutcome applied(TxnResponse response) {
+        List<TxnResult> results = response.getResultsList().stream()
+                .map(result -> new TxnResult(
+                        result.getFound(),
+                        result.getValue(),
+                        result.getVersion(),
+                        Reading.instant(result.getExpiresAtMillis())))
+                .toList();
+        return new TxnOutcome.Applied(response.getVersion(), results, servedBy(response.getServedBy()));
+    }
+
+    static TxnOutcome txnFailure(Txn txn, CallFailure failure) {
+        if (failure.reason().equals(Reason.CONDITION_FAILED.name())) {
+            return new TxnOutcome.Mismatch(failure.index().orElse(0), failure.version());
+        }
+        return failure.nothingApplied() || !txn.writes()
+                ? new TxnOutcome.NotApplied(failure.reason(), failure.message(), failure.retryable(), failure.index())
+                : new TxnOutcome.Unknown(failure.reason(), failure.message());
     }
 
     private static ServedBy servedBy(io.kvcluster.proto.kv.ServedBy served) {

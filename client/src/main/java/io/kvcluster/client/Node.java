@@ -7,6 +7,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.kvcluster.proto.kv.PutRequest;
 import io.kvcluster.proto.kv.Reason;
+import io.kvcluster.proto.kv.TxnRequest;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -91,10 +92,15 @@ final class Node {
         Consumer<UnaryCall.CallResult<R>> checked = result -> deliver(result, generation, callback);
         NodeChannel lane = nextChannel();
         Session session = lane.session(this);
-        if (request instanceof PutRequest put && put.getSerializedSize() > Session.MAX_REQUEST_BYTES) {
+        int uploadBytes = switch (request) {
+            case PutRequest put -> put.getSerializedSize();
+            case TxnRequest txn -> txn.getSerializedSize();
+            default -> 0;
+        };
+        if (uploadBytes > Session.MAX_REQUEST_BYTES) {
             upload(
                     lane.uploads(),
-                    put.getSerializedSize(),
+                    uploadBytes,
                     timeoutNanos,
                     checked,
                     (leftNanos, done) ->

@@ -1,6 +1,7 @@
 package io.kvcluster.client;
 
 import io.grpc.MethodDescriptor;
+import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.Reason;
 import java.time.Duration;
 import java.util.HashSet;
@@ -133,7 +134,10 @@ final class RetryingCall<Q, R, O> {
                 node.recordServed();
                 outcome.complete(mapResponse.apply(response));
             }
-            case UnaryCall.CallResult.Failed(CallFailure failure, Node node) -> onFailure(failure, node);
+            case UnaryCall.CallResult.Failed(CallFailure failure, Node node) ->
+                onFailure(
+                        method.equals(KvServiceGrpc.getTxnMethod()) ? failure.ofTransaction(node.toString()) : failure,
+                        node);
         }
     }
 

@@ -14,6 +14,7 @@ import io.kvcluster.proto.kv.SessionAnswer;
 import io.kvcluster.proto.kv.SessionAnswers;
 import io.kvcluster.proto.kv.SessionRequest;
 import io.kvcluster.proto.kv.SessionRequests;
+import io.kvcluster.proto.kv.TxnRequest;
 import java.util.Iterator;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.RejectedExecutionException;
@@ -120,6 +121,10 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
             case DeleteRequest delete -> {
                 wrapped.setDelete(delete);
                 expected = SessionAnswer.OutcomeCase.WRITTEN;
+            }
+            case TxnRequest txn -> {
+                wrapped.setTxn(txn);
+                expected = SessionAnswer.OutcomeCase.TXN;
             }
             default -> {
                 return false;
@@ -287,7 +292,12 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     private void onResponse(PendingRequest waiting, SessionAnswer response) {
         if (response.getOutcomeCase() == waiting.expected) {
-            waiting.complete(response.hasGot() ? response.getGot() : response.getWritten(), node);
+            Object result = switch (waiting.expected) {
+                case GOT -> response.getGot();
+                case TXN -> response.getTxn();
+                default -> response.getWritten();
+            };
+            waiting.complete(result, node);
         } else if (response.hasFailure()) {
             waiting.fail(CallFailure.ofSession(response.getFailure()), node);
         } else {

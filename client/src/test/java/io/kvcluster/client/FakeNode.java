@@ -437,6 +437,13 @@ public final class FakeNode {
                             case GET -> get(request.getGet(), one(request, SessionAnswer.Builder::setGot));
                             case PUT -> put(request.getPut(), one(request, SessionAnswer.Builder::setWritten));
                             case DELETE -> delete(request.getDelete(), one(request, SessionAnswer.Builder::setWritten));
+                            // Like an earlier release.
+                            case TXN ->
+                                answers.onNext(SessionAnswers.newBuilder()
+                                        .addAnswers(SessionAnswer.newBuilder()
+                                                .setId(request.getId())
+                                                .setFailure(failure(Reason.INVALID_OPERATION, true)))
+                                        .build());
                             case OPERATION_NOT_SET -> throw new IllegalStateException("no operation");
                         }
                     }

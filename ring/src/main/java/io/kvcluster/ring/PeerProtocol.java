@@ -34,7 +34,10 @@ public final class PeerProtocol {
     /** Older releases read an emptied value correctly, but report its merge with the full value as dot reuse. */
     public static final int EMPTIED_VALUES = 11;
 
-    public static final int NEWEST = 11;
+    /** Forwarded transactions. Older releases reject them as invalid. */
+    public static final int TRANSACTIONS = 12;
+
+    public static final int NEWEST = 12;
 
     private PeerProtocol() {}
 }

@@ -14,6 +14,8 @@ import io.kvcluster.proto.kv.FindKeysRequest;
 import io.kvcluster.proto.kv.GetRequest;
 import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.PutRequest;
+import io.kvcluster.proto.kv.TxnGet;
+import io.kvcluster.proto.kv.TxnRequest;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -154,6 +156,29 @@ class MemoryPressureIT {
                                         .statusCode()
                                 == 200))
                 .isPositive();
+    }
+
+    @Test
+    @Tag("lengthy")
+    void transactionsThatReadOneValueManyTimes() throws Exception {
+        start(2);
+        ByteString key = ByteString.copyFromUtf8("repeated");
+        assertThat(put(0, "repeated", LARGE.substring(0, Limits.TXN_BYTES / Limits.TXN_ITEMS), Consistency.STRONG))
+                .isTrue();
+        TxnRequest.Builder reads = TxnRequest.newBuilder();
+        for (int i = 1; i < Limits.TXN_ITEMS; i++) {
+            reads.addOperationsBuilder().setKey(key).setGet(TxnGet.getDefaultInstance());
+        }
+        TxnRequest readOnly = reads.build();
+        reads.addOperationsBuilder().setKey(key).getExpireBuilder().setPersist(true);
+
+        for (TxnRequest txn : List.of(readOnly, reads.build())) {
+            assertThat(concurrently(
+                            CALLERS,
+                            caller ->
+                                    () -> kv(caller % 2).txn(txn).getResults(0).getFound()))
+                    .isPositive();
+        }
     }
 
     @Test

@@ -86,6 +86,17 @@ public enum PlantedFault {
             "confirmMismatch(write, condition, callback);",
             "callback.mismatch(version(current));")),
 
+    // --- transactions
+    TXN_IGNORES_UNCOMMITTED_ENTRY(patch("consensus.LeaderTransaction", "latest == null ? 0 : latest.index", "0")),
+    TXN_SKIPS_READ_INDEX(patch("consensus.LeaderTransaction", "executor.afterReadIndex(callback, ", "replica.run(")),
+    TXN_RESPONDS_IN_ANY_TERM(patch("consensus.LeaderTransaction", "replica.term().equals(term)", "term != null")),
+    TXN_KEEPS_EXPIRED_VALUE(patch("consensus.LeaderTransaction", "current.expiredBy(nowMillis) != 0", "nowMillis < 0")),
+    TXN_USES_OUTDATED_VALUE(patch(
+                    "consensus.LeaderTransaction",
+                    "latest == null ? loaded : latest.record",
+                    "latest == null || loaded != null ? loaded : latest.record")
+            .and(patch("consensus.LeaderTransaction", "record.meta().equals(current)", "record.valueBytes() > 0"))),
+
     // --- the change feed
     DELIVER_RAW_RECORD(
             patch(

@@ -91,6 +91,7 @@ final class StoppingNode implements AutoCloseable {
             case Command.Get _ -> new Outcome.Read(List.of(), new byte[0], service);
             case Command.Put put -> written(put.key(), service);
             case Command.Delete delete -> written(delete.key(), service);
+            case Command.Txn _ -> throw new AssertionError("the drain tests send no transactions");
         };
         if (holding) {
             heldResponses.add(() -> done.accept(outcome));

@@ -8,7 +8,10 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Transaction;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Checks one caller's permissions for each request, after it was decoded. */
@@ -62,6 +65,38 @@ public record KeyAccess(Caller caller) {
             case Command.Get _ -> checkGet(command.key().bytes());
             case Command.Put _ -> checkWrite(command, "put");
             case Command.Delete _ -> checkWrite(command, "delete");
+            case Command.Txn txn -> check(txn.transaction());
+        };
+    }
+
+    /** Checks each permission once, for the first item that needs it, because all items have the same key. */
+    private Outcome.@Nullable NotApplied check(Transaction txn) {
+        Map<Need, String> firstUse = new EnumMap<>(Need.class);
+        for (int i = 0; i < txn.operations().size(); i++) {
+            for (Need need : needs(txn.operations().get(i))) {
+                firstUse.putIfAbsent(need, "operations[" + i + "]");
+            }
+        }
+        if (!txn.conditions().isEmpty()) {
+            firstUse.put(Need.READ, "conditions[0]");
+        }
+        for (Map.Entry<Need, String> use : firstUse.entrySet()) {
+            Outcome.NotApplied denial = caller.authorize(use.getKey(), txn.key().bytes(), "txn", true);
+            if (denial != null) {
+                Outcome.MissingPermission missing = denial.missing();
+                return missing == null
+                        ? denial
+                        : Outcome.NotApplied.forbidden(use.getValue() + ": " + denial.message(), missing);
+            }
+        }
+        return null;
+    }
+
+    private static List<Need> needs(Transaction.Operation operation) {
+        return switch (operation) {
+            case Transaction.Get _ -> List.of(Need.READ);
+            case Transaction.Put _, Transaction.Delete _ -> List.of(Need.WRITE);
+            case Transaction.Increment _, Transaction.Expire _ -> List.of(Need.READ, Need.WRITE);
         };
     }
 

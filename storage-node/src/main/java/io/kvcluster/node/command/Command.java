@@ -7,6 +7,11 @@ public sealed interface Command {
     /** Returns the request options. */
     RequestContext request();
 
+    /** Whether it changes nothing, and can therefore be repeated after an unknown outcome. */
+    default boolean isRead() {
+        return this instanceof Get || (this instanceof Txn txn && !txn.transaction.writes());
+    }
+
     /** Returns a copy that a follower in single-leader mode forwards to the leader instead of rejecting. */
     default Command forwardingToLeader() {
         return this instanceof Get ? this : withRequest(request().forwardingToLeader());
@@ -18,6 +23,7 @@ public sealed interface Command {
             case Get get -> new Get(get.key, other);
             case Put put -> new Put(put.key, put.value, put.contextToken, put.ttlMillis, put.expiresAtMillis, other);
             case Delete delete -> new Delete(delete.key, delete.contextToken, other);
+            case Txn txn -> new Txn(txn.transaction, other);
         };
     }
 
@@ -41,4 +47,12 @@ public sealed interface Command {
 
     /** @param contextToken opaque causal context from an earlier response; empty for none */
     record Delete(Key key, byte[] contextToken, RequestContext request) implements Command {}
+
+    /** @param request has level strong and no condition */
+    record Txn(Transaction transaction, RequestContext request) implements Command {
+        @Override
+        public Key key() {
+            return transaction.key();
+        }
+    }
 }

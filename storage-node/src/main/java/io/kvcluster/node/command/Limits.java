@@ -6,6 +6,18 @@ public final class Limits {
     public static final int VALUE_BYTES = 1024 * 1024;
     public static final int BATCH_OPERATIONS = 1_000;
     public static final int BATCH_BYTES = 4 * 1024 * 1024;
+
+    /** The conditions and operations of a transaction. */
+    public static final int TXN_ITEMS = 256;
+
+    /** The values that a transaction sends, and separately those that it reads. */
+    public static final int TXN_BYTES = 2 * 1024 * 1024;
+
+    /** The heap that one condition, operation or result takes besides its key and value. */
+    public static final long TXN_ITEM_BYTES = 128;
+
+    /** The response of a transaction is never refused for lack of memory up to this size, like that of a put. */
+    public static final int TXN_SMALL_RESPONSE_BYTES = 1024;
     /** A client write that would leave more siblings is rejected. Merges between replicas are never rejected. */
     public static final int SIBLINGS = 32;
 

@@ -2,6 +2,7 @@ package io.kvcluster.node.command;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** The result of a command. A timeout after any message was sent is {@link Unknown}, never {@link NotApplied}. */
@@ -27,13 +28,33 @@ public sealed interface Outcome {
     }
 
     /**
+     * The transaction succeeded.
+     *
+     * @param version the version of all its writes; 0 if no operation wrote
+     * @param results one per operation
+     */
+    record Committed(long version, List<Transaction.Result> results, ServingInfo servedBy) implements Outcome {
+        public Committed {
+            results = List.copyOf(results);
+        }
+
+        /** The heap that the results take in a response. */
+        public static long bytes(List<Transaction.Result> results) {
+            return results.stream()
+                    .mapToLong(result -> Limits.TXN_ITEM_BYTES + result.value().length)
+                    .sum();
+        }
+    }
+
+    /**
      * The operation was not applied and never will be.
      *
      * @param retryable whether the same request may succeed later
      * @param message a human-readable description
-     * @param version for VERSION_MISMATCH, the current version, or 0 if the key has no value
+     * @param version for VERSION_MISMATCH and CONDITION_FAILED, the current version, or 0 if the key has no value
      * @param leader set only for NOT_LEADER
      * @param missing set only for FORBIDDEN
+     * @param index the position of the condition or operation that failed a transaction
      */
     record NotApplied(
             Reason reason,
@@ -41,10 +62,11 @@ public sealed interface Outcome {
             String message,
             long version,
             @Nullable Leader leader,
-            @Nullable MissingPermission missing)
+            @Nullable MissingPermission missing,
+            OptionalInt index)
             implements Outcome {
         public NotApplied(Reason reason, boolean retryable, String message, long version, @Nullable Leader leader) {
-            this(reason, retryable, message, version, leader, null);
+            this(reason, retryable, message, version, leader, null, OptionalInt.empty());
         }
 
         public NotApplied(Reason reason, boolean retryable, String message) {
@@ -52,7 +74,12 @@ public sealed interface Outcome {
         }
 
         public static NotApplied forbidden(String message, MissingPermission missing) {
-            return new NotApplied(Reason.FORBIDDEN, false, message, 0, null, missing);
+            return new NotApplied(Reason.FORBIDDEN, false, message, 0, null, missing, OptionalInt.empty());
+        }
+
+        /** Fails a transaction because of its condition or operation at this position. */
+        public static NotApplied at(int index, Reason reason, String message, long version) {
+            return new NotApplied(reason, false, message, version, null, null, OptionalInt.of(index));
         }
 
         /** Rejects a write on a follower in single-leader mode. */

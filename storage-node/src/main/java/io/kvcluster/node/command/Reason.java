@@ -24,6 +24,7 @@ public enum Reason {
     INVALID_REQUEST_ID,
     FOREIGN_ORIGIN,
     MULTI_WRITER_KEY,
+    TXN_TOO_LARGE,
     NOT_BUILT,
     NOT_FOUND,
     TOO_MANY_SIBLINGS,
@@ -51,5 +52,8 @@ public enum Reason {
     LINK_DOWN,
     TIMEOUT,
     PEER_LOST,
-    INTERNAL
+    INTERNAL,
+    CONDITION_FAILED,
+    NOT_AN_INTEGER,
+    INTEGER_OUT_OF_RANGE
 }

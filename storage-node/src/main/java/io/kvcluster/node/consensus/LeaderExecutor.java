@@ -94,7 +94,7 @@ final class LeaderExecutor {
     }
 
     /** Returns false if the operation has timed out or was refused by this call. */
-    private boolean mayServe(Callback callback) {
+    boolean mayServe(Callback callback) {
         if (callback.isAbandoned()) {
             return false;
         }
@@ -104,7 +104,7 @@ final class LeaderExecutor {
         return !isRefused(callback, replica.isRecovering() ? LeaderRefusal.CANNOT_SAY : null);
     }
 
-    private static boolean isRefused(Callback callback, @Nullable LeaderRefusal obstacle) {
+    static boolean isRefused(Callback callback, @Nullable LeaderRefusal obstacle) {
         if (obstacle != null) {
             callback.refused(obstacle);
         }
@@ -115,7 +115,7 @@ final class LeaderExecutor {
         return why == Effect.Refused.Cause.OVERLOADED ? LeaderRefusal.OVERLOADED : LeaderRefusal.NOT_THE_LEADER;
     }
 
-    private void propose(Key key, KeyRecord record, Callback callback, Runnable committed) {
+    void propose(Key key, KeyRecord record, Callback callback, Runnable committed) {
         callback.proposed();
         Effect.Refused.Cause why = replica.propose(key, record, new Proposal() {
             @Override
@@ -175,12 +175,12 @@ final class LeaderExecutor {
     }
 
     /** Runs the task once the key's latest entry is committed or replaced. */
-    private void afterLatest(Key key, Callback callback, Runnable then) {
+    void afterLatest(Key key, Callback callback, Runnable then) {
         RaftEntry latest = replica.newest(key);
         replica.whenCommitted(latest == null ? 0 : latest.index, callback::isAbandoned, () -> replica.run(then));
     }
 
-    private void whenTimestampReserved(RecordMeta current, Runnable then) {
+    void whenTimestampReserved(RecordMeta current, Runnable then) {
         replica.stateMachine()
                 .whenTimestampReserved(
                         current.greatestHlc(), () -> context.loop().post(then));
@@ -248,8 +248,7 @@ final class LeaderExecutor {
     }
 
     private void tryRead(Key key, Callback callback) {
-        if (mayServe(callback)
-                && ownedMetaOrPromote(key, new Waiter(callback, () -> tryRead(key, callback), null)) != null) {
+        if (mayServe(callback) && ownedMetaOrPromote(key, callback, () -> tryRead(key, callback)) != null) {
             afterReadIndex(
                     callback,
                     () -> whenPromotionCommitted(
@@ -260,7 +259,7 @@ final class LeaderExecutor {
         }
     }
 
-    private void readCommitted(Key key, Callback callback, Consumer<@Nullable KeyRecord> then) {
+    void readCommitted(Key key, Callback callback, Consumer<@Nullable KeyRecord> then) {
         RaftEntry entry = replica.newestCommitted(key);
         if (entry != null) {
             then.accept(entry.record);
@@ -306,8 +305,8 @@ final class LeaderExecutor {
      *
      * @param retry repeats the operation afterwards
      */
-    private void deleteExpired(Key key, RecordMeta expired, Callback callback, Runnable retry) {
-        RecordMeta current = ownedMetaOrPromote(key, new Waiter(callback, retry, null));
+    void deleteExpired(Key key, RecordMeta expired, Callback callback, Runnable retry) {
+        RecordMeta current = ownedMetaOrPromote(key, callback, retry);
         if (current == null) {
             return;
         }
@@ -329,7 +328,7 @@ final class LeaderExecutor {
         afterLatest(key, callback, retry);
     }
 
-    private void afterReadIndex(Callback callback, Runnable then) {
+    void afterReadIndex(Callback callback, Runnable then) {
         if (isRefused(callback, replica.readObstacle())) {
             return;
         }
@@ -347,6 +346,11 @@ final class LeaderExecutor {
     }
 
     // --- key promotion and release
+
+    /** As {@link #ownedMetaOrPromote(Key, Waiter)}, for an operation that cannot be the key's first entry. */
+    @Nullable RecordMeta ownedMetaOrPromote(Key key, Callback callback, Runnable retry) {
+        return ownedMetaOrPromote(key, new Waiter(callback, retry, null));
+    }
 
     /**
      * Returns the latest metadata of a key that the group owns. Otherwise returns null, after either refusing the

@@ -2,8 +2,10 @@ package io.kvcluster.node.consensus;
 
 import com.google.protobuf.ByteString;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.coordinator.GroupLeaders.Callback;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
+import io.kvcluster.node.coordinator.GroupLeaders.TxnCallback;
 import io.kvcluster.node.coordinator.GroupLeaders.Write;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.replica.RaftStateMachine;
@@ -474,6 +476,14 @@ final class LoopRaftGroups implements GroupRecovery.Host {
 
     void write(int partition, Write write, Callback callback) {
         withLeader(partition, callback, hosted -> hosted.operations().write(write, callback));
+    }
+
+    void transact(int partition, Transaction txn, TxnCallback callback) {
+        withLeader(
+                partition,
+                callback,
+                hosted -> new LeaderTransaction(context.loop(), hosted.replica(), hosted.operations(), txn, callback)
+                        .start());
     }
 
     private void withLeader(int partition, Callback callback, Consumer<Hosted> then) {

@@ -2,6 +2,7 @@ package io.kvcluster.node.consensus;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.coordinator.GroupLeaders;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.RequestTable;
@@ -340,6 +341,11 @@ public final class RaftGroups implements GroupLeaders {
     @Override
     public void write(int partition, Write write, Callback response) {
         loopOf(partition).write(partition, write, response);
+    }
+
+    @Override
+    public void transact(int partition, Transaction txn, TxnCallback response) {
+        loopOf(partition).transact(partition, txn, response);
     }
 
     @Override

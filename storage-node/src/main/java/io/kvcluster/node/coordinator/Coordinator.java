@@ -8,6 +8,7 @@ import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.ReplicationMode;
+import io.kvcluster.node.command.TxnEvaluator;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.ConflictPolicy;
@@ -122,12 +123,30 @@ public final class Coordinator implements CommandHandler, KeyLister {
     @Override
     public void handle(Command command, Consumer<Outcome> done) {
         Outcome.NotApplied refusal = refusal();
-        if (refusal == null) {
+        if (refusal != null) {
+            done.accept(refusal);
+        } else if (command instanceof Command.Txn && keepsSiblings()) {
+            done.accept(new Outcome.NotApplied(
+                    Reason.NEEDS_LAST_WRITER_WINS,
+                    false,
+                    "transactions require spec.conflictResolution LastWriterWins, but this cluster keeps siblings"));
+        } else if (command instanceof Command.Txn txn && txn.isRead()) {
+            read(txn, done);
+        } else {
             Ring ring = node.rings().current();
             execute(withDefaultReplication(command, ring), ring, done);
-        } else {
-            done.accept(refusal);
         }
+    }
+
+    /** One strong read serves a transaction without writes. It then promotes no key, and works in a read-only cluster. */
+    private void read(Command.Txn txn, Consumer<Outcome> done) {
+        execute(
+                new Command.Get(txn.key(), txn.request()),
+                node.rings().current(),
+                outcome -> done.accept(
+                        outcome instanceof Outcome.Read read
+                                ? TxnEvaluator.evaluate(txn.transaction(), read)
+                                : outcome));
     }
 
     /** The default becomes part of the command, so that a node to which it is forwarded applies it too. */

@@ -123,6 +123,7 @@ final class Execution implements Runnable {
             case Command.Get _ -> OperationEvents.Kind.GET;
             case Command.Put _ -> OperationEvents.Kind.PUT;
             case Command.Delete _ -> OperationEvents.Kind.DELETE;
+            case Command.Txn _ -> OperationEvents.Kind.TXN;
         };
     }
 
@@ -159,12 +160,18 @@ final class Execution implements Runnable {
         Outcome.NotApplied refusal = refusal(ring);
         if (refusal != null) {
             complete(refusal);
-        } else if ((isWrite() && !coordinator.keepsSiblings()) || (internal && !isForLeader())) {
+        } else if (!loadsValues() || (internal && !isForLeader())) {
             serve(ring);
         } else {
             coordinator.readMemory.acquire(
                     readStage(), partition, command.key(), isWrite() ? 2 : 1, deadlineNanos(), this::onMemory);
         }
+    }
+
+    private boolean loadsValues() {
+        return !isWrite()
+                || (command instanceof Command.Txn txn && txn.transaction().readsValue())
+                || coordinator.keepsSiblings();
     }
 
     private ReadMemory.Stage readStage() {
@@ -243,7 +250,8 @@ final class Execution implements Runnable {
     void complete(Outcome outcome) {
         lane.leave();
         lane.writes -= isWrite() ? 1 : 0;
-        if (written != null && outcome instanceof Outcome.Applied && isSynchronous(command)) {
+        boolean succeeded = outcome instanceof Outcome.Applied || outcome instanceof Outcome.Committed;
+        if (written != null && succeeded && isSynchronous(command)) {
             coordinator.link.replicate(
                     command.key(),
                     written,

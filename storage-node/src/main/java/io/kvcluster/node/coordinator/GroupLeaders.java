@@ -5,7 +5,9 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext.Condition;
+import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.version.KeyRecord;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,9 @@ public interface GroupLeaders {
 
     /** Only the leader serves it. */
     void write(int partition, Write write, Callback callback);
+
+    /** Only the leader serves it. */
+    void transact(int partition, Transaction txn, TxnCallback callback);
 
     /** @param value null for a delete */
     record Write(
@@ -75,6 +80,18 @@ public interface GroupLeaders {
 
         /** This node left the group and cannot determine the outcome of the write. */
         void unknown();
+    }
+
+    /** The outcomes of a transaction. They replace {@code read}, {@code written} and {@code mismatch}. */
+    interface TxnCallback extends Callback {
+        /** Returns false if there is no memory for values and results of this total size. */
+        boolean tryHold(long bytes);
+
+        /** @param written the committed record; null if no operation wrote */
+        void committed(@Nullable KeyRecord written, List<Transaction.Result> results);
+
+        /** A condition or an operation failed. */
+        void failed(Outcome.NotApplied error);
     }
 
     /** The reason for a refusal. */
@@ -129,6 +146,11 @@ public interface GroupLeaders {
 
         @Override
         public void write(int partition, Write write, Callback answer) {
+            answer.refused(LeaderRefusal.NOT_THE_LEADER);
+        }
+
+        @Override
+        public void transact(int partition, Transaction txn, TxnCallback answer) {
             answer.refused(LeaderRefusal.NOT_THE_LEADER);
         }
     };

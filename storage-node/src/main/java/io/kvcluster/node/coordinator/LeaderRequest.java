@@ -5,6 +5,7 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerFailure;
 import io.kvcluster.node.peer.PeerResponseListener;
@@ -14,6 +15,7 @@ import io.kvcluster.node.wire.ForwardCodec;
 import io.kvcluster.proto.peer.ForwardAnswer;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.EnumSet;
 import java.util.List;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Routes one operation to the partition's Raft leader, on this node or another. While no leader is known it retries
  * until the deadline, so a failover adds latency but no errors. A write that may have arrived is never resent.
  */
-final class LeaderRequest implements GroupLeaders.Callback {
+final class LeaderRequest implements GroupLeaders.TxnCallback {
     /** Refusals that come from the leader. Any other one means that the node cannot lead now. */
     private static final Set<Reason> LEADERS_REASONS = EnumSet.of(
             Reason.DISK_FULL, Reason.OVERLOADED, Reason.CANNOT_SAY, Reason.NOT_ENOUGH_REPLICAS, Reason.LINK_DOWN);
@@ -120,6 +122,7 @@ final class LeaderRequest implements GroupLeaders.Callback {
             case Command.Get get -> groups.read(execution.partition(), get.key(), this);
             case Command.Put put -> write(put.value(), put.expiry());
             case Command.Delete _ -> write(null, Expiry.NEVER);
+            case Command.Txn txn -> groups.transact(execution.partition(), txn.transaction(), this);
         }
     }
 
@@ -158,6 +161,26 @@ final class LeaderRequest implements GroupLeaders.Callback {
                 record.greatestHlc(), node.contexts().token(execution.command().key(), record), servingInfo()));
     }
 
+    @Override
+    public boolean tryHold(long bytes) {
+        return execution.tryHold(bytes);
+    }
+
+    @Override
+    public void committed(@Nullable KeyRecord written, List<Transaction.Result> results) {
+        if (written != null) {
+            execution.onWritten(written);
+        }
+        execution.trace().responded(node.name());
+        finish(new Outcome.Committed(written == null ? 0 : written.greatestHlc(), results, servingInfo()));
+    }
+
+    @Override
+    public void failed(Outcome.NotApplied error) {
+        execution.trace().responded(node.name());
+        finish(error);
+    }
+
     private Outcome.ServingInfo servingInfo() {
         Ring ring = node.rings().current();
         int partition = execution.partition();
@@ -167,8 +190,7 @@ final class LeaderRequest implements GroupLeaders.Callback {
 
     @Override
     public void mismatch(long version) {
-        execution.trace().responded(node.name());
-        finish(Outcome.NotApplied.mismatch(version));
+        failed(Outcome.NotApplied.mismatch(version));
     }
 
     @Override
@@ -248,6 +270,15 @@ final class LeaderRequest implements GroupLeaders.Callback {
     // --- remote leader
 
     private void forward(Ring ring, Member to) {
+        int protocol = node.peers().protocol(to.getStoreId());
+        if (execution.command() instanceof Command.Txn && protocol != 0 && protocol < PeerProtocol.TRANSACTIONS) {
+            finish(new Outcome.NotApplied(
+                    Reason.NOT_BUILT,
+                    true,
+                    "transactions are unavailable until every member supports them: " + to.getName()
+                            + " runs an older release"));
+            return;
+        }
         execution.trace().requested(to.getName(), OperationTrace.Step.FORWARD);
         PeerMessage.Builder message = ReplicaSet.message(ring, execution.trace())
                 .setForwardRequest(ForwardCodec.toLeader(execution.command(), execution.recordRead() != null));

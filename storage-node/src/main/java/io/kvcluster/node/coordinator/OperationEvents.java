@@ -10,7 +10,9 @@ public interface OperationEvents extends ResolverEvents {
     enum Kind {
         GET,
         PUT,
-        DELETE
+        DELETE,
+        /** A transaction that may write. Its level is always strong. */
+        TXN
     }
 
     void finished(ConsistencyLevel level, Kind kind, Outcome outcome, long nanos);

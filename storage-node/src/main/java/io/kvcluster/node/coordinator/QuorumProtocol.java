@@ -43,6 +43,7 @@ final class QuorumProtocol implements Protocol {
             case Command.Get _ -> new QuorumRead(execution, replication, policies).start();
             case Command.Put put -> write(execution, replication, put.value(), put.contextToken(), put.expiry());
             case Command.Delete delete -> write(execution, replication, null, delete.contextToken(), Expiry.NEVER);
+            case Command.Txn _ -> throw new IllegalStateException("a transaction must have level strong");
         }
     }
 

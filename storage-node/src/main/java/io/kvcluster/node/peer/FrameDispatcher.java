@@ -137,9 +137,10 @@ final class FrameDispatcher {
         long bytes = 0;
         for (int i = 0; i < responses.size(); i++) {
             PeerMessage response = responses.get(i);
-            if (PeerRejections.isReadResult(response)) {
-                if (memory.tryReserve(response.getSerializedSize())) {
-                    bytes += response.getSerializedSize();
+            if (PeerRejections.isRefusable(response)) {
+                long responseBytes = PeerRejections.memoryBytes(response);
+                if (memory.tryReserve(responseBytes)) {
+                    bytes += responseBytes;
                 } else {
                     responses.set(i, PeerRejections.overloaded(response));
                 }

@@ -154,7 +154,7 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
             // Otherwise the peer would close the link and fail all its pending requests.
             message = new OutgoingMessage(PeerRejections.tooLarge(built));
         }
-        if (!PeerRejections.isReadResult(built)) {
+        if (!PeerRejections.isRefusable(built)) {
             memory.responses.charge(message.memoryBytes());
         } else if (!memory.tryAddResponse(message.memoryBytes())) {
             message = new OutgoingMessage(PeerRejections.overloaded(built));

@@ -1,5 +1,6 @@
 package io.kvcluster.node.peer;
 
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.proto.kv.Failure;
 import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.peer.ForwardAnswer;
@@ -46,6 +47,12 @@ final class PeerRejections {
             .setRetryable(true)
             .build();
 
+    /** <b>Must</b> not say that nothing was applied, or the requester would send the transaction again. */
+    private static final Failure TXN_RESPONSE_DROPPED = Failure.newBuilder()
+            .setReason(Reason.OVERLOADED)
+            .setMessage("a node had no memory for the results of the transaction; the write may have been applied")
+            .build();
+
     private PeerRejections() {}
 
     /** Rejects a request to or from a store that a forced recovery excluded. */
@@ -87,13 +94,21 @@ final class PeerRejections {
         return small.build();
     }
 
-    /** Whether the response carries data that the requester can read again, so that a rejection may replace it. */
-    static boolean isReadResult(PeerMessage response) {
+    /** The heap that a decoded response takes. */
+    static long memoryBytes(PeerMessage response) {
+        return response.getSerializedSize()
+                + Limits.TXN_ITEM_BYTES * response.getForwardAnswer().getTxn().getResultsCount();
+    }
+
+    /** Whether a rejection may replace the response: it has data that can be read again, or large results of a transaction. */
+    static boolean isRefusable(PeerMessage response) {
         return switch (response.getBodyCase()) {
             case READ_ANSWER -> !response.getReadAnswer().getRecord().isEmpty();
             case FORWARD_ANSWER ->
                 response.getForwardAnswer().hasGot()
-                        || response.getForwardAnswer().hasRecord();
+                        || response.getForwardAnswer().hasRecord()
+                        || (response.getForwardAnswer().hasTxn()
+                                && memoryBytes(response) > Limits.TXN_SMALL_RESPONSE_BYTES);
             case FEED_READ_RESPONSE, KEYS_ANSWER, SCAN_RESPONSE -> true;
             default -> false;
         };
@@ -103,7 +118,9 @@ final class PeerRejections {
     static PeerMessage overloaded(PeerMessage response) {
         PeerMessage.Builder rejection = PeerMessage.newBuilder().setId(response.getId());
         return switch (response.getBodyCase()) {
-            case FORWARD_ANSWER -> forward(response, FORWARD_OVERLOADED).build();
+            case FORWARD_ANSWER ->
+                forward(response, response.getForwardAnswer().hasTxn() ? TXN_RESPONSE_DROPPED : FORWARD_OVERLOADED)
+                        .build();
             case READ_ANSWER ->
                 rejection
                         .setReadAnswer(ReadAnswer.newBuilder().setStatus(PeerStatus.PEER_OVERLOADED))

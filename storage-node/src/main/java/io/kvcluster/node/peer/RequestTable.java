@@ -1,10 +1,12 @@
 package io.kvcluster.node.peer;
 
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.seams.memory.Priority;
+import io.kvcluster.proto.kv.TxnRequest;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
 import io.kvcluster.proto.peer.PeerStatus;
@@ -106,7 +108,12 @@ public final class RequestTable implements PeerRequestHandler {
                 message.getGroupMessage().size() > REQUEST_BYTES
                         ? message.getGroupMessage().size()
                         : 0;
-            case FORWARD_REQUEST, IMPORT_REQUEST -> message.getSerializedSize();
+            case FORWARD_REQUEST -> {
+                TxnRequest txn = message.getForwardRequest().getTxn();
+                yield message.getSerializedSize()
+                        + Limits.TXN_ITEM_BYTES * (txn.getConditionsCount() + txn.getOperationsCount());
+            }
+            case IMPORT_REQUEST -> message.getSerializedSize();
             default -> 0;
         };
         if (bytes == 0) {

@@ -322,6 +322,11 @@ public final class RaftStateMachine {
         timestamps.whenReady(floor, then);
     }
 
+    /** Issues the dot for a write of the key. Returns empty while no timestamp is available. */
+    public Optional<Dot> nextDot(RecordMeta current) {
+        return timestamps.next(current.greatestHlc());
+    }
+
     /**
      * Builds the Raft-owned record that results from a write. Returns empty while no timestamp is available.
      *

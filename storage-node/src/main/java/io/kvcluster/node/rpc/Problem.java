@@ -57,7 +57,8 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
 
     public static Problem of(Outcome.NotApplied refused) {
         Map<String, Object> details = new LinkedHashMap<>();
-        if (refused.reason() == Reason.VERSION_MISMATCH) {
+        refused.index().ifPresent(index -> details.put("index", index));
+        if (refused.reason() == Reason.VERSION_MISMATCH || refused.reason() == Reason.CONDITION_FAILED) {
             details.put("version", Long.toUnsignedString(refused.version()));
         }
         Outcome.Leader leader = refused.leader();

@@ -65,6 +65,11 @@ public final class ResponseMemory {
         return batch ? Problem.of(new Outcome.Unknown(FULL.reason(), FULL.message()), true) : Problem.of(FULL);
     }
 
+    /** Returns the outcome of a transaction whose response does not fit in the budget. */
+    public static Outcome insteadOfTransaction(boolean wrote) {
+        return wrote ? new Outcome.Unknown(FULL.reason(), FULL.message()) : FULL;
+    }
+
     /** Returns the size of a key and the result of reading it. */
     static long size(Key key, Outcome.Read read) {
         long bytes = (long) key.bytes().length + read.contextToken().length;

@@ -33,7 +33,8 @@ final class StatusCodes {
                     INVALID_OPERATION,
                     NOT_ACCEPTABLE,
                     UNSUPPORTED_MEDIA_TYPE,
-                    INVALID_REQUEST_ID -> Status.Code.INVALID_ARGUMENT;
+                    INVALID_REQUEST_ID,
+                    TXN_TOO_LARGE -> Status.Code.INVALID_ARGUMENT;
             case UNKNOWN_PATH, METHOD_NOT_ALLOWED, NOT_BUILT -> Status.Code.UNIMPLEMENTED;
             case UNAUTHENTICATED -> Status.Code.UNAUTHENTICATED;
             case FOREIGN_ORIGIN, FORBIDDEN -> Status.Code.PERMISSION_DENIED;
@@ -43,6 +44,9 @@ final class StatusCodes {
             case TOO_MANY_SIBLINGS -> Status.Code.ABORTED;
             case NOT_A_REPLICA,
                     VERSION_MISMATCH,
+                    CONDITION_FAILED,
+                    NOT_AN_INTEGER,
+                    INTEGER_OUT_OF_RANGE,
                     NEEDS_LAST_WRITER_WINS,
                     NOT_LEADER,
                     MULTI_WRITER_KEY,
@@ -86,15 +90,16 @@ final class StatusCodes {
                     INVALID_PARAMETER,
                     INVALID_OPERATION,
                     INVALID_REQUEST_ID -> 400;
-            case VALUE_TOO_LARGE, BATCH_TOO_LARGE, BODY_TOO_LARGE -> 413;
+            case VALUE_TOO_LARGE, BATCH_TOO_LARGE, BODY_TOO_LARGE, TXN_TOO_LARGE -> 413;
             case UNAUTHENTICATED -> 401;
             case FOREIGN_ORIGIN, NOT_LEADER, READ_ONLY, FORBIDDEN, TLS_REQUIRED -> 403;
             case UNKNOWN_PATH, NOT_FOUND -> 404;
             case METHOD_NOT_ALLOWED -> 405;
             case NOT_ACCEPTABLE -> 406;
-            case TOO_MANY_SIBLINGS, NEEDS_LAST_WRITER_WINS, MULTI_WRITER_KEY -> 409;
+            case TOO_MANY_SIBLINGS, NEEDS_LAST_WRITER_WINS, MULTI_WRITER_KEY, NOT_AN_INTEGER, INTEGER_OUT_OF_RANGE ->
+                409;
             case HISTORY_GONE -> 410;
-            case VERSION_MISMATCH -> 412;
+            case VERSION_MISMATCH, CONDITION_FAILED -> 412;
             case UNSUPPORTED_MEDIA_TYPE -> 415;
             case NOT_A_REPLICA -> 421;
             case INTERNAL -> 500;

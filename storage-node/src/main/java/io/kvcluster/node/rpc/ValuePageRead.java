@@ -164,7 +164,7 @@ public final class ValuePageRead {
         return switch (outcome) {
             case Outcome.NotApplied refused -> Problem.of(refused);
             case Outcome.Unknown unknown -> Problem.of(unknown, false);
-            case Outcome.Applied _, Outcome.Read _ -> Problem.internal(false);
+            case Outcome.Applied _, Outcome.Committed _, Outcome.Read _ -> Problem.internal(false);
         };
     }
 }

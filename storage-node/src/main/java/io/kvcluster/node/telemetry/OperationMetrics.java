@@ -2,13 +2,13 @@ package io.kvcluster.node.telemetry;
 
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.coordinator.OperationEvents.Kind;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -64,7 +64,8 @@ public final class OperationMetrics {
         quorumFailures = new CounterDataPoint[kinds];
         for (Kind operation : Kind.values()) {
             quorumFailures[operation.ordinal()] = failures.labelValues(label(operation));
-            for (ConsistencyLevel level : ConsistencyLevel.values()) {
+            for (ConsistencyLevel level :
+                    operation == Kind.TXN ? List.of(ConsistencyLevel.STRONG) : List.of(ConsistencyLevel.values())) {
                 durations[level.ordinal()][operation.ordinal()] = duration.labelValues(label(level), label(operation));
                 for (OutcomeLabel end : OutcomeLabel.values()) {
                     outcomeCounters[level.ordinal()][operation.ordinal()][end.ordinal()] =
@@ -87,7 +88,7 @@ public final class OperationMetrics {
 
     private static OutcomeLabel outcomeLabel(Outcome outcome) {
         return switch (outcome) {
-            case Outcome.Applied _ -> OutcomeLabel.OK;
+            case Outcome.Applied _, Outcome.Committed _ -> OutcomeLabel.OK;
             case Outcome.Read read -> {
                 for (Outcome.Version sibling : read.siblings()) {
                     if (!sibling.deleted()) {
@@ -97,7 +98,10 @@ public final class OperationMetrics {
                 yield OutcomeLabel.NOT_FOUND;
             }
             case Outcome.NotApplied refused ->
-                refused.reason() == Reason.VERSION_MISMATCH ? OutcomeLabel.CONDITION_FAILED : OutcomeLabel.NOT_APPLIED;
+                switch (refused.reason()) {
+                    case VERSION_MISMATCH, CONDITION_FAILED, INTEGER_OUT_OF_RANGE -> OutcomeLabel.CONDITION_FAILED;
+                    default -> OutcomeLabel.NOT_APPLIED;
+                };
             case Outcome.Unknown _ -> OutcomeLabel.UNKNOWN;
         };
     }

@@ -65,7 +65,7 @@ public final class OperationSpan {
         span.setAttribute("kvcluster.hedges", hedges);
         span.setAttribute("kvcluster.repairs", repairs);
         switch (outcome) {
-            case Outcome.Applied _ -> span.setAttribute("kvcluster.outcome", "ok");
+            case Outcome.Applied _, Outcome.Committed _ -> span.setAttribute("kvcluster.outcome", "ok");
             case Outcome.Read read ->
                 span.setAttribute("kvcluster.outcome", read.siblings().isEmpty() ? "not_found" : "ok");
             case Outcome.NotApplied refused ->

@@ -21,6 +21,7 @@ public final class ForwardCodec {
             case Command.Put put -> forward.setPut(RequestCodec.encode(put)).build();
             case Command.Delete delete ->
                 forward.setDelete(RequestCodec.encode(delete)).build();
+            case Command.Txn txn -> forward.setTxn(TxnCodec.encode(txn)).build();
         };
     }
 
@@ -35,6 +36,7 @@ public final class ForwardCodec {
             case Command.Get _ -> forward.getGetBuilder().setConsistency(Consistency.STRONG);
             case Command.Put _ -> forward.getPutBuilder().setConsistency(Consistency.STRONG);
             case Command.Delete _ -> forward.getDeleteBuilder().setConsistency(Consistency.STRONG);
+            case Command.Txn _ -> {}
         }
         return forward.build();
     }
@@ -51,13 +53,14 @@ public final class ForwardCodec {
             case GET -> RequestCodec.decode(forward.getGet(), deadlineNanos, true);
             case PUT -> RequestCodec.decode(forward.getPut(), deadlineNanos, true);
             case DELETE -> RequestCodec.decode(forward.getDelete(), deadlineNanos, true);
+            case TXN -> TxnCodec.decode(forward.getTxn(), deadlineNanos, true);
             case OPERATION_NOT_SET ->
                 throw new InvalidRequest(
                                 Reason.INVALID_OPERATION,
                                 "operation",
                                 "",
-                                "get, put or delete",
-                                "the forwarded request has no supported operation; it must be get, put or delete")
+                                "get, put, delete or txn",
+                                "the forwarded request has no supported operation; it must be get, put, delete or txn")
                         .toException();
         };
     }
@@ -73,6 +76,8 @@ public final class ForwardCodec {
         return switch (outcome) {
             case Outcome.Applied applied ->
                 response.setWritten(ResponseCodec.encode(applied, 0)).build();
+            case Outcome.Committed committed ->
+                response.setTxn(TxnCodec.encode(committed, 0)).build();
             case Outcome.Read read ->
                 ResponseCodec.newestLiveVersion(read)
                         .map(shown -> response.setGot(ResponseCodec.encode(read, shown, 0)))
@@ -92,6 +97,7 @@ public final class ForwardCodec {
         return switch (response.getOutcomeCase()) {
             case GOT -> ResponseCodec.decode(response.getGot());
             case WRITTEN -> ResponseCodec.decode(response.getWritten());
+            case TXN -> TxnCodec.decode(response.getTxn());
             case FAILURE -> ResponseCodec.decode(response.getFailure());
             case OUTCOME_NOT_SET ->
                 new Outcome.Unknown(

@@ -222,7 +222,7 @@ public final class RequestCodec {
                 + delete.getContext().size();
     }
 
-    private static byte[] value(String field, ByteString bytes) {
+    static byte[] value(String field, ByteString bytes) {
         if (bytes.size() > Limits.VALUE_BYTES) {
             throw RequestRules.valueTooLarge(field, bytes.size());
         }
@@ -234,7 +234,7 @@ public final class RequestCodec {
     }
 
     /** Commands are immutable, so their arrays are not copied. */
-    private static ByteString wrap(byte[] bytes) {
+    static ByteString wrap(byte[] bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes);
     }
 }

@@ -13,6 +13,7 @@ import io.kvcluster.proto.kv.Sibling;
 import io.kvcluster.proto.kv.WriteResponse;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Converts between outcomes and protobuf responses.
@@ -88,6 +89,7 @@ public final class ResponseCodec {
     public static Failure encode(Outcome.NotApplied refused) {
         Failure.Builder failure = failure(refused.reason(), refused.message(), true, refused.retryable())
                 .setVersion(refused.version());
+        refused.index().ifPresent(failure::setIndex);
         Outcome.Leader leader = refused.leader();
         if (leader != null) {
             failure.setLeader(leader.name()).setLeaderAddress(leader.address());
@@ -125,7 +127,9 @@ public final class ResponseCodec {
                         failure.getVersion(),
                         failure.getLeader().isEmpty()
                                 ? null
-                                : new Outcome.Leader(failure.getLeader(), failure.getLeaderAddress()))
+                                : new Outcome.Leader(failure.getLeader(), failure.getLeaderAddress()),
+                        null,
+                        failure.hasIndex() ? OptionalInt.of(failure.getIndex()) : OptionalInt.empty())
                 : new Outcome.Unknown(reason, failure.getMessage());
     }
 
@@ -154,7 +158,7 @@ public final class ResponseCodec {
                 sibling.getExpiresAtMillis());
     }
 
-    private static ServedBy encode(Outcome.ServingInfo service, long callerEpoch) {
+    static ServedBy encode(Outcome.ServingInfo service, long callerEpoch) {
         return ServedBy.newBuilder()
                 .setNode(service.node())
                 .setConsistency(Levels.encode(service.level()))
@@ -163,7 +167,7 @@ public final class ResponseCodec {
                 .build();
     }
 
-    private static Outcome.ServingInfo decode(ServedBy served) {
+    static Outcome.ServingInfo decode(ServedBy served) {
         return new Outcome.ServingInfo(
                 served.getNode(),
                 Levels.decodeServedLevel(served.getConsistency()),

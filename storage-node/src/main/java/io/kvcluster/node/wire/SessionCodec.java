@@ -1,11 +1,13 @@
 package io.kvcluster.node.wire;
 
 import io.kvcluster.node.command.Command;
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.proto.kv.Failure;
 import io.kvcluster.proto.kv.SessionAnswer;
 import io.kvcluster.proto.kv.SessionRequest;
+import io.kvcluster.proto.kv.TxnRequest;
 
 /** Encodes and decodes session messages, which wrap the unary messages with a correlation ID. */
 public final class SessionCodec {
@@ -20,13 +22,14 @@ public final class SessionCodec {
             case GET -> RequestCodec.decode(request.getGet(), deadlineNanos, false);
             case PUT -> RequestCodec.decode(request.getPut(), deadlineNanos, false);
             case DELETE -> RequestCodec.decode(request.getDelete(), deadlineNanos, false);
+            case TXN -> TxnCodec.decode(request.getTxn(), deadlineNanos, false);
             case OPERATION_NOT_SET ->
                 throw new InvalidRequest(
                                 Reason.INVALID_OPERATION,
                                 "operation",
                                 "",
-                                "get, put or delete",
-                                "request " + request.getId() + " has no operation; it must be get, put or delete")
+                                "get, put, delete or txn",
+                                "request " + request.getId() + " has no operation; it must be get, put, delete or txn")
                         .toException();
         };
     }
@@ -40,6 +43,12 @@ public final class SessionCodec {
                         + (long) request.getPut().getKey().size()
                         + request.getPut().getValue().size();
             case DELETE -> REQUEST_BYTES + request.getDelete().getKey().size();
+            case TXN -> {
+                TxnRequest txn = request.getTxn();
+                yield REQUEST_BYTES
+                        + Limits.TXN_ITEM_BYTES * (txn.getConditionsCount() + txn.getOperationsCount())
+                        + txn.getSerializedSize();
+            }
             case OPERATION_NOT_SET -> REQUEST_BYTES;
         };
     }
@@ -50,16 +59,19 @@ public final class SessionCodec {
             case GET -> request.getGet().getRingEpoch();
             case PUT -> request.getPut().getRingEpoch();
             case DELETE -> request.getDelete().getRingEpoch();
+            case TXN -> request.getTxn().getRingEpoch();
             case OPERATION_NOT_SET -> 0;
         };
     }
 
-    /** @param read true for a get, which is retryable after an unknown outcome */
+    /** @param read see {@link Command#isRead} */
     public static SessionAnswer encode(long id, Outcome outcome, long callerEpoch, boolean read) {
         SessionAnswer.Builder response = SessionAnswer.newBuilder().setId(id);
         return switch (outcome) {
             case Outcome.Applied applied ->
                 response.setWritten(ResponseCodec.encode(applied, callerEpoch)).build();
+            case Outcome.Committed committed ->
+                response.setTxn(TxnCodec.encode(committed, callerEpoch)).build();
             case Outcome.Read found ->
                 ResponseCodec.newestLiveVersion(found)
                         .map(shown -> response.setGot(ResponseCodec.encode(found, shown, callerEpoch)))

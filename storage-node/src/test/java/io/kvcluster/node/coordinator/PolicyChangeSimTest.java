@@ -224,7 +224,7 @@ class PolicyChangeSimTest {
          */
         private io.kvcluster.history.Outcome observed(Outcome outcome) {
             return switch (outcome) {
-                case Outcome.Applied _ -> {
+                case Outcome.Applied _, Outcome.Committed _ -> {
                     answered++;
                     yield io.kvcluster.history.Outcome.applied();
                 }

@@ -170,10 +170,10 @@ class HandshakeTest {
 
     @Test
     void protocolsWithoutCommonVersionAreRefused() {
-        assertThat(handshakeResult(hello().setProtocolMin(12).setProtocolMax(13)))
-                .contains("x supports 12..13", "1..11");
+        assertThat(handshakeResult(hello().setProtocolMin(13).setProtocolMax(14)))
+                .contains("x supports 13..14", "1..12");
         assertThat(handshakeResult(hello().setProtocolMin(0).setProtocolMax(0))).contains("no common protocol version");
-        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(12)))
+        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(13)))
                 .isEqualTo("welcome");
     }
 

@@ -8,6 +8,8 @@ import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.Transaction;
+import io.kvcluster.node.command.TxnEvaluator;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -117,10 +119,25 @@ public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
                         values.put(put.key(), put.value());
                         yield new Outcome.Applied(versions.incrementAndGet(), new byte[] {1, 2}, SERVING_INFO);
                     }
+                    case Command.Txn txn -> evaluate(txn.transaction());
                     case Command.Delete delete -> {
                         values.remove(delete.key());
                         yield new Outcome.Applied(versions.incrementAndGet(), new byte[] {3}, SERVING_INFO);
                     }
                 });
+    }
+
+    private Outcome evaluate(Transaction txn) {
+        byte[] stored = values.get(txn.key());
+        long version = versions.incrementAndGet();
+        TxnEvaluator.Value before = stored == null ? null : new TxnEvaluator.Value(stored, 1L << 60, 0);
+        return switch (TxnEvaluator.evaluate(txn, before, version, 0)) {
+            case TxnEvaluator.Failed failed -> failed.error();
+            case TxnEvaluator.Unchanged unchanged -> new Outcome.Committed(0, unchanged.results(), SERVING_INFO);
+            case TxnEvaluator.Changed(var after, var results) -> {
+                values.compute(txn.key(), (_, _) -> after == null ? null : after.bytes());
+                yield new Outcome.Committed(version, results, SERVING_INFO);
+            }
+        };
     }
 }

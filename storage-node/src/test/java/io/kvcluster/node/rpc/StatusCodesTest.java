@@ -67,6 +67,10 @@ class StatusCodesTest {
             TIMEOUT                   UNAVAILABLE         503
             PEER_LOST                 UNAVAILABLE         503
             INTERNAL                  INTERNAL            500
+            TXN_TOO_LARGE             INVALID_ARGUMENT    413
+            CONDITION_FAILED          FAILED_PRECONDITION 412
+            NOT_AN_INTEGER            FAILED_PRECONDITION 409
+            INTEGER_OUT_OF_RANGE      FAILED_PRECONDITION 409
             """;
 
     @Test

@@ -9,6 +9,7 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -56,6 +57,20 @@ class AllDisksFullTest {
         strong.runForMillis(1_000);
         strong.put(strong.key, VALUE);
         assertThat(strong.get(written.getFirst())).isEmpty();
+    }
+
+    @Test
+    void aTransactionMayDeleteButNotWriteAValue() {
+        StrongScript strong = StrongScript.of(3, 0, NodeSetup.DEFAULT);
+        Key key = fill(strong, ConsistencyLevel.STRONG).getFirst();
+        SimMachine leader = strong.leader();
+
+        refused(strong.script.outcome(leader, TxnRulesTest.increment(leader, strong.key)), Reason.DISK_FULL);
+        Outcome taken = strong.script.outcome(
+                leader, TxnRulesTest.command(leader, List.of(), new Transaction.Get(key), new Transaction.Delete(key)));
+
+        assertThat(TxnRulesTest.committed(taken).results().getFirst().value()).hasSize(VALUE.length());
+        assertThat(strong.get(key)).isEmpty();
     }
 
     @Test

@@ -234,7 +234,7 @@ final class Clients {
     }
 
     /** Sends the command and follows redirects to the leader, which may itself have lost leadership. */
-    private void sendFollowingRedirects(SimMachine machine, Command command, Consumer<Outcome> then) {
+    void sendFollowingRedirects(SimMachine machine, Command command, Consumer<Outcome> then) {
         cluster.world.at(
                 latency(),
                 () -> machine.submit(
@@ -415,7 +415,7 @@ final class Clients {
                             : Mark.WEAKER_LEVEL_SERVED_BY_LEADER);
         }
         switch (outcome) {
-            case Outcome.Applied _ -> {
+            case Outcome.Applied _, Outcome.Committed _ -> {
                 cluster.reachedIf(operation.context.length > 0, Mark.SIBLINGS_RESOLVED_WITH_CONTEXT);
                 cluster.reachedIf(operation.level == null, Mark.DEFAULT_LEVEL_USED);
             }

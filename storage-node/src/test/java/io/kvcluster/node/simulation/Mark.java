@@ -16,6 +16,9 @@ enum Mark {
     SERVED_BY_LEADER,
     WEAKER_LEVEL_SERVED_BY_LEADER,
     RECORDS_INSTEAD_OF_ENTRIES,
+    // transactions
+    COUNTER_AT_MAXIMUM,
+    INCREMENT_ENDED_UNKNOWN,
     // single-leader mode
     LED_BY_ONE,
     LEADERLESS_AGAIN,
@@ -210,6 +213,7 @@ enum Mark {
     static Set<Mark> withoutMoves() {
         Set<Mark> still = EnumSet.complementOf(EnumSet.copyOf(MOVES));
         still.removeAll(GROUPS);
+        still.removeAll(transactions());
         still.removeAll(MODES);
         still.removeAll(FEED);
         still.removeAll(backup());
@@ -222,6 +226,11 @@ enum Mark {
     /** Returns the additional marks for runs with Raft groups. */
     static Set<Mark> groups() {
         return EnumSet.copyOf(GROUPS);
+    }
+
+    /** Returns the additional marks for runs with transactions. */
+    static Set<Mark> transactions() {
+        return EnumSet.range(COUNTER_AT_MAXIMUM, INCREMENT_ENDED_UNKNOWN);
     }
 
     /** Returns the additional marks for runs that switch between leaderless and single-leader mode. */

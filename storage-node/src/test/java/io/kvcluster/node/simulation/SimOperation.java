@@ -227,7 +227,7 @@ final class SimOperation {
     private io.kvcluster.history.Outcome outcomeForHistory() {
         return switch (outcome) {
             case null -> io.kvcluster.history.Outcome.unknown("never answered");
-            case Outcome.Applied _ -> io.kvcluster.history.Outcome.applied();
+            case Outcome.Applied _, Outcome.Committed _ -> io.kvcluster.history.Outcome.applied();
             case Outcome.Read _ -> {
                 String register = register();
                 yield register == null
@@ -257,6 +257,7 @@ final class SimOperation {
         return switch (outcome) {
             case null -> "nothing";
             case Outcome.Applied applied -> "applied, version " + Long.toHexString(applied.version());
+            case Outcome.Committed committed -> "committed, version " + Long.toHexString(committed.version());
             case Outcome.Read _ -> names().isEmpty() ? "found nothing" : "found " + names();
             case Outcome.NotApplied refused -> "not applied: " + refused.reason() + " " + refused.message();
             case Outcome.Unknown unknown -> "unknown: " + unknown.reason() + " " + unknown.message();

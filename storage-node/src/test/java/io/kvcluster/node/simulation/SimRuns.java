@@ -64,6 +64,13 @@ final class SimRuns {
                 return PromotionSimulation.run(seed, traced);
             }
         },
+        /** Counters, in the simulations with Raft groups. */
+        TXN(Mark.transactions()) {
+            @Override
+            Simulation.Result run(long seed, boolean traced) {
+                return TxnSimulation.run(seed, traced);
+            }
+        },
         /** Members join, leave and are replaced. */
         MOVING(Mark.moves()) {
             @Override
@@ -294,7 +301,7 @@ final class SimRuns {
                 PlantedFault fault = PlantedFault.ACKNOWLEDGE_COVERED_WRITE;
                 faults.put(fault.name(), new Faulty(fault, seed -> kind.run(seed, false)));
             }
-            case RECOVERY, FEED, BACKUP, LINK, DISASTER ->
+            case TXN, RECOVERY, FEED, BACKUP, LINK, DISASTER ->
                 throw new IllegalArgumentException(kind + " has no planted faults; use SEEDS or SEED");
             case MOVING ->
                 Stream.of(MoveFault.values())

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.kvcluster.node.access.Caller;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.CommandHandler;
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestTracing;
@@ -179,7 +180,7 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
         try {
             Command command = SessionCodec.decode(request, deadline(request));
             long callerEpoch = SessionCodec.callerEpoch(request);
-            boolean read = command instanceof Command.Get;
+            boolean read = command.isRead();
             handler.handle(command, outcome -> {
                 lease.close();
                 admission.release();
@@ -216,10 +217,16 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
     /** Enqueues a response. Thread-safe. */
     private void enqueueResponse(SessionAnswer answer) {
         SessionAnswer response = answer;
-        if (answer.hasGot() && (unsentBytes.get() >= MAX_UNSENT_BYTES || !memory.tryReserve(sizeOf(answer)))) {
-            response = rejection(answer.getId(), AdmissionControl.Decision.OVERLOADED);
+        if (isRefusable(answer) && (unsentBytes.get() >= MAX_UNSENT_BYTES || !memory.tryReserve(sizeOf(answer)))) {
+            response = answer.hasGot()
+                    ? rejection(answer.getId(), AdmissionControl.Decision.OVERLOADED)
+                    : SessionCodec.encode(
+                            answer.getId(),
+                            ResponseMemory.insteadOfTransaction(answer.getTxn().getVersion() != 0),
+                            0,
+                            false);
         }
-        if (!response.hasGot()) {
+        if (!isRefusable(response)) {
             memory.forceReserve(sizeOf(response));
         }
         unsentBytes.addAndGet(sizeOf(response));
@@ -227,6 +234,10 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
         if (!flushPending.get() && flushPending.compareAndSet(false, true)) {
             execute(this::flush);
         }
+    }
+
+    private static boolean isRefusable(SessionAnswer answer) {
+        return answer.hasGot() || (answer.hasTxn() && sizeOf(answer) > Limits.TXN_SMALL_RESPONSE_BYTES);
     }
 
     @Override
@@ -299,7 +310,9 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
 
     /** The heap of a queued response. */
     private static long sizeOf(SessionAnswer response) {
-        return RESPONSE_OVERHEAD_BYTES + response.getSerializedSize();
+        return RESPONSE_OVERHEAD_BYTES
+                + response.getSerializedSize()
+                + Limits.TXN_ITEM_BYTES * response.getTxn().getResultsCount();
     }
 
     private void dropQueuedResponses() {

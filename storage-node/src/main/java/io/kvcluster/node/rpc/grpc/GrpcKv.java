@@ -24,6 +24,7 @@ import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.wire.RequestCodec;
 import io.kvcluster.node.wire.RequestRules;
 import io.kvcluster.node.wire.ResponseCodec;
+import io.kvcluster.node.wire.TxnCodec;
 import io.kvcluster.node.wire.WatchCodec;
 import io.kvcluster.proto.kv.BatchRequest;
 import io.kvcluster.proto.kv.BatchResponse;
@@ -38,6 +39,8 @@ import io.kvcluster.proto.kv.ListKeysRequest;
 import io.kvcluster.proto.kv.ListKeysResponse;
 import io.kvcluster.proto.kv.PutRequest;
 import io.kvcluster.proto.kv.StoredRecord;
+import io.kvcluster.proto.kv.TxnRequest;
+import io.kvcluster.proto.kv.TxnResponse;
 import io.kvcluster.proto.kv.WatchRequest;
 import io.kvcluster.proto.kv.WatchResponse;
 import io.kvcluster.proto.kv.WriteResponse;
@@ -77,6 +80,20 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
     public void delete(DeleteRequest request, StreamObserver<WriteResponse> client) {
         Command.Delete delete = RequestCodec.decode(request, deadline(), false);
         backend().keys().handle(delete, outcome -> respondToWrite(outcome, request.getRingEpoch(), client));
+    }
+
+    @Override
+    public void txn(TxnRequest request, StreamObserver<TxnResponse> client) {
+        Command.Txn txn = TxnCodec.decode(request, deadline(), false);
+        backend().keys().handle(txn, outcome -> {
+            switch (outcome) {
+                case Outcome.Committed committed ->
+                    complete(client, TxnCodec.encode(committed, request.getRingEpoch()));
+                case Outcome.NotApplied refused -> fail(client, Problem.of(refused));
+                case Outcome.Unknown unknown -> fail(client, Problem.of(unknown, !txn.isRead()));
+                case Outcome.Applied _, Outcome.Read _ -> fail(client, Problem.internal(true));
+            }
+        });
     }
 
     @Override
@@ -214,7 +231,7 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
                                 () -> fail(client, Problem.notFound(read, callerEpoch)));
             case Outcome.NotApplied refused -> fail(client, Problem.of(refused));
             case Outcome.Unknown unknown -> fail(client, Problem.of(unknown, false));
-            case Outcome.Applied _ -> fail(client, Problem.internal(false));
+            case Outcome.Applied _, Outcome.Committed _ -> fail(client, Problem.internal(false));
         }
     }
 
@@ -223,7 +240,7 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
             case Outcome.Applied applied -> complete(client, ResponseCodec.encode(applied, callerEpoch));
             case Outcome.NotApplied refused -> fail(client, Problem.of(refused));
             case Outcome.Unknown unknown -> fail(client, Problem.of(unknown, true));
-            case Outcome.Read _ -> fail(client, Problem.internal(true));
+            case Outcome.Read _, Outcome.Committed _ -> fail(client, Problem.internal(true));
         }
     }
 
@@ -241,6 +258,7 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
                 result.setFailure(ResponseCodec.encode(refused)).build();
             case Outcome.Unknown unknown ->
                 result.setFailure(ResponseCodec.encode(unknown)).build();
+            case Outcome.Committed _ -> throw new IllegalArgumentException("a batch has no transactions");
         };
     }
 

@@ -22,6 +22,7 @@ final class GrpcPermissions {
             needs(KvServiceGrpc.getPutMethod(), Requirement.KEYS),
             needs(KvServiceGrpc.getDeleteMethod(), Requirement.KEYS),
             needs(KvServiceGrpc.getBatchMethod(), Requirement.KEYS),
+            needs(KvServiceGrpc.getTxnMethod(), Requirement.KEYS),
             needs(KvServiceGrpc.getSessionMethod(), Requirement.KEYS),
             needs(KvServiceGrpc.getListKeysMethod(), Requirement.KEYS),
             needs(KvServiceGrpc.getFindKeysMethod(), Requirement.KEYS),

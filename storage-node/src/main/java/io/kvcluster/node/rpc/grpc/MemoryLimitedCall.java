@@ -5,13 +5,14 @@ import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.proto.kv.KvServiceGrpc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * A call that charges its response to {@link ResponseMemory} until delivery, and fails if a read or batch response does
+ * A call that charges its response to {@link ResponseMemory} until delivery, and fails if a read, batch or large transaction response does
  * not fit.
  */
 final class MemoryLimitedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
@@ -27,14 +28,15 @@ final class MemoryLimitedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     public void sendMessage(A message) {
         long bytes = size(message);
         String method = getMethodDescriptor().getFullMethodName();
-        if (isWrite(method)) {
+        boolean txn = method.equals(KvServiceGrpc.getTxnMethod().getFullMethodName());
+        if (isWrite(method) || (txn && bytes <= Limits.TXN_SMALL_RESPONSE_BYTES)) {
             memory.forceReserve(bytes);
         } else if (!memory.tryReserve(bytes)) {
             refused = true;
             GrpcProblems.close(
                     delegate(),
                     ResponseMemory.full(
-                            method.equals(KvServiceGrpc.getBatchMethod().getFullMethodName())));
+                            txn || method.equals(KvServiceGrpc.getBatchMethod().getFullMethodName())));
             return;
         }
         super.sendMessage(message);

@@ -39,7 +39,8 @@ final class HttpBatch {
 
     HttpReply post(HttpCall call) {
         HttpQuery.Parameters query = call.query().read(PARAMETERS);
-        HttpCondition.rejectConditionalHeaders(call);
+        HttpCondition.rejectConditionalHeaders(
+                call, "each operation of a batch has its own " + HttpCondition.JSON_FIELD);
         RequestContext readContext = HttpParameters.context(call, query);
         RequestContext writeContext = HttpParameters.writeContext(call, query);
         call.rejectContentRange();
@@ -61,7 +62,7 @@ final class HttpBatch {
                 .orElseGet(() -> HttpProblems.toResponse(ResponseMemory.full(true)));
     }
 
-    private static ArrayNode operations(ObjectNode body) {
+    static ArrayNode operations(ObjectNode body) {
         if (body.get("operations") instanceof ArrayNode array) {
             return array;
         }
@@ -100,7 +101,7 @@ final class HttpBatch {
         };
     }
 
-    private static Key key(String jsonPath, ObjectNode operation) {
+    static Key key(String jsonPath, ObjectNode operation) {
         return HttpParameters.keyInJson(
                 jsonPath + ".key",
                 HttpJson.requiredText(jsonPath, operation, "key"),
@@ -114,7 +115,7 @@ final class HttpBatch {
     private static long size(Command command) {
         return command.key().bytes().length
                 + switch (command) {
-                    case Command.Get _ -> 0L;
+                    case Command.Get _, Command.Txn _ -> 0L;
                     case Command.Put put -> (long) put.value().length + put.contextToken().length;
                     case Command.Delete delete -> (long) delete.contextToken().length;
                 };
@@ -166,6 +167,7 @@ final class HttpBatch {
                         ? Optional.empty()
                         : Optional.of(Problem.notFound(read, Long.MAX_VALUE));
             }
+            case Outcome.Committed _ -> Optional.of(Problem.internal(true));
             case Outcome.NotApplied refused -> Optional.of(Problem.of(refused));
             case Outcome.Unknown unknown -> Optional.of(Problem.of(unknown, write));
         };
@@ -176,6 +178,7 @@ final class HttpBatch {
             case Command.Get _ -> "GET";
             case Command.Put _ -> "PUT";
             case Command.Delete _ -> "DELETE";
+            case Command.Txn _ -> throw new IllegalArgumentException("a batch has no transactions");
         };
     }
 }

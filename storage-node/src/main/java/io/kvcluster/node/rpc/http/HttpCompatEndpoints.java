@@ -48,7 +48,7 @@ final class HttpCompatEndpoints {
             case Outcome.Applied applied -> written(put.key(), applied);
             case Outcome.NotApplied refused -> failed(Problem.of(refused));
             case Outcome.Unknown unknown -> failed(Problem.of(unknown, true));
-            case Outcome.Read _ -> failed(Problem.internal(true));
+            case Outcome.Read _, Outcome.Committed _ -> failed(Problem.internal(true));
         };
     }
 
@@ -105,7 +105,7 @@ final class HttpCompatEndpoints {
                         .orElseGet(() -> HttpKv.notFound(found(false), key, read));
             case Outcome.NotApplied refused -> HttpProblems.toResponse(Problem.of(refused));
             case Outcome.Unknown unknown -> HttpProblems.toResponse(Problem.of(unknown, false));
-            case Outcome.Applied _ -> HttpProblems.toResponse(Problem.internal(false));
+            case Outcome.Applied _, Outcome.Committed _ -> HttpProblems.toResponse(Problem.internal(false));
         };
     }
 

@@ -92,15 +92,11 @@ final class HttpCondition {
         return version(jsonPath + "." + JSON_FIELD, given.asText());
     }
 
-    /** Rejects conditional headers on a batch, where they would apply to every operation. */
-    static void rejectConditionalHeaders(HttpCall call) {
+    /** Rejects conditional headers on a route that does not evaluate them. */
+    static void rejectConditionalHeaders(HttpCall call, String why) {
         for (String name : List.of(IF_MATCH, IF_NONE_MATCH)) {
             call.header(name).ifPresent(value -> {
-                throw HttpParameters.refusal(
-                        Reason.INVALID_IF_VERSION,
-                        name,
-                        value,
-                        "omitted, because each operation of a batch has its own " + JSON_FIELD);
+                throw HttpParameters.refusal(Reason.INVALID_IF_VERSION, name, value, "omitted, because " + why);
             });
         }
     }
@@ -182,7 +178,7 @@ final class HttpCondition {
         return new Condition.IfVersion(0);
     }
 
-    private static Condition version(String field, String text) {
+    static Condition.IfVersion version(String field, String text) {
         return new Condition.IfVersion(EntityTags.version(text)
                 .orElseThrow(() ->
                         HttpParameters.refusal(Reason.INVALID_IF_VERSION, field, text, "an integer from 0 to 2^64-1")));

@@ -25,6 +25,10 @@ final class HttpEndpoints {
         return new HttpBatch(operations, new DeleteWarning(backend.cluster()));
     }
 
+    HttpTxn txn() {
+        return new HttpTxn(operations);
+    }
+
     HttpKeys keys() {
         return new HttpKeys(backend.keys(), operations);
     }

@@ -185,7 +185,7 @@ final class HttpJson {
         return InvalidRequest.shorten(e.getOriginalMessage()) + at;
     }
 
-    private static String kind(JsonNode node) {
+    static String kind(JsonNode node) {
         return switch (node.getNodeType()) {
             case ARRAY -> "an array";
             case OBJECT -> "an object";

@@ -66,7 +66,7 @@ final class HttpKv {
                         .orElseGet(() -> notFound(HttpJson.newObject(), key, read));
             case Outcome.NotApplied refused -> HttpProblems.toResponse(Problem.of(refused));
             case Outcome.Unknown unknown -> HttpProblems.toResponse(Problem.of(unknown, false));
-            case Outcome.Applied _ -> HttpProblems.toResponse(Problem.internal(false));
+            case Outcome.Applied _, Outcome.Committed _ -> HttpProblems.toResponse(Problem.internal(false));
         };
         return response.withHeader("Vary", "Accept");
     }
@@ -138,7 +138,7 @@ final class HttpKv {
             case Outcome.Applied applied -> applied(HttpJson.newObject(), key, applied);
             case Outcome.NotApplied refused -> HttpProblems.toResponse(Problem.of(refused));
             case Outcome.Unknown unknown -> HttpProblems.toResponse(Problem.of(unknown, true));
-            case Outcome.Read _ -> HttpProblems.toResponse(Problem.internal(true));
+            case Outcome.Read _, Outcome.Committed _ -> HttpProblems.toResponse(Problem.internal(true));
         };
     }
 
@@ -158,7 +158,7 @@ final class HttpKv {
                 .withHeader(HttpCondition.ETAG, HttpCondition.tag(shown.version()));
     }
 
-    private static HttpReply raw(Outcome.Read read, Outcome.Version shown) {
+    static HttpReply raw(Outcome.Read read, Outcome.Version shown) {
         HttpReply response = new HttpReply(200, "application/octet-stream", shown.value(), Map.of(), false)
                 .withHeader("X-KV-Version", HttpResults.version(shown.version()))
                 .withHeader(HttpCondition.ETAG, HttpCondition.tag(shown.version()))

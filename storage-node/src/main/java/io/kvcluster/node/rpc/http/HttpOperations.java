@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
@@ -113,6 +114,12 @@ final class HttpOperations {
      * Charges read values to the budget on arrival, because they can arrive faster than request threads encode them.
      */
     private static Outcome reserveReadMemory(Outcome outcome, ResponseMemory.Reservation memory) {
+        if (outcome instanceof Outcome.Committed committed) {
+            long bytes = Outcome.Committed.bytes(committed.results());
+            return bytes <= Limits.TXN_SMALL_RESPONSE_BYTES || memory.tryReserve(bytes)
+                    ? outcome
+                    : ResponseMemory.insteadOfTransaction(committed.version() != 0);
+        }
         if (!(outcome instanceof Outcome.Read read)) {
             return outcome;
         }

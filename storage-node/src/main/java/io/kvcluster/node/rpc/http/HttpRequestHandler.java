@@ -1,5 +1,6 @@
 package io.kvcluster.node.rpc.http;
 
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestTracing;
@@ -241,7 +242,9 @@ final class HttpRequestHandler {
             // The body, and one slice in direct memory.
             long bytes = (long) reply.body().length + Math.min(reply.body().length, HttpChannel.SLICE_BYTES);
             String method = request.method();
-            if ((!method.equals("GET") && !method.equals("POST")) || HttpRoutes.isMonitoringPath(request.path())) {
+            boolean refusable = method.equals("GET")
+                    || (method.equals("POST") && reply.body().length > Limits.TXN_SMALL_RESPONSE_BYTES);
+            if (!refusable || HttpRoutes.isMonitoringPath(request.path())) {
                 memory.forceReserve(bytes);
                 return reply;
             }

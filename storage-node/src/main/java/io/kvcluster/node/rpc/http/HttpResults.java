@@ -69,18 +69,22 @@ final class HttpResults {
     static long jsonBytes(Outcome.Read read) {
         long bytes = 0;
         for (Outcome.Version version : read.siblings()) {
-            bytes += version.length();
-            if (!Utf8.isWellFormed(version.buffer(), version.offset(), version.length())) {
-                bytes += version.length() / 3;
-                continue;
-            }
-            for (int i = version.offset(); i < version.offset() + version.length(); i++) {
-                byte next = version.buffer()[i];
-                if (next == '"' || next == '\\' || next == '\n') {
-                    bytes++;
-                } else if (next >= 0 && next < ' ') {
-                    bytes += 5;
-                }
+            bytes += jsonBytes(version.buffer(), version.offset(), version.length());
+        }
+        return bytes;
+    }
+
+    static long jsonBytes(byte[] buffer, int offset, int length) {
+        if (!Utf8.isWellFormed(buffer, offset, length)) {
+            return length + length / 3L;
+        }
+        long bytes = length;
+        for (int i = offset; i < offset + length; i++) {
+            byte next = buffer[i];
+            if (next == '"' || next == '\\' || next == '\n') {
+                bytes++;
+            } else if (next >= 0 && next < ' ') {
+                bytes += 5;
             }
         }
         return bytes;
@@ -97,14 +101,14 @@ final class HttpResults {
         return Long.toUnsignedString(version);
     }
 
-    private static void value(byte[] value, ObjectNode json) {
+    static void value(byte[] value, ObjectNode json) {
         PercentDecoding.utf8(value).ifPresentOrElse(text -> json.put("value", text), () -> {
             json.put("value", Base64.getEncoder().encodeToString(value));
             json.put("encoding", "base64");
         });
     }
 
-    private static void writeServedBy(Outcome.ServingInfo service, ObjectNode json) {
+    static void writeServedBy(Outcome.ServingInfo service, ObjectNode json) {
         json.put("consistency", Levels.name(service.level()));
         json.put("node", service.node());
         json.put("replicas", service.replicas());

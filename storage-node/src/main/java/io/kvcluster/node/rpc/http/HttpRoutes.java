@@ -101,6 +101,18 @@ final class HttpRoutes {
                     "run independent operations (not a transaction)",
                     (api, call) -> api.batch().post(call)),
             new Route(
+                    "POST",
+                    "/txn",
+                    KEYS,
+                    "check conditions and run operations on one key atomically",
+                    (api, call) -> api.txn().post(call)),
+            new Route(
+                    "POST",
+                    "/increment/{key}",
+                    KEYS,
+                    "add to a counter",
+                    (api, call) -> api.txn().increment(call)),
+            new Route(
                     "GET",
                     "/keys",
                     KEYS,

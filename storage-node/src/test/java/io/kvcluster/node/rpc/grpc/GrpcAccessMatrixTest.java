@@ -30,6 +30,10 @@ import io.kvcluster.proto.kv.RelayRequest;
 import io.kvcluster.proto.kv.SessionAnswers;
 import io.kvcluster.proto.kv.SessionRequest;
 import io.kvcluster.proto.kv.SessionRequests;
+import io.kvcluster.proto.kv.TxnGet;
+import io.kvcluster.proto.kv.TxnOperation;
+import io.kvcluster.proto.kv.TxnPut;
+import io.kvcluster.proto.kv.TxnRequest;
 import io.kvcluster.proto.kv.WatchRequest;
 import io.kvcluster.proto.link.HandshakeRequest;
 import io.kvcluster.proto.link.ImportRequest;
@@ -74,6 +78,12 @@ class GrpcAccessMatrixTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("shop/1");
     private static final GetRequest GET = GetRequest.newBuilder().setKey(KEY).build();
     private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).build();
+    private static final TxnRequest TXN_GET = TxnRequest.newBuilder()
+            .addOperations(TxnOperation.newBuilder().setKey(KEY).setGet(TxnGet.getDefaultInstance()))
+            .build();
+    private static final TxnRequest TXN_PUT = TxnRequest.newBuilder()
+            .addOperations(TxnOperation.newBuilder().setKey(KEY).setPut(TxnPut.getDefaultInstance()))
+            .build();
     private static final Set<String> DENIALS = Set.of("UNAUTHENTICATED", "FORBIDDEN", "TLS_REQUIRED");
     private static final String SERVED = "served";
 
@@ -115,6 +125,9 @@ class GrpcAccessMatrixTest {
                     Right.READ_SHOP,
                     WatchRequest.newBuilder().setKey(KEY).build()),
             Map.entry(
+                    "kvcluster.v1.KvService/Txn",
+                    List.of(new Case(Right.READ_SHOP, TXN_GET), new Case(Right.WRITE_SHOP, TXN_PUT))),
+            Map.entry(
                     "kvcluster.v1.KvService/Batch",
                     List.of(
                             new Case(
@@ -135,6 +148,12 @@ class GrpcAccessMatrixTest {
                             new Case(
                                     Right.READ_SHOP,
                                     session(SessionRequest.newBuilder().setGet(GET))),
+                            new Case(
+                                    Right.READ_SHOP,
+                                    session(SessionRequest.newBuilder().setTxn(TXN_GET))),
+                            new Case(
+                                    Right.WRITE_SHOP,
+                                    session(SessionRequest.newBuilder().setTxn(TXN_PUT))),
                             new Case(
                                     Right.WRITE_SHOP,
                                     session(SessionRequest.newBuilder().setPut(PUT))),

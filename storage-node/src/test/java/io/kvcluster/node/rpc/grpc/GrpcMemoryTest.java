@@ -28,6 +28,9 @@ import io.kvcluster.proto.kv.SessionAnswer;
 import io.kvcluster.proto.kv.SessionAnswers;
 import io.kvcluster.proto.kv.SessionRequest;
 import io.kvcluster.proto.kv.SessionRequests;
+import io.kvcluster.proto.kv.TxnDelete;
+import io.kvcluster.proto.kv.TxnGet;
+import io.kvcluster.proto.kv.TxnRequest;
 import io.kvcluster.proto.kv.WatchRequest;
 import io.kvcluster.proto.kv.WatchResponse;
 import io.kvcluster.proto.kv.WriteResponse;
@@ -121,6 +124,42 @@ class GrpcMemoryTest {
 
         await().until(() -> answers.size() == sizes.length);
         assertThat(answers).allMatch(SessionAnswer::hasWritten);
+    }
+
+    @Test
+    void theResultsOfATransactionCountAsResponseMemoryAlthoughTheyEncodeToFewBytes() {
+        List<SessionAnswer> answers = new CopyOnWriteArrayList<>();
+        ClientCall<SessionRequests, SessionAnswers> session =
+                channel.newCall(KvServiceGrpc.getSessionMethod(), CallOptions.DEFAULT);
+        session.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(SessionAnswers message) {
+                        answers.addAll(message.getAnswersList());
+                    }
+                },
+                new Metadata());
+        session.request(Integer.MAX_VALUE);
+        MemoryAccount responses = memory.account(MemoryUse.RESPONSES);
+        responses.charge(responses.max());
+
+        for (int gets : new int[] {0, 100}) {
+            TxnRequest.Builder txn = TxnRequest.newBuilder();
+            txn.addOperationsBuilder().setKey(ByteString.copyFromUtf8("k")).setDelete(TxnDelete.getDefaultInstance());
+            for (int i = 0; i < gets; i++) {
+                txn.addOperationsBuilder().setKey(ByteString.copyFromUtf8("k")).setGet(TxnGet.getDefaultInstance());
+            }
+            session.sendMessage(SessionRequests.newBuilder()
+                    .addRequests(SessionRequest.newBuilder().setTxn(txn))
+                    .build());
+        }
+        await().until(() -> answers.size() == 2);
+        responses.release(responses.max());
+
+        assertThat(answers.getFirst().hasTxn()).isTrue();
+        assertThat(answers.getLast().getFailure())
+                .extracting(failure -> failure.getReason().name(), failure -> failure.getNotApplied())
+                .containsExactly("OVERLOADED", false);
     }
 
     @Test

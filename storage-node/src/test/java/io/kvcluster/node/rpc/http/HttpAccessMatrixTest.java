@@ -72,6 +72,26 @@ class HttpAccessMatrixTest {
                     "/batch",
                     "{\"operations\":[{\"type\":\"DELETE\",\"key\":\"shop/a\"}]}",
                     Right.WRITE_SHOP),
+            request("POST /txn", "/txn", txn("", "\"type\":\"GET\""), Right.READ_SHOP),
+            request(
+                    "POST /txn",
+                    "/txn",
+                    txn("", "\"type\":\"PUT\",\"value\":\"v\",\"keepTtl\":true"),
+                    Right.WRITE_SHOP),
+            request("POST /txn", "/txn", txn("", "\"type\":\"DELETE\""), Right.WRITE_SHOP),
+            request(
+                    "POST /txn",
+                    "/txn",
+                    txn("", "\"type\":\"EXPIRE\",\"ttl\":\"1s\""),
+                    Right.READ_SHOP,
+                    Right.WRITE_SHOP),
+            request(
+                    "POST /txn",
+                    "/txn",
+                    txn("{\"key\":\"shop/a\",\"exists\":true}", "\"type\":\"DELETE\""),
+                    Right.READ_SHOP,
+                    Right.WRITE_SHOP),
+            request("POST /increment/{key}", "/increment/shop/n", "", Right.READ_SHOP, Right.WRITE_SHOP),
             request("GET /keys", "/keys?prefix=shop/", "", Right.READ_SHOP),
             request("GET /keys", "/keys?prefix=shop/&values=true", "", Right.READ_SHOP),
             request("GET /keys", "/keys", "", Right.READ_ALL),
@@ -261,6 +281,10 @@ class HttpAccessMatrixTest {
                 .addAllPrefixes(prefix.isEmpty() ? List.of() : List.of(prefix))
                 .build());
         return token;
+    }
+
+    private static String txn(String condition, String operation) {
+        return "{\"conditions\":[" + condition + "],\"operations\":[{\"key\":\"shop/a\"," + operation + "}]}";
     }
 
     private static Request request(String route, String target, String body, Right... needs) {

@@ -82,7 +82,110 @@ class HttpBadInputTest {
         conditions(table);
         compatibilityRoutes(table, "POST", "/write");
         compatibilityRoutes(table, "PUT", "/kv");
+        transactions(table);
         return table.stream();
+    }
+
+    private static void transactions(List<Bad> table) {
+        String get = "'type':'GET'";
+        txn(table, "", "'type':'ADD'", Reason.INVALID_OPERATION, "operations[0].type", "'ADD'", "INCREMENT");
+        txn(table, "", "'type':'GET','by':1", Reason.INVALID_BODY, "operations[0].by", "unknown field");
+        txn(table, "", "'type':'INCREMENT','by':1.5", Reason.INVALID_PARAMETER, "operations[0].by", "'1.5'", "integer");
+        txn(table, "", "'type':'INCREMENT','max':null", Reason.INVALID_PARAMETER, "operations[0].max", "'null'");
+        txn(table, "", "'type':'EXPIRE'", Reason.INVALID_TTL, "operations[0].ttl", "missing", "persist");
+        txn(
+                table,
+                "",
+                "'type':'EXPIRE','ttl':'1s','persist':true",
+                Reason.INVALID_TTL,
+                "operations[0].persist",
+                "ttl is set");
+        txn(table, "{'key':'a'}", get, Reason.INVALID_BODY, "conditions[0]", "no test", "exactly one");
+        txn(
+                table,
+                "{'key':'a','version':1,'value':'v'}",
+                get,
+                Reason.INVALID_BODY,
+                "conditions[0]",
+                "version and value");
+        txn(
+                table,
+                "{'key':'a','exists':'true'}",
+                get,
+                Reason.INVALID_BODY,
+                "conditions[0].exists",
+                "a string",
+                "true or false");
+        txn(table, "{'key':'a','version':-1}", get, Reason.INVALID_IF_VERSION, "conditions[0].version", "'-1'");
+        for (int count : new int[] {Limits.TXN_ITEMS + 1, 20_000}) {
+            String body = operations(count);
+            bad(
+                    table,
+                    "txn: " + count + " operations",
+                    head("POST", "/txn", body),
+                    body.getBytes(UTF_8),
+                    413,
+                    Reason.TXN_TOO_LARGE,
+                    count == 20_000 ? "operations" : "transaction",
+                    "256");
+        }
+        bad(
+                table,
+                "increment as HTML",
+                "POST /increment/a HTTP/1.1\r\nAccept: text/html",
+                406,
+                Reason.NOT_ACCEPTABLE,
+                "Accept",
+                "text/html");
+        bad(
+                table,
+                "increment beyond 64 bits",
+                "POST /increment/a?by=9223372036854775808",
+                400,
+                Reason.INVALID_PARAMETER,
+                "by",
+                "2^63-1");
+        bad(
+                table,
+                "increment with empty bounds",
+                "POST /increment/a?min=2&max=1",
+                400,
+                Reason.INVALID_PARAMETER,
+                "min",
+                "is 2",
+                "at most max");
+        bad(
+                table,
+                "increment with a condition",
+                "POST /increment/a HTTP/1.1\r\nIf-Match: *",
+                400,
+                Reason.INVALID_IF_VERSION,
+                "If-Match",
+                "/txn");
+        bad(
+                table,
+                "increment that expects to apply once",
+                "POST /increment/a HTTP/1.1\r\nIdempotency-Key: x",
+                400,
+                Reason.INVALID_PARAMETER,
+                "Idempotency-Key",
+                "again");
+    }
+
+    /** @param operation the members besides the key, with single quotes */
+    private static void txn(
+            List<Bad> table, String condition, String operation, Reason reason, String field, String... messageParts) {
+        String body =
+                ("{'conditions':[" + condition + "],'operations':[{'key':'a'," + operation + "}]}").replace('\'', '"');
+        bad(
+                table,
+                "txn: " + condition + operation,
+                head("POST", "/txn", body),
+                body.getBytes(UTF_8),
+                400,
+                reason,
+                field,
+                messageParts);
     }
 
     private static void keys(List<Bad> table) {

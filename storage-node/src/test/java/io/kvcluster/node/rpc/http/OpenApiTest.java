@@ -45,6 +45,8 @@ class OpenApiTest {
             "PUT /kv/{key}",
             "DELETE /kv/{key}",
             "POST /batch",
+            "POST /txn",
+            "POST /increment/{key}",
             "GET /read/{key}",
             "GET /kv",
             "POST /write",
@@ -125,7 +127,7 @@ class OpenApiTest {
             for (JsonNode parameter : document.parameters(operation, "query")) {
                 String name = parameter.get("name").textValue();
                 document.assertMatchesSchema(parameter.get("schema"), parameter.get("example"));
-                String given = name + "=" + parameter.get("example").textValue();
+                String given = name + "=" + parameter.get("example").asText();
                 String required = requiredQuery(operation);
                 boolean replacesRequired = required.startsWith(name + "=") || name.equals("prefix");
                 String query = required.isEmpty() || replacesRequired ? given : required + "&" + given;
@@ -289,12 +291,12 @@ class OpenApiTest {
             RawHttp.Response answer = RawHttp.request(node.http.port(), bad.head(), bad.body());
             document.assertMatchesSchema(document.root().at("/components/schemas/Problem"), answer.json());
             String[] line = bad.head().split("[ ?]", 3);
-            String operation = line[0] + " " + (line[1].startsWith("/kv/") ? "/kv/{key}" : line[1]);
+            String operation = line[0] + " " + line[1].replaceFirst("^/(kv|increment)/.*", "/$1/{key}");
             if (document.operations().containsKey(operation) && answer.status() != 431 && answer.status() != 414) {
                 document.assertDescribes(operation, answer);
             }
         }
-        for (String operation : List.of("PUT /kv/{key}", "POST /batch", "POST /write", "PUT /kv")) {
+        for (String operation : List.of("PUT /kv/{key}", "POST /batch", "POST /txn", "POST /write", "PUT /kv")) {
             document.assertDescribes(
                     operation, requestWithHeader(requestLine(operation), "Content-Encoding: gzip", body(operation)));
         }
@@ -311,9 +313,7 @@ class OpenApiTest {
             for (String operation : OPERATIONS) {
                 node.store.respondWith(new Outcome.NotApplied(reason, true, "no"));
                 boolean aboutTheRequest = reason.ordinal() < Reason.NOT_BUILT.ordinal();
-                boolean ofAnotherOperation = reason == Reason.HISTORY_GONE
-                        || (reason == Reason.VERSION_MISMATCH && operation.startsWith("GET"));
-                if (!aboutTheRequest && !ofAnotherOperation) {
+                if (!aboutTheRequest && canOccur(reason, operation)) {
                     document.assertDescribes(operation, request(requestLineWithQuery(operation), body(operation)));
                 }
                 node.store.respondWith(new Outcome.Unknown(reason, "who knows"));
@@ -327,6 +327,18 @@ class OpenApiTest {
             document.assertDescribes("GET /watch", request("GET /watch?key=a", ""));
         }
         node.store.reset();
+    }
+
+    private static boolean canOccur(Reason reason, String operation) {
+        boolean txn = operation.equals("POST /txn") || operation.equals("POST /increment/{key}");
+        return switch (reason) {
+            case HISTORY_GONE -> false;
+            case VERSION_MISMATCH -> !txn && !operation.startsWith("GET");
+            case NOT_FOUND, NOT_A_REPLICA -> !txn;
+            case CONDITION_FAILED -> operation.equals("POST /txn");
+            case NOT_AN_INTEGER, INTEGER_OUT_OF_RANGE -> txn;
+            default -> true;
+        };
     }
 
     /** Checks the responses of a node that has no ring, has failed or is overloaded. */
@@ -355,7 +367,7 @@ class OpenApiTest {
     }
 
     private static String requestLine(String operation) {
-        return operation.replace("{key}", "a");
+        return operation.replace("{key}", operation.contains("/increment/") ? "count" : "a");
     }
 
     private static String requestLineWithQuery(String operation) {
@@ -373,7 +385,7 @@ class OpenApiTest {
         return switch (operation) {
             case "PUT /kv/{key}" -> "{\"value\":\"v\"}";
             case "POST /write", "PUT /kv" -> "{\"key\":\"a\",\"value\":\"v\"}";
-            case "POST /batch" -> "{\"operations\":[{\"type\":\"PUT\",\"key\":\"a\",\"value\":\"v\"}]}";
+            case "POST /batch", "POST /txn" -> "{\"operations\":[{\"type\":\"PUT\",\"key\":\"a\",\"value\":\"v\"}]}";
             default -> "";
         };
     }

@@ -1,0 +1,155 @@
+package io.kvcluster.client;
+
+import com.google.protobuf.ByteString;
+import io.kvcluster.proto.kv.TxnCondition;
+import io.kvcluster.proto.kv.TxnDelete;
+import io.kvcluster.proto.kv.TxnExpire;
+import io.kvcluster.proto.kv.TxnGet;
+import io.kvcluster.proto.kv.TxnIncrement;
+import io.kvcluster.proto.kv.TxnOperation;
+import io.kvcluster.proto.kv.TxnPut;
+import io.kvcluster.proto.kv.TxnRequest;
+import java.time.Duration;
+
+/**
+ * Conditions and operations that take effect atomically; see {@link KvClient#txn}. All must use the same key. A
+ * transaction is immutable, and can be sent more than once.
+ */
+public final class Txn {
+    private final TxnRequest request;
+
+    private Txn(TxnRequest request) {
+        this.request = request;
+    }
+
+    /** Returns an empty builder. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    ByteString firstKey() {
+        return request.getOperations(0).getKey();
+    }
+
+    boolean writes() {
+        return !request.getOperationsList().stream().allMatch(TxnOperation::hasGet);
+    }
+
+    TxnRequest request(RequestOptions options, long epoch, boolean forwardToLeader) {
+        return request.toBuilder()
+                .setRingEpoch(epoch)
+                .setForwardToLeader(forwardToLeader)
+                .setReplication(options.replication().wire())
+                .build();
+    }
+
+    /**
+     * Collects conditions, which are all checked first, and operations, which then run in order. Each operation has one {@link
+     * TxnResult}. Methods that take a TTL throw {@link IllegalArgumentException} if it is out of range.
+     */
+    public static final class Builder {
+        private final TxnRequest.Builder request = TxnRequest.newBuilder();
+
+        private Builder() {}
+
+        /** Requires this version from an earlier response; 0 requires that the key has no value. */
+        public Builder ifVersion(ByteString key, long version) {
+            return add(key, TxnCondition.newBuilder().setVersion(version));
+        }
+
+        /** Requires that the key has a value. */
+        public Builder ifPresent(ByteString key) {
+            return add(key, TxnCondition.newBuilder().setExists(true));
+        }
+
+        /** Requires that the key has no value. */
+        public Builder ifAbsent(ByteString key) {
+            return add(key, TxnCondition.newBuilder().setExists(false));
+        }
+
+        /** Requires that the key has exactly this value. */
+        public Builder ifValue(ByteString key, ByteString value) {
+            return add(key, TxnCondition.newBuilder().setValue(value));
+        }
+
+        /** Reads the key, including the effect of earlier operations. */
+        public Builder get(ByteString key) {
+            return add(key, TxnOperation.newBuilder().setGet(TxnGet.getDefaultInstance()));
+        }
+
+        /** Writes a value that never expires. */
+        public Builder put(ByteString key, ByteString value) {
+            return put(key, value, Duration.ZERO);
+        }
+
+        /** Writes a value with this time to live, or with zero for no expiry. */
+        public Builder put(ByteString key, ByteString value, Duration ttl) {
+            return add(
+                    key,
+                    TxnOperation.newBuilder()
+                            .setPut(TxnPut.newBuilder().setValue(value).setTtlMillis(RequestOptions.ttlMillis(ttl))));
+        }
+
+        /** Writes a value that has the expiry time of the current one. */
+        public Builder putKeepingTtl(ByteString key, ByteString value) {
+            return add(
+                    key,
+                    TxnOperation.newBuilder()
+                            .setPut(TxnPut.newBuilder().setValue(value).setKeepTtl(true)));
+        }
+
+        /** Deletes the key. */
+        public Builder delete(ByteString key) {
+            return add(key, TxnOperation.newBuilder().setDelete(TxnDelete.getDefaultInstance()));
+        }
+
+        /** Changes a counter. A key without a value counts as 0. */
+        public Builder increment(ByteString key, Increment increment) {
+            return add(
+                    key,
+                    TxnOperation.newBuilder()
+                            .setIncrement(TxnIncrement.newBuilder()
+                                    .setBy(increment.amount())
+                                    .setMin(increment.min())
+                                    .setMax(increment.max())
+                                    .setTtlMillis(RequestOptions.ttlMillis(increment.ttl()))));
+        }
+
+        /** Gives the key's value a new version and a new time to live, from 1 ms to 3650 days. Does nothing if there is no value. */
+        public Builder expire(ByteString key, Duration ttl) {
+            if (ttl.isZero()) {
+                throw new IllegalArgumentException(
+                        "ttl is 0, but must be at least 1 ms; use persist to remove the expiry");
+            }
+            return add(
+                    key,
+                    TxnOperation.newBuilder()
+                            .setExpire(TxnExpire.newBuilder().setTtlMillis(RequestOptions.ttlMillis(ttl))));
+        }
+
+        /** Like {@link #expire}, but removes the expiry. */
+        public Builder persist(ByteString key) {
+            return add(
+                    key,
+                    TxnOperation.newBuilder().setExpire(TxnExpire.newBuilder().setPersist(true)));
+        }
+
+        /** @throws IllegalStateException if no operation was added */
+        public Txn build() {
+            if (request.getOperationsCount() == 0) {
+                throw new IllegalStateException("the transaction has no operation, but must have at least one");
+            }
+            return new Txn(request.build());
+        }
+
+        private Builder add(ByteString key, TxnCondition.Builder condition) {
+            request.addConditions(condition.setKey(key));
+            return this;
+        }
+
+        private Builder add(ByteString key, TxnOperation.Builder operation) {
+            request.addOperations(operation.setKey(key));
+            return this;
+        }
+    }
+}

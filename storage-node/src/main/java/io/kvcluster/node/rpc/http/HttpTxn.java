@@ -1,0 +1,137 @@
+package io.kvcluster.node.rpc.http;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvcluster.node.command.Command;
+import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.RequestContext;
+import io.kvcluster.node.command.Transaction;
+import io.kvcluster.node.rpc.Problem;
+import io.kvcluster.node.rpc.ResponseMemory;
+import io.kvcluster.node.rpc.RpcLimits;
+import io.kvcluster.node.wire.ReplicationModes;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+
+/** Handles /txn and /increment/{key}. */
+final class HttpTxn {
+    private static final String INCREMENT_PREFIX = "/increment/";
+    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+    private static final List<String> TXN_PARAMETERS = List.of(HttpParameters.TIMEOUT, ReplicationModes.FIELD);
+    private static final List<String> INCREMENT_PARAMETERS = List.of(
+            "by",
+            "min",
+            "max",
+            HttpParameters.TTL,
+            HttpParameters.KEY_ENCODING,
+            HttpParameters.TIMEOUT,
+            ReplicationModes.FIELD);
+
+    private final HttpOperations operations;
+
+    HttpTxn(HttpOperations operations) {
+        this.operations = operations;
+    }
+
+    HttpReply post(HttpCall call) {
+        RequestContext context = context(call, call.query().read(TXN_PARAMETERS));
+        call.rejectContentRange();
+        byte[] body = call.body().read(RpcLimits.BODY_BYTES, HttpBody::tooLarge);
+        Transaction txn = HttpTxnBody.parse(call.mediaType().text(body));
+        call.body().reserveOperations(txn.conditions().size() + txn.operations().size());
+        return run(
+                new Command.Txn(txn, context),
+                call,
+                committed -> operations
+                        .buildResponse(jsonBytes(txn, committed), () -> response(txn, committed))
+                        .orElseGet(() -> HttpProblems.toResponse(ResponseMemory.full(committed.version() != 0))));
+    }
+
+    /** Responds like a read of the new value. */
+    HttpReply increment(HttpCall call) {
+        HttpQuery.Parameters query = call.query().read(INCREMENT_PARAMETERS);
+        call.body().requireAbsent("POST " + INCREMENT_PREFIX + "{key}");
+        Key key = HttpParameters.keyInUrl(call.path().substring(INCREMENT_PREFIX.length()), false, query);
+        long ttl = HttpParameters.ttlMillis(HttpParameters.TTL, query.text(HttpParameters.TTL));
+        Transaction txn = new Transaction(List.of(), List.of(HttpTxnBody.increment("", key, ttl, query::text)));
+        boolean raw = call.prefersRawBytes();
+        return run(new Command.Txn(txn, context(call, query)), call, committed -> {
+            Transaction.Result result = committed.results().getFirst();
+            Outcome.Version value =
+                    new Outcome.Version(result.version(), result.value(), false, result.expiresAtMillis());
+            Outcome.Read read = new Outcome.Read(List.of(value), new byte[0], committed.servedBy());
+            return raw ? HttpKv.raw(read, value) : HttpKv.value(HttpJson.newObject(), key, read, value);
+        });
+    }
+
+    private static RequestContext context(HttpCall call, HttpQuery.Parameters query) {
+        HttpCondition.rejectConditionalHeaders(call, "the conditions of a transaction are in the body of POST /txn");
+        call.header(IDEMPOTENCY_KEY).ifPresent(value -> {
+            throw HttpParameters.refusal(
+                    Reason.INVALID_PARAMETER,
+                    IDEMPOTENCY_KEY,
+                    value,
+                    "omitted, because this release would apply a repeated request again");
+        });
+        return HttpParameters.writeContext(call, query).withLevel(ConsistencyLevel.STRONG);
+    }
+
+    private HttpReply run(Command.Txn txn, HttpCall call, Function<Outcome.Committed, HttpReply> success) {
+        return switch (operations.run(txn, call.memory())) {
+            case Outcome.Committed committed -> success.apply(committed);
+            case Outcome.NotApplied refused -> HttpProblems.toResponse(Problem.of(refused));
+            case Outcome.Unknown unknown -> HttpProblems.toResponse(Problem.of(unknown, !txn.isRead()));
+            case Outcome.Applied _, Outcome.Read _ -> HttpProblems.toResponse(Problem.internal(true));
+        };
+    }
+
+    /** Each result repeats the key. */
+    private static long jsonBytes(Transaction txn, Outcome.Committed committed) {
+        long keyBytes = HttpResults.jsonBytes(txn.key().bytes(), 0, txn.key().bytes().length);
+        return committed.results().stream()
+                .mapToLong(result -> keyBytes + HttpResults.jsonBytes(result.value(), 0, result.value().length))
+                .sum();
+    }
+
+    private static HttpReply response(Transaction txn, Outcome.Committed committed) {
+        ObjectNode json = HttpJson.newObject();
+        if (committed.version() != 0) {
+            json.put("version", HttpResults.version(committed.version()));
+        }
+        HttpResults.writeServedBy(committed.servedBy(), json);
+        ArrayNode results = json.putArray("results");
+        for (int i = 0; i < txn.operations().size(); i++) {
+            writeResult(txn.operations().get(i), committed.results().get(i), results.addObject());
+        }
+        return HttpReply.json(200, HttpJson.write(json));
+    }
+
+    private static void writeResult(Transaction.Operation operation, Transaction.Result result, ObjectNode json) {
+        json.put(
+                "type",
+                switch (operation) {
+                    case Transaction.Get _ -> "GET";
+                    case Transaction.Put _ -> "PUT";
+                    case Transaction.Delete _ -> "DELETE";
+                    case Transaction.Increment _ -> "INCREMENT";
+                    case Transaction.Expire _ -> "EXPIRE";
+                });
+        HttpResults.key(operation.key(), json);
+        if (operation instanceof Transaction.Get || operation instanceof Transaction.Expire) {
+            json.put("found", result.found());
+        }
+        if (operation instanceof Transaction.Increment || (operation instanceof Transaction.Get && result.found())) {
+            HttpResults.value(result.value(), json);
+        }
+        if (result.version() != 0) {
+            json.put("version", HttpResults.version(result.version()));
+        }
+        if (result.expiresAtMillis() != 0) {
+            json.put("expiresAt", Instant.ofEpochMilli(result.expiresAtMillis()).toString());
+        }
+    }
+}
