@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.kvcluster.client.Condition;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.RequestOptions;
+import io.kvcluster.client.Txn;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.Output;
@@ -38,7 +39,7 @@ final class DeleteCommand implements Callable<Integer> {
     @Parameters(paramLabel = "KEY", description = "The key (1 to 4096 bytes), or the prefix if --prefix is set.")
     private String key;
 
-    @Option(names = "--base64", description = "Decode KEY from base64.")
+    @Option(names = "--base64", description = "Decode KEY and --if-value from base64.")
     private boolean base64;
 
     @Option(
@@ -58,6 +59,9 @@ final class DeleteCommand implements Callable<Integer> {
                     "Causal context from an earlier response. If the cluster keeps siblings, only the values that it covers are deleted. Default: delete all current values.")
     private String context;
 
+    @Mixin
+    private PreviousValueOption previous;
+
     @ArgGroup
     private @Nullable ConditionOptions conditionOptions;
 
@@ -67,7 +71,6 @@ final class DeleteCommand implements Callable<Integer> {
         RequestOptions options = replication
                 .applyTo(connection.options(consistency.level()))
                 .after(ByteString.copyFrom(Outcomes.bytes(context, true)));
-        Condition condition = conditionOptions == null ? null : conditionOptions.condition();
         if (dryRun && !prefix) {
             throw new IllegalArgumentException("--dry-run requires --prefix");
         }
@@ -75,10 +78,18 @@ final class DeleteCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "the prefix is empty, but must have at least one byte: it would match every key");
         }
-        if (prefix && (condition != null || !context.isEmpty())) {
+        if (prefix && (conditionOptions != null || !context.isEmpty() || previous.isWanted())) {
             throw new IllegalArgumentException(
-                    "--prefix cannot be combined with --context or a condition, which apply to one key");
+                    "--prefix cannot be combined with --context, --get or a condition, which apply to one key");
         }
+        if (previous.isWanted() || (conditionOptions != null && conditionOptions.comparesValue())) {
+            Txn txn =
+                    previous.begin(name, conditionOptions, base64).delete(name).build();
+            try (KvClient client = connection.open()) {
+                return previous.print(new TxnOutput(output, "delete of", name, exitCodes), client.txn(txn, options));
+            }
+        }
+        Condition condition = conditionOptions == null ? null : conditionOptions.condition();
         try (KvClient client = connection.open()) {
             if (prefix) {
                 PrefixDelete delete = new PrefixDelete(client, options, output, name);

@@ -50,6 +50,8 @@ public final class KvMain implements Runnable, BinaryOutput {
         COMMANDS.put("get", GetCommand.class);
         COMMANDS.put("put", PutCommand.class);
         COMMANDS.put("delete", DeleteCommand.class);
+        COMMANDS.put("increment", IncrementCommand.class);
+        COMMANDS.put("expire", ExpireCommand.class);
         COMMANDS.put("keys", KeysCommand.class);
         COMMANDS.put("watch", WatchCommand.class);
         COMMANDS.put("batch", BatchCommand.class);

@@ -121,19 +121,23 @@ final class Outcomes {
     static void print(Output output, String operation, ByteString key, WriteOutcome outcome) {
         output.result(json(key, outcome), out -> {
             if (outcome instanceof WriteOutcome.Applied applied) {
-                out.printf(
-                        "%s '%s' applied: version %d, %s, %d replicas, by %s%n",
+                out.println(summary(operation, key, applied));
+            }
+        });
+        if (output.isHumanReadable()) {
+            printError(output, operation, key, outcome);
+        }
+    }
+
+    static String summary(String operation, ByteString key, WriteOutcome.Applied applied) {
+        return "%s '%s' applied: version %d, %s, %d replicas, by %s"
+                .formatted(
                         operation,
                         KeyText.of(key),
                         applied.version(),
                         applied.servedBy().level().label(),
                         applied.servedBy().replicas(),
                         applied.servedBy().node());
-            }
-        });
-        if (output.isHumanReadable()) {
-            printError(output, operation, key, outcome);
-        }
     }
 
     /** Prints the error and a remedy if the operation failed or found no value. */

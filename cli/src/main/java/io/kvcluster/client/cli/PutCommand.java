@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.kvcluster.client.Condition;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.RequestOptions;
+import io.kvcluster.client.Txn;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.Output;
@@ -60,7 +61,7 @@ final class PutCommand implements Callable<Integer> {
             description = "Read the value from FILE, or from standard input if FILE is -.")
     private @Nullable String file;
 
-    @Option(names = "--base64", description = "Decode KEY and VALUE from base64.")
+    @Option(names = "--base64", description = "Decode KEY, VALUE and --if-value from base64.")
     private boolean base64;
 
     @Option(
@@ -77,6 +78,9 @@ final class PutCommand implements Callable<Integer> {
             description = "Time to live, from 1ms to 3650d, for example 60s or 7d. Default: the value never expires.")
     private @Nullable Duration ttl;
 
+    @Mixin
+    private PreviousValueOption previous;
+
     @ArgGroup
     private @Nullable ConditionOptions conditionOptions;
 
@@ -87,7 +91,14 @@ final class PutCommand implements Callable<Integer> {
         RequestOptions options = replication
                 .applyTo(connection.options(consistency.level()))
                 .after(ByteString.copyFrom(Outcomes.bytes(context, true)));
-        options = withTtl(options);
+        options = options.lasting(TtlArgument.checked(spec, ttl));
+        if (previous.isWanted() || (conditionOptions != null && conditionOptions.comparesValue())) {
+            Txn.Builder txn = previous.begin(name, conditionOptions, base64).put(name, bytes, options.ttl());
+            try (KvClient client = connection.open()) {
+                return previous.print(
+                        new TxnOutput(output, "put of", name, exitCodes), client.txn(txn.build(), options));
+            }
+        }
         Condition condition = conditionOptions == null ? null : conditionOptions.condition();
         try (KvClient client = connection.open()) {
             if (condition != null) {
@@ -98,27 +109,6 @@ final class PutCommand implements Callable<Integer> {
             Outcomes.print(output, "put of", name, outcome);
             return Outcomes.exitCode(outcome);
         }
-    }
-
-    private RequestOptions withTtl(RequestOptions options) {
-        Duration requested = ttl;
-        if (requested == null) {
-            return options;
-        }
-        if (requested.isZero()) {
-            throw ttlOutOfRange();
-        }
-        try {
-            return options.lasting(requested);
-        } catch (IllegalArgumentException _) {
-            throw ttlOutOfRange();
-        }
-    }
-
-    /** Unlike the client's error, quotes the argument and excludes 0. */
-    private ParameterException ttlOutOfRange() {
-        String typed = spec.findOption("--ttl").originalStringValues().getLast();
-        return new ParameterException(spec.commandLine(), "--ttl is " + typed + ", but must be from 1ms to 3650d");
     }
 
     private ByteString bytes() throws IOException {

@@ -86,6 +86,7 @@ final class ScriptsE2E {
         succeed(cluster, "put", "p/a\nb", "line break");
         succeed(cluster, "put", "--base64", BINARY_KEY, "AP8=");
         succeed(cluster, "put", "b", "unrelated");
+        assertThat(run(cluster, "increment", "n").err()).contains("NEEDS_LAST_WRITER_WINS");
         Path first = directory.resolve("first.jsonl");
         succeed(cluster, "export", first.toString());
         String exported = Files.readString(first);
@@ -162,6 +163,43 @@ final class ScriptsE2E {
             assertThat(node.get("scripts/expired", "consistency=quorum").status())
                     .isEqualTo(404);
         }
+    }
+
+    @Test
+    void countersSwapsAndExpiryChangesTakeEffect() throws IOException {
+        Cluster cluster = Cluster.shared(target);
+        String key = "scripts/atomic";
+        String detailed = "--detailed-exit-codes";
+
+        assertThat(run(cluster, "expire", key, "--ttl=1h", detailed).code()).isEqualTo(4);
+        assertThat(succeed(cluster, "increment", key, "--by", "5", "--ttl=1h")
+                        .out()
+                        .lines())
+                .containsExactly("5");
+        assertThat(run(cluster, "increment", key, "--by", "-6", "--min=0", detailed)
+                        .code())
+                .isEqualTo(4);
+        assertThat(succeed(cluster, "get", key, "-c", "strong", "-o", "json")
+                        .json()
+                        .has("expiresAt"))
+                .isTrue();
+        assertThat(succeed(cluster, "expire", key, "--persist").out()).contains("never expires");
+        assertThat(succeed(cluster, "get", key, "-c", "strong", "-o", "json")
+                        .json()
+                        .has("expiresAt"))
+                .isFalse();
+
+        assertThat(run(cluster, "put", key, "wrong", "--if-value=4", detailed).code())
+                .isEqualTo(4);
+        assertThat(succeed(cluster, "put", key, "text", "--if-value=5", "--get", "-o", "json")
+                        .json()
+                        .at("/previous/value")
+                        .asText())
+                .isEqualTo("5");
+        assertThat(run(cluster, "increment", key, detailed))
+                .matches(result -> result.code() == 1 && result.err().contains("NOT_AN_INTEGER"));
+        assertThat(succeed(cluster, "delete", key, "--get").out().lines()).containsExactly("text");
+        assertThat(succeed(cluster, "delete", key, "--get").out()).isEmpty();
     }
 
     @Test
