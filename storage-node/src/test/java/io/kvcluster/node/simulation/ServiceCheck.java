@@ -95,7 +95,7 @@ final class ServiceCheck {
      * A node creates its first Raft group only when it has learned that every member supports Raft. Without ring changes a member with a lost
      * disk is never replaced, so a node that has restarted since may never learn that.
      */
-    private boolean waitsForMissingMember(Outcome outcome) {
+    static boolean waitsForMissingMember(List<SimMachine> serving, Ring ring, Outcome outcome) {
         return serving.size() < ring.members().size()
                 && outcome instanceof Outcome.NotApplied refused
                 && refused.reason() == Reason.NOT_ENOUGH_REPLICAS
@@ -264,7 +264,7 @@ final class ServiceCheck {
                 }
                 cluster.trace.log("service", () -> name + ": " + asked + ": " + outcome);
                 unfinished.put(name, asked + ": " + outcome);
-                if (level == ConsistencyLevel.STRONG && waitsForMissingMember(outcome)) {
+                if (level == ConsistencyLevel.STRONG && waitsForMissingMember(serving, ring, outcome)) {
                     unfinished.remove(name);
                 } else if (outcome instanceof Outcome.NotApplied refused
                         && refused.reason() == Reason.TOO_MANY_SIBLINGS) {

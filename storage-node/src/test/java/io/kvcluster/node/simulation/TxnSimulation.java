@@ -9,12 +9,15 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContexts;
 import io.kvcluster.node.command.Transaction;
+import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /** Adds clients that increment and read bounded counters to the simulations with Raft groups. They keep starting new counters. */
@@ -31,6 +34,9 @@ final class TxnSimulation implements SimExtension {
     private Clients clients;
     private RandomGenerator random;
     private int running;
+
+    /** The refusals that the service check also accepts after the faults. */
+    private Predicate<Outcome> expectedRefusal = _ -> false;
 
     static Simulation.Result run(long seed, boolean traced) {
         TxnSimulation counters = new TxnSimulation();
@@ -58,6 +64,8 @@ final class TxnSimulation implements SimExtension {
     public void finish(List<SimMachine> serving, Function<List<SimOperation>, Optional<String>> checks) {
         cluster.await("the counter clients are done", () -> running == 0);
         running = counters.size();
+        Ring ring = Objects.requireNonNull(serving.getFirst().ring());
+        expectedRefusal = outcome -> ServiceCheck.waitsForMissingMember(serving, ring, outcome);
         counters.keySet().forEach(key -> incrementUntilServed(serving, key));
         cluster.await("every counter can be incremented", () -> running == 0);
         counters.forEach(
@@ -92,7 +100,7 @@ final class TxnSimulation implements SimExtension {
         return new Transaction.Increment(key, 1, 0, MAX, 0);
     }
 
-    /** @param then receives whether the operation was evaluated */
+    /** @param then receives whether the operation was evaluated, or refused as expected */
     private void send(SimMachine machine, Transaction.Operation operation, Consumer<Boolean> then) {
         CounterHistory history = counters.computeIfAbsent(operation.key(), _ -> new CounterHistory());
         long invoked = cluster.world.nanos();
@@ -101,7 +109,8 @@ final class TxnSimulation implements SimExtension {
             if (!ended[0]) {
                 ended[0] = true;
                 cluster.trace.log("counters", () -> operation + " from " + invoked + ": " + outcome);
-                then.accept(addTo(history, operation instanceof Transaction.Increment, outcome, invoked));
+                then.accept(addTo(history, operation instanceof Transaction.Increment, outcome, invoked)
+                        || expectedRefusal.test(outcome));
             }
         };
         Command txn = new Command.Txn(
