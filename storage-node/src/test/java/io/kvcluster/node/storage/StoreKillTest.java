@@ -125,6 +125,11 @@ class StoreKillTest {
 
     private CompletableFuture<Void> check(Store store, Loop[] loops, int key) {
         CompletableFuture<Void> checked = new CompletableFuture<>();
+        check(store, loops, key, checked);
+        return checked;
+    }
+
+    private void check(Store store, Loop[] loops, int key, CompletableFuture<Void> checked) {
         int partition = key % KilledWriter.PARTITIONS;
         loops[partition % loops.length].post(() -> {
             Lookup lookup = store.lookup(partition, KilledWriter.key(key));
@@ -134,14 +139,15 @@ class StoreKillTest {
                             checked, () -> assertThat(acknowledged[key]).isZero());
                 case Lookup.Unavailable(String why) -> checked.completeExceptionally(new AssertionError(why));
                 case Lookup.Found found ->
-                    store.read(
-                            partition,
-                            KilledWriter.key(key),
-                            found.at(),
-                            value -> completeWithAssertion(checked, () -> assertMatches(key, found, value)));
+                    store.read(partition, KilledWriter.key(key), found.at(), value -> {
+                        if (value instanceof ReadResult.Gone) { // Compaction moved the record after the lookup.
+                            check(store, loops, key, checked);
+                        } else {
+                            completeWithAssertion(checked, () -> assertMatches(key, found, value));
+                        }
+                    });
             }
         });
-        return checked;
     }
 
     private void assertMatches(int key, Lookup.Found found, ReadResult value) {
