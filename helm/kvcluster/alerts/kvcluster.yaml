@@ -51,6 +51,13 @@ groups:
           summary: "More than 1% of operations on cluster {{ $labels.namespace }}/{{ $labels.cluster }} have an unknown outcome"
           description: "Nodes or disks are too slow for the clients' deadlines. The affected writes may or may not have been applied."
           runbook_url: "docs/guides/troubleshooting.md#kvunknownoutcomes"
+      - alert: KvTransactionStuck
+        expr: kvstore_transaction_oldest_lock_seconds > 30
+        labels: {severity: warning}
+        annotations:
+          summary: "A transaction has held keys on node {{ $labels.namespace }}/{{ $labels.pod }} for more than 30 seconds"
+          description: "Requests for these keys time out. The node's log names the partition that has not finished the transaction."
+          runbook_url: "docs/guides/troubleshooting.md#kvtransactionstuck"
       - alert: KvOverloaded
         expr: sum by (namespace, cluster, pod) (rate(kvstore_overload_rejections_total[5m])) > 1
         for: 5m

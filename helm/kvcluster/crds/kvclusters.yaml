@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "15"
+    kvcluster.io/revision: "16"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -335,6 +335,12 @@ spec:
                       partitions and mode, but must have the same conflictResolution
                       and resolver.
                     properties:
+                      allowPartialTransactions:
+                        description: Restores each partition to its own recovery point,
+                          even if the result has only a part of a transaction. Use
+                          it if the archive has no state of all partitions for the
+                          time that you need. Ignored with backup. Defaults to false.
+                        type: boolean
                       backup:
                         description: Name of the KvBackup to restore. The object need
                           not exist any more. If neither backup nor time is set, the

@@ -15,8 +15,6 @@ import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.ListKeysRequest;
 import io.kvcluster.proto.kv.ListKeysResponse;
 import io.kvcluster.proto.kv.PutRequest;
-import io.kvcluster.proto.kv.TxnRequest;
-import io.kvcluster.proto.kv.TxnResponse;
 import io.kvcluster.proto.kv.WriteResponse;
 import io.kvcluster.ring.Ring;
 import java.time.Duration;
@@ -48,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keys are 1 to 4,096 bytes long, and values at most 1 MiB. Network and server errors, including violations of these
  * limits, are returned as outcomes and never thrown. The client retries within the timeout, and applies each write at
- * most once. Only watches and streams report errors as exceptions.
+ * most once unless {@link RequestOptions#atLeastOnce} is set. Only watches and streams report errors as exceptions.
  *
  * <p>Futures always complete normally, usually on a network thread. Continuations must not block unless they run on
  * another executor. Methods that do not return a future block the calling thread. An interrupt ends the wait with
@@ -58,6 +56,7 @@ public final class KvClient implements AutoCloseable {
     private final ClientContext engine;
     private final Targets targets;
     private final LinkCheck linkCheck;
+    private final TxnCalls transactions;
     private final Watches watches;
     private final PrefixReads prefixReads;
     private final Semaphore inFlightPermits;
@@ -76,6 +75,7 @@ public final class KvClient implements AutoCloseable {
         this.engine = new ClientContext(nodes, discovery, timer, nanoTime, new Random());
         this.targets = new Targets(nodes);
         this.linkCheck = new LinkCheck(engine, targets);
+        this.transactions = new TxnCalls(engine, targets, linkCheck);
         this.watches = new Watches(engine);
         this.prefixReads = new PrefixReads(this, nanoTime, config.maxInFlight());
         this.inFlightPermits = new Semaphore(config.maxInFlight());
@@ -216,32 +216,27 @@ public final class KvClient implements AutoCloseable {
                 options);
     }
 
-    /** Runs a transaction at {@link Level#STRONG}, with the timeout and the replication mode of the options. */
+    /** Runs a transaction at {@link Level#STRONG}, with the timeout, the replication mode and the idempotency key of the options. After an unknown outcome, it is sent again safely until the timeout. */
     public TxnOutcome txn(Txn txn, RequestOptions options) {
         return awaitTxn(txnAsync(txn, options));
     }
 
     /** The asynchronous form of {@link #txn}. */
     public CompletableFuture<TxnOutcome> txnAsync(Txn txn, RequestOptions options) {
-        Function<CallFailure, TxnOutcome> failed = failure -> Messages.txnFailure(txn, failure);
-        return withInFlightLimit(failed, () -> {
-            RetryingCall<TxnRequest, TxnResponse, TxnOutcome> call = new RetryingCall<>(
-                    engine,
-                    txn.writes() ? RetryingCall.Kind.WRITE : RetryingCall.Kind.READ,
-                    KvServiceGrpc.getTxnMethod(),
-                    targets.ofKey(txn.firstKey()),
-                    options.timeout(),
-                    epoch -> txn.request(options, epoch, engine.nodes().forwardsToLeader()),
-                    response -> {
-                        engine.discovery().onRingEpoch(response.getServedBy().getRingEpoch());
-                        return Messages.applied(response);
-                    },
-                    failed);
-            return txn.writes()
-                    ? linkCheck.guard(
-                            options, call::start, refusal -> CompletableFuture.completedFuture(failed.apply(refusal)))
-                    : call.start();
-        });
+        return withInFlightLimit(failure -> Messages.txnFailure(txn, failure), () -> transactions.send(txn, options));
+    }
+
+    /**
+     * Runs a function that reads and writes keys, and commits its writes if none of the keys that it read has changed.
+     * Otherwise it runs the function again, until the timeout; the outcome is then {@link TxnOutcome.Mismatch}. The
+     * function must therefore have no other effects. {@link TxnOutcome.Applied} has no results.
+     *
+     * <p>An exception from the function discards its writes, and is thrown here if the values that it read are still current.
+     *
+     * @throws IllegalArgumentException if the options have an idempotency key
+     */
+    public TxnOutcome transact(Consumer<TxnScope> function, RequestOptions options) {
+        return new Transact(this, engine).run(function, options);
     }
 
     private static TxnOutcome awaitTxn(CompletableFuture<TxnOutcome> outcome) {
@@ -340,6 +335,7 @@ public final class KvClient implements AutoCloseable {
 
     /** The asynchronous form of {@link #conditionalBatch}. */
     public CompletableFuture<List<BatchOutcome>> conditionalBatchAsync(List<BatchItem> items, RequestOptions options) {
+        options.rejectIdempotencyKey("a batch");
         return withInFlightLimit(
                 failure -> items.stream()
                         .map(item -> BatchOutcome.failed(item, failure))
@@ -694,9 +690,14 @@ public final class KvClient implements AutoCloseable {
             LongFunction<Q> request,
             Function<WriteOutcome, O> ended,
             Function<CallFailure, O> failed) {
+        if (options.resend() instanceof Resend.Idempotent) {
+            return transactions
+                    .send(Txn.of(request.apply(0)), options)
+                    .thenApply(outcome -> Messages.asWrite(outcome, ended, failed));
+        }
         RetryingCall<Q, WriteResponse, O> call = new RetryingCall<>(
                 engine,
-                RetryingCall.Kind.WRITE,
+                isRepeatable(options) ? RetryingCall.Kind.REPEATABLE_WRITE : RetryingCall.Kind.WRITE,
                 method,
                 targets.ofKey(key),
                 options.timeout(),
@@ -710,6 +711,17 @@ public final class KvClient implements AutoCloseable {
                 failed);
         return linkCheck.guard(
                 options, call::start, refusal -> CompletableFuture.completedFuture(failed.apply(refusal)));
+    }
+
+    /** At the other levels, a write that applies twice would break linearizability. */
+    private boolean isRepeatable(RequestOptions options) {
+        if (!(options.resend() instanceof Resend.AtLeastOnce)) {
+            return false;
+        }
+        String level = options.level() == Level.DEFAULT
+                ? ring().map(ring -> ring.defaults().getConsistency()).orElse("")
+                : options.level().label();
+        return level.equalsIgnoreCase(Level.ONE.label()) || level.equalsIgnoreCase(Level.EVENTUAL.label());
     }
 
     private <O> CompletableFuture<O> withInFlightLimit(

@@ -6,6 +6,7 @@ import io.kvcluster.proto.kv.BatchGet;
 import io.kvcluster.proto.kv.BatchOperation;
 import io.kvcluster.proto.kv.BatchPut;
 import io.kvcluster.proto.kv.DeleteRequest;
+import io.kvcluster.proto.kv.Failure;
 import io.kvcluster.proto.kv.GetRequest;
 import io.kvcluster.proto.kv.GetResponse;
 import io.kvcluster.proto.kv.PutRequest;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 
 /** Translates between the client's requests and outcomes and their protobuf form. */
 final class Messages {
@@ -203,6 +205,24 @@ final class Messages {
         return failure.nothingApplied() || !txn.writes()
                 ? new TxnOutcome.NotApplied(failure.reason(), failure.message(), failure.retryable(), failure.index())
                 : new TxnOutcome.Unknown(failure.reason(), failure.message());
+    }
+
+    /** The outcome of a put or a delete that ran as a transaction. */
+    static <O> O asWrite(TxnOutcome outcome, Function<WriteOutcome, O> ended, Function<CallFailure, O> failed) {
+        return switch (outcome) {
+            case TxnOutcome.Applied applied ->
+                ended.apply(new WriteOutcome.Applied(applied.version(), ByteString.EMPTY, applied.servedBy()));
+            case TxnOutcome.Mismatch mismatch ->
+                failed.apply(CallFailure.of(Failure.newBuilder()
+                        .setReason(Reason.VERSION_MISMATCH)
+                        .setNotApplied(true)
+                        .setVersion(mismatch.version())
+                        .build()));
+            case TxnOutcome.NotApplied error ->
+                ended.apply(new WriteOutcome.NotApplied(error.reason(), error.message(), error.retryable()));
+            case TxnOutcome.Unknown unknown ->
+                ended.apply(new WriteOutcome.Unknown(unknown.reason(), unknown.message()));
+        };
     }
 
     private static ServedBy servedBy(io.kvcluster.proto.kv.ServedBy served) {

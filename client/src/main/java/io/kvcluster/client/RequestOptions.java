@@ -3,6 +3,7 @@ package io.kvcluster.client;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The options of one operation. Start with {@link #DEFAULT}. The constructor and the copy methods throw {@link
@@ -13,8 +14,10 @@ import java.util.Objects;
  * @param context the causal context of an earlier response for the same key, or empty
  * @param ttl the time to live of a put, from 1 ms to 3650 days and truncated to milliseconds, or zero for no expiry
  * @param replication when a write reaches the linked cluster
+ * @param resend what follows an unknown outcome of a put or a delete
  */
-public record RequestOptions(Level level, Duration timeout, ByteString context, Duration ttl, Replication replication) {
+public record RequestOptions(
+        Level level, Duration timeout, ByteString context, Duration ttl, Replication replication, Resend resend) {
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
     private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
     private static final Duration MAX_TTL = Duration.ofDays(3650);
@@ -27,8 +30,14 @@ public record RequestOptions(Level level, Duration timeout, ByteString context, 
         Objects.requireNonNull(level, "level");
         Objects.requireNonNull(context, "context");
         Objects.requireNonNull(replication, "replication");
+        Objects.requireNonNull(resend, "resend");
         checkTimeout(timeout);
         ttlMillis(ttl);
+    }
+
+    /** Creates options with which no write is sent again after an unknown outcome. */
+    public RequestOptions(Level level, Duration timeout, ByteString context, Duration ttl, Replication replication) {
+        this(level, timeout, context, ttl, replication, new Resend.Never());
     }
 
     /** Creates options with the cluster's default replication. */
@@ -57,26 +66,67 @@ public record RequestOptions(Level level, Duration timeout, ByteString context, 
 
     /** Returns a copy with this consistency level. */
     public RequestOptions at(Level newLevel) {
-        return new RequestOptions(newLevel, timeout, context, ttl, replication);
+        return new RequestOptions(newLevel, timeout, context, ttl, replication, resend);
     }
 
     /** Returns a copy with this timeout, from 1 ms to 1 hour. */
     public RequestOptions within(Duration newTimeout) {
-        return new RequestOptions(level, newTimeout, context, ttl, replication);
+        return new RequestOptions(level, newTimeout, context, ttl, replication, resend);
     }
 
     /** Returns a copy with this causal context, taken from an earlier response for the same key. */
     public RequestOptions after(ByteString newContext) {
-        return new RequestOptions(level, timeout, newContext, ttl, replication);
+        return new RequestOptions(level, timeout, newContext, ttl, replication, resend);
     }
 
     /** Returns a copy with this time to live, from 1 ms to 3650 days, or zero for no expiry. */
     public RequestOptions lasting(Duration newTtl) {
-        return new RequestOptions(level, timeout, context, newTtl, replication);
+        return new RequestOptions(level, timeout, context, newTtl, replication, resend);
     }
 
     /** Returns a copy with this replication mode. */
     public RequestOptions replicated(Replication newReplication) {
-        return new RequestOptions(level, timeout, context, ttl, newReplication);
+        return new RequestOptions(level, timeout, context, ttl, newReplication, resend);
+    }
+
+    /**
+     * Returns a copy with which a put or a delete is sent again after an unknown outcome, and still applies at most once.
+     * The write runs as a transaction, at {@link Level#STRONG}. Transactions always behave like this.
+     */
+    public RequestOptions idempotent() {
+        return resending(new Resend.Idempotent(Optional.empty()));
+    }
+
+    /**
+     * Like {@link #idempotent()}, with the caller's own key. For 10 minutes, another call with the same key and request
+     * returns the first outcome, even from another process. Use a new key for each write.
+     *
+     * @param key 1 to 64 printable ASCII characters without spaces
+     */
+    public RequestOptions idempotent(String key) {
+        return resending(new Resend.Idempotent(Optional.of(key)));
+    }
+
+    /**
+     * Returns a copy with which a put or a delete at {@link Level#ONE} or {@link Level#EVENTUAL} is sent to another replica
+     * after an unknown outcome. <b>It can then apply twice, or after a later write.</b> Other levels ignore this.
+     */
+    public RequestOptions atLeastOnce() {
+        return resending(new Resend.AtLeastOnce());
+    }
+
+    private RequestOptions resending(Resend newResend) {
+        return new RequestOptions(level, timeout, context, ttl, replication, newResend);
+    }
+
+    Optional<String> idempotencyKey() {
+        return resend instanceof Resend.Idempotent(Optional<String> key) ? key : Optional.empty();
+    }
+
+    /** For a call that sends several different requests. */
+    void rejectIdempotencyKey(String call) {
+        if (idempotencyKey().isPresent()) {
+            throw new IllegalArgumentException("the options have an idempotency key, but " + call + " supports none");
+        }
     }
 }

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The retry loop of a single operation.
  *
- * <p>A write is retried only after an attempt that is known to have had no effect, so it is applied at most once. A
- * read is retried after any retryable error. If other nodes are available, each read attempt gets half of the remaining
- * time.
+ * <p>A write is retried only after an attempt that is known to have had no effect, unless its {@link Kind} allows more. A
+ * read is retried after any retryable error. If other nodes are available, an attempt that can be repeated gets half of
+ * the remaining time, so that a silent node does not use up the timeout.
  */
 final class RetryingCall<Q, R, O> {
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(10);
@@ -29,6 +29,9 @@ final class RetryingCall<Q, R, O> {
     private static final long MIN_READ_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MIN_WRITE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_ATTEMPTS = 10_000;
+
+    /** Half the time for which a cluster keeps a receipt. */
+    private static final long MAX_RESEND_NANOS = TimeUnit.MINUTES.toNanos(5);
     /** Redirects beyond this number use backoff, because two nodes may each name the other as the leader. */
     private static final int MAX_IMMEDIATE_REDIRECTS = 5;
 
@@ -47,12 +50,20 @@ final class RetryingCall<Q, R, O> {
     private final CompletableFuture<O> outcome = new CompletableFuture<>();
     private Set<Node> tried = Set.of();
     private @Nullable CallFailure previousFailure;
+
+    /** The last attempt of a write that may have been applied. */
+    private @Nullable CallFailure unsettled;
+
     private int attempts;
     private int redirects;
 
     enum Kind {
         READ,
-        WRITE
+        WRITE,
+        /** A write with an idempotency key. Every attempt must have the same one. */
+        KEYED_WRITE,
+        /** A write whose caller accepts that it applies more than once. */
+        REPEATABLE_WRITE
     }
 
     /** Selects the node for each attempt. */
@@ -121,7 +132,7 @@ final class RetryingCall<Q, R, O> {
         attempts++;
         long remainingNanos = Math.max(1, deadlineNanos - engine.nanoTime());
         long attemptTimeoutNanos =
-                kind == Kind.READ && target.hasAlternatives() && remainingNanos / 2 > MIN_READ_TIMEOUT_NANOS
+                kind != Kind.WRITE && target.hasAlternatives() && remainingNanos / 2 > MIN_READ_TIMEOUT_NANOS
                         ? remainingNanos / 2
                         : remainingNanos;
         Q message = request.apply(engine.nodes().topology().epoch());
@@ -149,16 +160,18 @@ final class RetryingCall<Q, R, O> {
         } else {
             node.recordServed();
         }
-        boolean safe = kind == Kind.READ || failure.nothingApplied();
+        if (kind != Kind.READ && !failure.nothingApplied()) {
+            unsettled = failure;
+        }
+        boolean safe = unsettled == null || (kind != Kind.WRITE && engine.nanoTime() - startNanos < MAX_RESEND_NANOS);
         // Once a second node is overloaded too, quick retries would only add load.
         boolean overloaded = attempts > 1 && failure.reason().equals(Reason.OVERLOADED.name());
         long backoffNanos =
                 engine.backoffNanos(overloaded ? INITIAL_OVERLOAD_BACKOFF : INITIAL_BACKOFF, MAX_BACKOFF, attempts);
         boolean hasTime = deadlineNanos - engine.nanoTime() - backoffNanos > minRemainingNanos();
-        boolean retryable =
-                target.hasAlternatives() ? engine.nodes().mayRetry(failure, node, tried) : failure.retryable();
+        boolean retryable = isRetryable(failure, node);
         if (!retryable || !safe || !hasTime || attempts >= MAX_ATTEMPTS) {
-            CallFailure best = withLeaderHint(mostSpecificFailure(failure));
+            CallFailure best = unlessUnsettled(withLeaderHint(mostSpecificFailure(failure)));
             outcome.complete(mapFailure.apply(attempts == 1 ? best : withAttemptCount(best)));
             return;
         }
@@ -173,6 +186,26 @@ final class RetryingCall<Q, R, O> {
         boolean immediately =
                 redirected ? redirects <= MAX_IMMEDIATE_REDIRECTS : canTryAnotherNode && attempts <= 2 && !overloaded;
         scheduleRetry(immediately ? 0 : backoffNanos, failure);
+    }
+
+    private boolean isRetryable(CallFailure failure, Node node) {
+        if (kind == Kind.KEYED_WRITE && failure.reason().equals(Reason.NOT_BUILT.name())) {
+            return false; // It needs every member, so no other node would accept it.
+        }
+        return (!failure.nothingApplied() && kind != Kind.READ)
+                || (target.hasAlternatives() ? engine.nodes().mayRetry(failure, node, tried) : failure.retryable());
+    }
+
+    /** <b>Must</b>: after an unknown outcome, only an error from the evaluation of a transaction shows that nothing was applied. */
+    private CallFailure unlessUnsettled(CallFailure last) {
+        CallFailure unknown = unsettled;
+        if (unknown == null
+                || !last.nothingApplied()
+                || (kind == Kind.KEYED_WRITE && last.index().isPresent())) {
+            return last;
+        }
+        return unknown.withMessage(
+                unknown.message() + "; a later attempt failed with " + last.reason() + ": " + last.message());
     }
 
     private CallFailure withLeaderHint(CallFailure failure) {
@@ -193,7 +226,9 @@ final class RetryingCall<Q, R, O> {
      * an unknown outcome, whereas an unsent write is known not to be applied.
      */
     private long minRemainingNanos() {
-        return kind == Kind.READ ? 0 : Math.min(MIN_WRITE_TIMEOUT_NANOS, (deadlineNanos - startNanos) / 3);
+        return kind == Kind.READ || unsettled != null
+                ? 0
+                : Math.min(MIN_WRITE_TIMEOUT_NANOS, (deadlineNanos - startNanos) / 3);
     }
 
     /** Schedules the next attempt. Every eighth attempt makes all nodes eligible again. */
@@ -205,7 +240,11 @@ final class RetryingCall<Q, R, O> {
             engine.timer().schedule(this::attempt, pauseNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException unused) {
             outcome.complete(mapFailure.apply(new CallFailure(
-                    ClientReason.CLIENT_CLOSED.name(), "the client was closed", last.nothingApplied(), false, false)));
+                    ClientReason.CLIENT_CLOSED.name(),
+                    "the client was closed",
+                    last.nothingApplied() && unsettled == null,
+                    false,
+                    false)));
         }
     }
 

@@ -1,6 +1,8 @@
 package io.kvcluster.client;
 
 import com.google.protobuf.ByteString;
+import io.kvcluster.proto.kv.DeleteRequest;
+import io.kvcluster.proto.kv.PutRequest;
 import io.kvcluster.proto.kv.TxnCondition;
 import io.kvcluster.proto.kv.TxnDelete;
 import io.kvcluster.proto.kv.TxnExpire;
@@ -12,7 +14,7 @@ import io.kvcluster.proto.kv.TxnRequest;
 import java.time.Duration;
 
 /**
- * Conditions and operations that take effect atomically; see {@link KvClient#txn}. All must use the same key. A
+ * Conditions and operations that take effect atomically; see {@link KvClient#txn}. They can use up to 128 keys. A
  * transaction is immutable, and can be sent more than once.
  */
 public final class Txn {
@@ -35,12 +37,34 @@ public final class Txn {
         return !request.getOperationsList().stream().allMatch(TxnOperation::hasGet);
     }
 
-    TxnRequest request(RequestOptions options, long epoch, boolean forwardToLeader) {
-        return request.toBuilder()
-                .setRingEpoch(epoch)
-                .setForwardToLeader(forwardToLeader)
-                .setReplication(options.replication().wire())
-                .build();
+    TxnRequest.Builder request() {
+        return request.toBuilder();
+    }
+
+    /** @param write a put or a delete */
+    static Txn of(Object write) {
+        return switch (write) {
+            case PutRequest put
+            when put.getExpiresAtMillis() != 0 ->
+                throw new IllegalArgumentException(
+                        "a put with an expiry time cannot be idempotent; give it a TTL instead");
+            case PutRequest put ->
+                builder()
+                        .ifRequired(put.getKey(), put.hasIfVersion(), put.getIfVersion(), put.getIfExists())
+                        .add(
+                                put.getKey(),
+                                TxnOperation.newBuilder()
+                                        .setPut(TxnPut.newBuilder()
+                                                .setValue(put.getValue())
+                                                .setTtlMillis(put.getTtlMillis())))
+                        .build();
+            case DeleteRequest delete ->
+                builder()
+                        .ifRequired(delete.getKey(), delete.hasIfVersion(), delete.getIfVersion(), delete.getIfExists())
+                        .delete(delete.getKey())
+                        .build();
+            default -> throw new IllegalArgumentException("not a write: " + write.getClass());
+        };
     }
 
     /**
@@ -140,6 +164,13 @@ public final class Txn {
                 throw new IllegalStateException("the transaction has no operation, but must have at least one");
             }
             return new Txn(request.build());
+        }
+
+        private Builder ifRequired(ByteString key, boolean hasVersion, long version, boolean exists) {
+            if (hasVersion) {
+                return ifVersion(key, version);
+            }
+            return exists ? ifPresent(key) : this;
         }
 
         private Builder add(ByteString key, TxnCondition.Builder condition) {

@@ -33,6 +33,6 @@ public sealed interface TxnOutcome {
      */
     record NotApplied(String reason, String message, boolean retryable, OptionalInt index) implements TxnOutcome {}
 
-    /** Either all operations take effect, now or later, or none does. Sending the transaction again can apply it twice. */
+    /** Either all operations take effect, now or later, or none does. Another call can apply it twice, unless both have the same {@link RequestOptions#idempotent(String) idempotency key}. */
     record Unknown(String reason, String message) implements TxnOutcome {}
 }

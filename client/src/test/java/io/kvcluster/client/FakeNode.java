@@ -40,6 +40,8 @@ import io.kvcluster.proto.kv.SessionAnswers;
 import io.kvcluster.proto.kv.SessionRequest;
 import io.kvcluster.proto.kv.SessionRequests;
 import io.kvcluster.proto.kv.StoredRecord;
+import io.kvcluster.proto.kv.TxnRequest;
+import io.kvcluster.proto.kv.TxnResponse;
 import io.kvcluster.proto.kv.WatchRequest;
 import io.kvcluster.proto.kv.WatchResponse;
 import io.kvcluster.proto.kv.WriteResponse;
@@ -47,6 +49,8 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.RingTable;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.RingChange;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +109,8 @@ public final class FakeNode {
     private volatile String ownAddress = "";
     private volatile Supplier<Behaviour> behaviour = () -> SERVE;
     private volatile boolean behaviourAppliesToGets = true;
+    private final Queue<TxnRequest> transactions = new ConcurrentLinkedQueue<>();
+    private volatile boolean servesTransactions;
     private volatile boolean earlierRelease;
     private volatile boolean withholdsRing;
     private volatile Consumer<ListKeysResponse.Builder> listings = _ -> {};
@@ -146,6 +152,12 @@ public final class FakeNode {
     /** Lists keys as an earlier release does: without values, stored records and the node's store ID. */
     public void actAsEarlierRelease() {
         earlierRelease = true;
+    }
+
+    /** From now on, records transactions and responds to them without applying them. Returns a view of the requests. */
+    Collection<TxnRequest> recordTransactions() {
+        servesTransactions = true;
+        return transactions;
     }
 
     /** Never responds to GetRing, but serves all other requests. */
@@ -399,6 +411,23 @@ public final class FakeNode {
                             request.getKey(), Optional.empty(), request.getConsistency(), request.getRingEpoch())));
         }
 
+        @Override
+        public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
+            if (!servesTransactions) {
+                super.txn(request, observer);
+                return;
+            }
+            transactions.add(request);
+            serve(
+                    observer,
+                    () -> Optional.of(TxnResponse.newBuilder()
+                            .setVersion(owner.nextVersion())
+                            .addAllResults(Collections.nCopies(
+                                    request.getOperationsCount(), io.kvcluster.proto.kv.TxnResult.getDefaultInstance()))
+                            .setServedBy(served(Consistency.STRONG, request.getRingEpoch()))
+                            .build()));
+        }
+
         private boolean checkCondition(
                 boolean asked, long version, boolean exists, ByteString key, StreamObserver<WriteResponse> observer) {
             long present = version(key);
@@ -437,13 +466,17 @@ public final class FakeNode {
                             case GET -> get(request.getGet(), one(request, SessionAnswer.Builder::setGot));
                             case PUT -> put(request.getPut(), one(request, SessionAnswer.Builder::setWritten));
                             case DELETE -> delete(request.getDelete(), one(request, SessionAnswer.Builder::setWritten));
-                            // Like an earlier release.
-                            case TXN ->
-                                answers.onNext(SessionAnswers.newBuilder()
-                                        .addAnswers(SessionAnswer.newBuilder()
-                                                .setId(request.getId())
-                                                .setFailure(failure(Reason.INVALID_OPERATION, true)))
-                                        .build());
+                            case TXN -> {
+                                if (servesTransactions) {
+                                    txn(request.getTxn(), one(request, SessionAnswer.Builder::setTxn));
+                                } else { // like an earlier release
+                                    answers.onNext(SessionAnswers.newBuilder()
+                                            .addAnswers(SessionAnswer.newBuilder()
+                                                    .setId(request.getId())
+                                                    .setFailure(failure(Reason.INVALID_OPERATION, true)))
+                                            .build());
+                                }
+                            }
                             case OPERATION_NOT_SET -> throw new IllegalStateException("no operation");
                         }
                     }

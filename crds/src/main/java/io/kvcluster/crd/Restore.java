@@ -56,5 +56,9 @@ public record Restore(
                 regex =
                         "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,9})?(Z|[-+][0-9]{2}:[0-9]{2})$",
                 mustBe = "an RFC 3339 time with a zone, such as 2026-05-01T10:00:00Z")
-        String time)
+        String time,
+
+        @JsonPropertyDescription(
+                "Restores each partition to its own recovery point, even if the result has only a part of a transaction. Use it if the archive has no state of all partitions for the time that you need. Ignored with backup. Defaults to false.")
+        @Nullable Boolean allowPartialTransactions)
         implements ArchiveLocation {}

@@ -439,6 +439,9 @@ cases:
 - title: "a restore of a backup by cluster ID"
   spec: {bootstrap: {restore: {s3: {bucket: kv-backups}, clusterId: 0a1b2c3d, backup: nightly-7}}}
   verdict: accepted
+- title: "a restore that may split transactions"
+  spec: {bootstrap: {restore: {volume: {claimName: backups}, cluster: demo, allowPartialTransactions: true}}}
+  verdict: accepted
 - title: "a restore to a time"
   spec: {bootstrap: {restore: {volume: {claimName: backups}, cluster: demo, time: "2026-05-01T12:00:00.250+02:00"}}}
   verdict: accepted

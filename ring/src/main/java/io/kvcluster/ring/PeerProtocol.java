@@ -37,7 +37,10 @@ public final class PeerProtocol {
     /** Forwarded transactions. Older releases reject them as invalid. */
     public static final int TRANSACTIONS = 12;
 
-    public static final int NEWEST = 12;
+    /** Raft entries with several records, receipts, locks and markers. Older releases would skip their new fields. */
+    public static final int INTERNAL_RECORDS = 13;
+
+    public static final int NEWEST = 13;
 
     private PeerProtocol() {}
 }

@@ -139,7 +139,7 @@ record ComponentGauges(
     public IndexState index() {
         StorageReport report = storage();
         return new IndexState(
-                report.keys(),
+                core.moves().clientKeys(),
                 report.index().fileBytes(),
                 report.index().files(),
                 report.index().full(),
@@ -225,7 +225,8 @@ record ComponentGauges(
                 health.incomplete().size(),
                 health.stalled().size(),
                 core.groups().memoryBytes(),
-                core.groups().memoryLimitBytes());
+                core.groups().memoryLimitBytes(),
+                core.groups().oldestLockMillis());
     }
 
     /** @param millis epoch milliseconds, or 0 for never, which yields an age of 0 */

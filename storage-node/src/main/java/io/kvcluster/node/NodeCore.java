@@ -79,6 +79,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -217,7 +218,7 @@ public final class NodeCore {
         policies = new RingPolicies(keeper::current);
         replicas = newReplicas(records, findings);
         NodeContext unlessExcluded = node.withRings(keeper::currentUnlessExcluded);
-        groups = newGroups(unlessExcluded);
+        groups = newGroups(unlessExcluded, world.backup());
         history =
                 new StoreHistory(store, environment.disk(), environment.clock().wallMillis(), ringLoop);
         Checkpoints checkpoints = new Checkpoints(keeper::current, replicas.size());
@@ -282,16 +283,18 @@ public final class NodeCore {
         return Replicas.of(settings.store().partitions(), loops, environment.memory(), shared);
     }
 
-    private RaftGroups newGroups(NodeContext node) {
+    private RaftGroups newGroups(NodeContext node, Optional<Archiver.Target> backup) {
         RaftGroups.Setup setup = new RaftGroups.Setup(
                 node,
                 policies,
                 replicas,
-                new RaftGroups.Storage(store.raftLog(), store::space, store::headroomBytes),
+                new RaftGroups.Storage(store.raftLog(), store::space, store::headroomBytes, store::hasInternalRecords),
                 new RaftGroups.Callbacks(
-                        this::startStateTransfer, this::resolveFence, this::requireRaftSupport, addresses::protocol),
+                        this::startStateTransfer, this::resolveFence, this::requireProtocol, addresses::protocol),
                 () -> environment.newRandom("groups"),
-                settings.groups());
+                settings.groups(),
+                backup.map(target -> target.settings().roundInterval().toMillis())
+                        .orElse(0L));
         return new RaftGroups(setup, listeners.groups());
     }
 
@@ -358,13 +361,17 @@ public final class NodeCore {
         return new BackupServices(
                 environment,
                 node,
-                replicas.size(),
+                replicas.stream().map(PartitionReplica::feed).toList(),
                 watches.recordFeeds(),
                 coordination.importer(),
                 hlc::current,
                 peers::reports,
                 new BackupServices.Origin(
-                        history, links::importedMillis, store::requiresClientAuth, this::isLowOnSpace));
+                        history,
+                        links::importedMillis,
+                        store::requiresClientAuth,
+                        this::isLowOnSpace,
+                        groups::mayHaveTransactions));
     }
 
     private boolean isLowOnSpace() {
@@ -391,8 +398,13 @@ public final class NodeCore {
         };
     }
 
-    private void requireRaftSupport() {
-        self.requireProtocol(PeerProtocol.RAFT);
+    /** <b>Must</b>: a transaction counts until its slots are empty, even if its client has gone. A switchover would otherwise split it. */
+    private void countWrites(IntConsumer done) {
+        coordination.countWrites(writes -> groups.countUnfinished(unfinished -> done.accept(writes + unfinished)));
+    }
+
+    private void requireProtocol(int minimum) {
+        self.requireProtocol(minimum);
         peers.enforceMinProtocol();
     }
 
@@ -464,6 +476,9 @@ public final class NodeCore {
      */
     public void start(Optional<Ring> mounted) throws IOException {
         coordination.open();
+        if (store.hasInternalRecords()) {
+            self.requireProtocol(PeerProtocol.INTERNAL_RECORDS);
+        }
         peers.start(requests);
         keeper.listen(ringLoop, addresses::onRingAdopted);
         keeper.listenMembership(ringLoop, listeners.membership());
@@ -473,7 +488,7 @@ public final class NodeCore {
         repair.start();
         keeper.listen(ringLoop, ring -> repair.ringAdopted());
         groups.start();
-        links.start(watches.recordFeeds(), coordination::countWrites);
+        links.start(watches.recordFeeds(), this::countWrites);
         keeper.listen(ringLoop, _ -> links.ringAdopted());
     }
 

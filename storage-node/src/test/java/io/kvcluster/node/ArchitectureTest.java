@@ -64,7 +64,17 @@ class ArchitectureTest {
             Map.entry("repair", Set.of("replica", "peer", "storage", "version", "command", "ring", "proto")),
             Map.entry(
                     "consensus",
-                    Set.of("coordinator", "replica", "storage", "peer", "version", "command", "raft", "ring", "proto")),
+                    Set.of(
+                            "coordinator",
+                            "replica",
+                            "storage",
+                            "peer",
+                            "version",
+                            "command",
+                            "wire",
+                            "raft",
+                            "ring",
+                            "proto")),
             Map.entry("feed", Set.of("coordinator", "replica", "peer", "version", "command", "ring", "proto")),
             Map.entry(
                     "link",
@@ -80,7 +90,8 @@ class ArchitectureTest {
                             "ring",
                             "proto")),
             Map.entry(
-                    "backup", Set.of("history", "feed", "coordinator", "peer", "version", "command", "ring", "proto")),
+                    "backup",
+                    Set.of("history", "feed", "coordinator", "replica", "peer", "version", "command", "ring", "proto")),
             Map.entry("history", Set.of("storage", "ring", "proto")),
             Map.entry("membership", Set.of("ring", "peer", "proto")),
             Map.entry(

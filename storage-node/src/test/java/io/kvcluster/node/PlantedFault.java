@@ -71,8 +71,8 @@ public enum PlantedFault {
     // --- the Raft leader
     IGNORE_UNCOMMITTED_ENTRIES(patch(
             "consensus.LeaderExecutor",
-            "RaftEntry entry = replica.newest(key);",
-            "RaftEntry entry = replica.newestCommitted(key);")),
+            "LoggedRecord entry = replica.newest(key);",
+            "LoggedRecord entry = replica.newestCommitted(key);")),
     ACKNOWLEDGE_BEFORE_COMMIT(patch(
             "consensus.LeaderExecutor",
             "callback.written(record.get()));",
@@ -87,15 +87,113 @@ public enum PlantedFault {
             "callback.mismatch(version(current));")),
 
     // --- transactions
-    TXN_IGNORES_UNCOMMITTED_ENTRY(patch("consensus.LeaderTransaction", "latest == null ? 0 : latest.index", "0")),
-    TXN_SKIPS_READ_INDEX(patch("consensus.LeaderTransaction", "executor.afterReadIndex(callback, ", "replica.run(")),
-    TXN_RESPONDS_IN_ANY_TERM(patch("consensus.LeaderTransaction", "replica.term().equals(term)", "term != null")),
-    TXN_KEEPS_EXPIRED_VALUE(patch("consensus.LeaderTransaction", "current.expiredBy(nowMillis) != 0", "nowMillis < 0")),
-    TXN_USES_OUTDATED_VALUE(patch(
-                    "consensus.LeaderTransaction",
-                    "latest == null ? loaded : latest.record",
-                    "latest == null || loaded != null ? loaded : latest.record")
-            .and(patch("consensus.LeaderTransaction", "record.meta().equals(current)", "record.valueBytes() > 0"))),
+    TXN_IGNORES_UNCOMMITTED_ENTRY(
+            patch("consensus.LeaderTransaction", "long index = term.replica.lastIndex();", "long index = 0;")),
+    TXN_SKIPS_READ_INDEX(
+            patch("consensus.LeaderTransaction", "term.executor.afterReadIndex(this,", "term.replica.run(")),
+    TXN_RESPONDS_IN_ANY_TERM(patch(
+            "consensus.LeaderTransaction",
+            "onTermEnded() { refused(LeaderRefusal.NOT_THE_LEADER);",
+            "onTermEnded() {")),
+    TXN_KEEPS_EXPIRED_VALUE(patch(
+            "consensus.KeyLoad",
+            "setExpiresAtMillis(latest.expiryMillis())",
+            "setExpiresAtMillis(isGone(meta) ? 0 : latest.expiryMillis())")),
+    TXN_IGNORES_LOCKS_AT_HOME(
+            patch("consensus.KeyLocks", "if (blocked == 0) {", "if (queues.size() >= 0 && blocked >= 0) {")
+                    .and(patch("consensus.KeyLocks", "queue.getFirst().grantIfFirst();", ""))),
+    READ_IGNORES_LOCK(patch("consensus.LeaderExecutor", "callback.ignoresLocks() ?", "key != null ?")),
+    WRITE_IGNORES_LOCK(
+            patch("consensus.LeaderExecutor", "!isUnlocked(write.key(), callback, retry)", "!mayServe(callback)")),
+    UNLOCK_BEFORE_FINISH_COMMITS(
+            patch("consensus.Participant", "finishing = why == null;", "finishing = why == null; ticket.release();")),
+    SERVE_WITHOUT_SLOTS(patch("consensus.Slots", "inUse != null && inUse.isEmpty();", "inUse != null;")),
+    LOCK_TIMES_OUT(patch(
+            "consensus.Participant", "result.getStatus() == Status.ABORTED", "result.getStatus() != Status.PENDING")),
+    LOCK_NEVER_ASKS_HOME(patch("consensus.Participant", "askHome();", "")),
+    RELEASE_LOCKED_KEY(patch("consensus.LeaderExecutor", "&& term.isFree(key)", "")),
+    PROMISE_PASSES_LOCK(patch("replica.RaftStateMachine", "{oldestOccupiedSlot()}", "{Long.MAX_VALUE}")),
+    LOCK_ABSENT_KEY_WITHOUT_RECORD(
+            patch("consensus.Participant", "load.meta(key).ownership() != KeyOwnership.OWNED", "key == null")),
+    REPORT_UNCOMMITTED_LOCK(patch(
+            "consensus.Participant", "term.slots.take(slot);", "term.slots.take(slot); request.respond(locked);")),
+    FINISH_UNCOMMITTED_DECISION(patch(
+            "consensus.LeaderTransaction",
+            "term.slots.take(slot);",
+            "term.slots.take(slot); new Commit(effects, slot, decision).committed();")),
+    LOAD_UNCOMMITTED_SLOTS(patch("consensus.Slots", "term.replica.lastIndex()", "0")),
+    REPORT_UNCOMMITTED_FINISH(
+            patch("consensus.Participant", "lock.waiting.add(request);", "request.respond(Status.DONE);")),
+    REPORT_FINISH_WITHOUT_READ_INDEX(
+            patch("consensus.Participant", "term.executor.afterReadIndex(request,", "term.replica.run(")),
+    REPORT_ABORT_WITHOUT_READ_INDEX(
+            patch("consensus.Decisions", "term.executor.afterReadIndex(request,", "term.replica.run(")),
+    RESPOND_BEFORE_FINISH(
+            patch("consensus.LeaderTransaction", "term.decisions.finish(", "respond.run(); term.decisions.finish(")),
+    DROP_DECISION_BEFORE_FINISH(patch(
+            "consensus.Decisions",
+            "unfinished = value.getParticipantsCount();",
+            "unfinished = value.getParticipantsCount(); emptySlot();")),
+    REPLAY_BEFORE_FINISH(patch("consensus.LeaderTransaction", "end(decision == null);", "end(true);")),
+    NEW_LEADER_REPLAYS_BEFORE_FINISH(
+            patch("consensus.LeaderTransaction", "decision.addLocked(KeyLocks.hash(receipt.key));", "")),
+    NEW_LEADER_ABORTS_DECISION(patch("consensus.Decisions", "pending.add(value.getAttempt());", "")),
+    DECIDE_IN_ANY_TERM(patch("consensus.LeaderExecutor", "ended.close();", "")
+            .and(patch(
+                    "consensus.LeaderTerm",
+                    "RaftEntry.ofTransaction(term,",
+                    "RaftEntry.ofTransaction(replica.term(),"))),
+    ABORT_AFTER_PROPOSAL(patch("consensus.LeaderTransaction", "timeout.cancel();", "")
+            .and(patch("consensus.LeaderTransaction", "if (ended) { return false; }", ""))),
+    VERSION_IGNORES_LOCKS(patch("consensus.LeaderTransaction", "floor = Math.max(floor, timestamp);", "")),
+    FINISH_USES_OWN_VERSION(patch("consensus.Participant", "new Dot(version, dot.actor())", "dot")),
+    FINISH_ANY_LOCK(patch(
+            "consensus.Participant",
+            "locks.get(request.step.getAttempt());",
+            "locks.values().stream().findFirst().orElse(null);")),
+    FINISH_OVERWRITES_LATER_WRITE(patch("consensus.Participant", "meta.greatestHlc() < version", "version > 0")),
+    WAIT_FOR_LOCKS_IN_ANY_ORDER(patch("consensus.LeaderTransaction", ".setWait(ordered)", ".setWait(true)")),
+    READ_KEYS_IN_ONE_PASS(patch("coordinator.ReadOnlyTransaction", "keys.size() == 1 ||", "passes > 0 ||")),
+    WAIT_FOR_SLOT(patch(
+            "consensus.Participant", "refused(slot < 0 ? LeaderRefusal.OVERLOADED : LeaderRefusal.CANNOT_SAY);", "")),
+    FINISH_NEEDS_DISK_SPACE(
+            patch(
+                    "consensus.Participant",
+                    "term.propose(records, version, true,",
+                    "term.replica.writeObstacle(true, 0) != null ? LeaderRefusal.DISK_FULL : term.propose(records, version, true,")),
+    IGNORE_UNCOMMITTED_RECEIPT(
+            patch(
+                    "consensus.Receipt",
+                    "term.latestMeta(key);",
+                    "term.replica.newest(key) != term.replica.newestCommitted(key) ? RecordMeta.EMPTY : term.latestMeta(key);")),
+    ENTRY_OMITS_RECEIPT(patch(
+            "consensus.LeaderTransaction",
+            "records.put(receipt.key, receipt.record(effects.toReceipt(), dot, nowMillis));",
+            "")),
+    REFUSAL_SETTLES_UNKNOWN_OUTCOME(patch("coordinator.LeaderRequest", "unsettled = unknown;", "")),
+    FAILURE_GETS_NO_RECEIPT(patch(
+            "consensus.LeaderTransaction",
+            "effects.writes().isEmpty() && receipt == null",
+            "effects.writes().isEmpty()")),
+    UNREADABLE_RECEIPT_IS_ABSENT(patch(
+            "consensus.Receipt",
+            "if (earlier == null) {",
+            "if (earlier == null && requester != null) { then.accept(null); } else if (earlier == null) {")),
+    UNREADABLE_SLOT_IS_EMPTY(patch(
+            "consensus.Slots",
+            "malformed.getMessage()); return null;",
+            "malformed.getMessage()); return TxnSlot.getDefaultInstance();")),
+    LIST_INTERNAL_RECORDS(patch("replica.ReplicaStorage", "if (first < 0) {", "if (first < limit) {")),
+    ENTRY_KEEPS_SEGMENT_FORMAT(patch("consensus.GroupLogWriter", "ofTransaction |= entry.isOfTransaction;", "")),
+    ARCHIVE_OMITS_ENTRIES(patch("replica.RaftStateMachine", "follower.onRecord(key, record);", "")),
+    RESTORE_RECORDS_AFTER_CUT(
+            patch("backup.PlanWalk", "cutMillis.getOrDefault(partition, Long.MAX_VALUE)", "Long.MAX_VALUE")),
+    MARKER_PASSES_LOCK(patch("consensus.LeaderTerm", "Math.min(now, participant.oldestTimestamp())", "now")),
+    STATE_TRANSFER_LEAVES_NO_GAP(patch("backup.Cuts", "roundCounts = false; bases.clear();", "")),
+    MARKER_LEAVES_DURABLE_CLOCK(patch("consensus.GroupLogWriter", "clock = Math.max(clock, entry.clock);", "")),
+    DRAIN_IGNORES_SLOTS(patch("NodeCore", "writes + unfinished", "writes")),
+    SYNCHRONOUS_REPLAY_SKIPS_LINK(
+            patch("coordinator.LeaderRequest", "execution.onEvaluated();", "if (!replayed) execution.onEvaluated();")),
 
     // --- the change feed
     DELIVER_RAW_RECORD(
@@ -172,9 +270,7 @@ public enum PlantedFault {
             patch("feed.KeyReads", "feed.policy().history() == FeedPolicy.History.NEEDS_TOMBSTONES", "false")),
     RESTORE_WHOLE_CHUNK(patch("backup.PlanWalk", "part.point().records()", "Integer.MAX_VALUE")),
     RESTORE_OLD_RECOVERY_POINT(patch(
-            "backup.PointSearch",
-            "Map<Integer, RecoveryPoint> points = lastUntil(millis, millis - rpo, rpo);",
-            "Map<Integer, RecoveryPoint> points = lastUntil(millis, 0, rpo);")),
+            "backup.PointSearch", "restorableUntil(millis, millis - rpo, rpo);", "restorableUntil(millis, 0, rpo);")),
     RESTORE_LATER_SNAPSHOT(patch("backup.RecoveryPoint", "snapshot.endMillis() >= beginMillis", "beginMillis < 0")),
     RESTORE_WITHOUT_LOG(patch("backup.PlanWalk", "if (!log.equals(pending.stop())) {", "if (log.isEmpty()) {")),
     RESTORE_ANY_PLAN(patch(
@@ -263,7 +359,10 @@ public enum PlantedFault {
                                     "written = record;",
                                     "coordinator.link.replicate(command.key(), record, lane.loop, deadlineNanos(), java.util.Objects::isNull);"))),
     SYNCHRONOUS_WRITE_IGNORES_DOWN_LINK(patch("coordinator.Execution", "coordinator.link.refusal(ring)", "null")),
-    SYNCHRONOUS_WRITE_FALLS_BACK(patch("coordinator.Execution", "failure == null ? outcome : failure", "outcome")),
+    SYNCHRONOUS_WRITE_FALLS_BACK(patch(
+            "coordinator.Execution",
+            "failure -> respond(failure == null ? outcome : failure)); } else {",
+            "failure -> respond(outcome)); } else {")),
     DRAIN_WITH_A_QUORUM(patch("link.Sender", "feed.startRound(drainEpoch != 0)", "feed.startRound(false)")),
     DRAIN_BEFORE_MEMBERS_QUIESCE(patch("link.Sender", "gossip.allQuiesced(ring)", "ring.isReadOnly()")),
     QUIESCE_WITH_WRITES_IN_FLIGHT(patch("link.Links", "count == 0", "true")),

@@ -31,6 +31,9 @@ final class DeleteCommand implements Callable<Integer> {
     private ReplicationOption replication;
 
     @Mixin
+    private IdempotencyOption idempotency;
+
+    @Mixin
     private Output output;
 
     @Mixin
@@ -69,7 +72,7 @@ final class DeleteCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         ByteString name = ByteString.copyFrom(Outcomes.bytes(key, base64));
         RequestOptions options = replication
-                .applyTo(connection.options(consistency.level()))
+                .applyTo(idempotency.applyTo(connection.options(consistency.level())))
                 .after(ByteString.copyFrom(Outcomes.bytes(context, true)));
         if (dryRun && !prefix) {
             throw new IllegalArgumentException("--dry-run requires --prefix");
@@ -78,15 +81,16 @@ final class DeleteCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "the prefix is empty, but must have at least one byte: it would match every key");
         }
-        if (prefix && (conditionOptions != null || !context.isEmpty() || previous.isWanted())) {
+        if (prefix && (conditionOptions != null || !context.isEmpty() || previous.isWanted() || idempotency.isSet())) {
             throw new IllegalArgumentException(
-                    "--prefix cannot be combined with --context, --get or a condition, which apply to one key");
+                    "--prefix cannot be combined with --context, --get, --idempotency-key or a condition, which apply to one key");
         }
         if (previous.isWanted() || (conditionOptions != null && conditionOptions.comparesValue())) {
             Txn txn =
                     previous.begin(name, conditionOptions, base64).delete(name).build();
             try (KvClient client = connection.open()) {
-                return previous.print(new TxnOutput(output, "delete of", name, exitCodes), client.txn(txn, options));
+                TxnOutput printer = new TxnOutput(output, "delete of", name, exitCodes, idempotency);
+                return previous.print(printer, printer.send(client, txn, options));
             }
         }
         Condition condition = conditionOptions == null ? null : conditionOptions.condition();

@@ -43,6 +43,9 @@ final class ExpireCommand implements Callable<Integer> {
     private ReplicationOption replication;
 
     @Mixin
+    private IdempotencyOption idempotency;
+
+    @Mixin
     private Output output;
 
     @Mixin
@@ -73,9 +76,10 @@ final class ExpireCommand implements Callable<Integer> {
         ByteString name = ByteString.copyFrom(Outcomes.bytes(key, base64));
         Txn.Builder txn =
                 persist ? Txn.builder().persist(name) : Txn.builder().expire(name, TtlArgument.checked(spec, ttl));
-        TxnOutput printer = new TxnOutput(output, "expiry change of", name, exitCodes);
+        TxnOutput printer = new TxnOutput(output, "expiry change of", name, exitCodes, idempotency);
         try (KvClient client = connection.open()) {
-            TxnOutcome outcome = client.txn(txn.build(), replication.applyTo(connection.options(Level.STRONG)));
+            TxnOutcome outcome =
+                    printer.send(client, txn.build(), replication.applyTo(connection.options(Level.STRONG)));
             if (!(outcome instanceof TxnOutcome.Applied applied)) {
                 return printer.printFailure(outcome);
             }

@@ -40,6 +40,9 @@ final class IncrementCommand implements Callable<Integer> {
     private ReplicationOption replication;
 
     @Mixin
+    private IdempotencyOption idempotency;
+
+    @Mixin
     private Output output;
 
     @Mixin
@@ -73,9 +76,9 @@ final class IncrementCommand implements Callable<Integer> {
         Txn txn = Txn.builder()
                 .increment(name, new Increment(by, min, max, TtlArgument.checked(spec, ttl)))
                 .build();
-        TxnOutput printer = new TxnOutput(output, "increment of", name, exitCodes);
+        TxnOutput printer = new TxnOutput(output, "increment of", name, exitCodes, idempotency);
         try (KvClient client = connection.open()) {
-            TxnOutcome outcome = client.txn(txn, replication.applyTo(connection.options(Level.STRONG)));
+            TxnOutcome outcome = printer.send(client, txn, replication.applyTo(connection.options(Level.STRONG)));
             if (!(outcome instanceof TxnOutcome.Applied applied)) {
                 return printer.printFailure(outcome);
             }

@@ -52,6 +52,7 @@ public final class KvMain implements Runnable, BinaryOutput {
         COMMANDS.put("delete", DeleteCommand.class);
         COMMANDS.put("increment", IncrementCommand.class);
         COMMANDS.put("expire", ExpireCommand.class);
+        COMMANDS.put("txn", TxnCommand.class);
         COMMANDS.put("keys", KeysCommand.class);
         COMMANDS.put("watch", WatchCommand.class);
         COMMANDS.put("batch", BatchCommand.class);

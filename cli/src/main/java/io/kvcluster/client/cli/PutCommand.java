@@ -40,6 +40,9 @@ final class PutCommand implements Callable<Integer> {
     private ReplicationOption replication;
 
     @Mixin
+    private IdempotencyOption idempotency;
+
+    @Mixin
     private Output output;
 
     @Mixin
@@ -89,14 +92,14 @@ final class PutCommand implements Callable<Integer> {
         ByteString name = ByteString.copyFrom(Outcomes.bytes(key, base64));
         ByteString bytes = bytes();
         RequestOptions options = replication
-                .applyTo(connection.options(consistency.level()))
+                .applyTo(idempotency.applyTo(connection.options(consistency.level())))
                 .after(ByteString.copyFrom(Outcomes.bytes(context, true)));
         options = options.lasting(TtlArgument.checked(spec, ttl));
         if (previous.isWanted() || (conditionOptions != null && conditionOptions.comparesValue())) {
             Txn.Builder txn = previous.begin(name, conditionOptions, base64).put(name, bytes, options.ttl());
             try (KvClient client = connection.open()) {
-                return previous.print(
-                        new TxnOutput(output, "put of", name, exitCodes), client.txn(txn.build(), options));
+                TxnOutput printer = new TxnOutput(output, "put of", name, exitCodes, idempotency);
+                return previous.print(printer, printer.send(client, txn.build(), options));
             }
         }
         Condition condition = conditionOptions == null ? null : conditionOptions.condition();

@@ -138,6 +138,11 @@ public record NodeClient(String name, PodAddress address, Optional<Credentials> 
         return send("POST", path, json.getBytes(StandardCharsets.UTF_8), Map.of("Content-Type", "application/json"));
     }
 
+    /** Sends a JSON body with the header Idempotency-Key. */
+    public Response sendOnce(String idempotencyKey, String method, String path, String json) {
+        return send(method, path, json.getBytes(StandardCharsets.UTF_8), Map.of("Idempotency-Key", idempotencyKey));
+    }
+
     public Response getPath(String path) {
         return getPath(path, Map.of());
     }

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -33,6 +34,9 @@ final class Members implements AutoCloseable {
             + ThreadLocalRandom.current().nextInt(1, 255);
 
     private final Process[] processes = new Process[COUNT];
+
+    /** Further variables for the members that start from now on. */
+    final Map<String, String> environment = new HashMap<>();
 
     Members(Path folder) {
         this.folder = folder;
@@ -81,6 +85,7 @@ final class Members implements AutoCloseable {
                         "KV_BIND_ADDRESS", node.address().host(),
                         "KV_DATA_DIR", folder.resolve(node.name()).toString(),
                         "KV_PARTITIONS", Integer.toString(RingOperator.PARTITIONS)));
+        program.environment().putAll(environment);
         processes[member] = program.start();
     }
 

@@ -84,6 +84,10 @@ final class RingOperator {
                 "zone-" + member);
     }
 
+    String clusterId() {
+        return ring.clusterId();
+    }
+
     long epoch() {
         return ring.epoch();
     }

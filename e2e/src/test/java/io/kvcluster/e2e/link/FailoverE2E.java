@@ -4,19 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Replication;
+import io.kvcluster.client.RequestOptions;
+import io.kvcluster.client.TxnOutcome;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.result.Results;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
+import io.kvcluster.e2e.traffic.Accounts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +44,7 @@ final class FailoverE2E {
     private static final String QUORUM = "consistency=quorum";
     private static final String STALE_VALUE = "from the old primary";
     private static final int WRITES_PER_PHASE = 200;
+    private static final int TRANSFER_CLIENTS = 4;
     private static final int OVERWRITTEN_KEYS = 40;
 
     private final Target target;
@@ -147,7 +156,7 @@ final class FailoverE2E {
             workload.start(regions.east(), carts, Replication.ASYNC).awaitWrites(WRITES_PER_PHASE);
             writers.awaitWrites(WRITES_PER_PHASE);
 
-            runbooks.runExchanged(SWITCHOVER, 1, 2, 3);
+            switchOverDuringTransfers(regions, runbooks);
             workload.start(regions.east(), "invoices/", Replication.ASYNC).awaitWrites(WRITES_PER_PHASE / 10);
             history = workload.stop();
             assertThat(workload.rejections()).contains("READ_ONLY");
@@ -155,11 +164,40 @@ final class FailoverE2E {
         Map<String, Stored> contents = Stored.in(regions.east());
         assertThat(contents).containsAllEntriesOf(promoted);
         contents.keySet().removeAll(promoted.keySet());
+        Accounts.KEYS.forEach(account -> contents.remove(account.toStringUtf8()));
         assertThat(ContentsChecker.violations(history, _ -> true, contents)).isEmpty();
         assertAcceptsCompareAndSet(regions.east(), "seat/east");
         results.with(
                 "switchoverWrites",
                 history.stream().filter(LinkWrite::isAcknowledged).count());
+    }
+
+    private void switchOverDuringTransfers(Regions regions, Runbooks runbooks) throws Exception {
+        RequestOptions options = RequestOptions.DEFAULT.within(target.patience());
+        AtomicLong transfers = new AtomicLong();
+        try (KvClient west = regions.west().connect();
+                ScheduledExecutorService threads = Executors.newScheduledThreadPool(TRANSFER_CLIENTS)) {
+            for (int i = 0; i < TRANSFER_CLIENTS; i++) {
+                Random random = new Random(i);
+                var _ = threads.scheduleWithFixedDelay(
+                        () -> transfers.addAndGet(
+                                west.txn(Accounts.transfer(Accounts.pair(random), 1), options)
+                                                instanceof TxnOutcome.Applied
+                                        ? 1
+                                        : 0),
+                        0,
+                        5,
+                        TimeUnit.MILLISECONDS);
+            }
+            await().atMost(target.patience()).until(() -> transfers.get() > WRITES_PER_PHASE);
+            runbooks.runExchanged(SWITCHOVER, 1, 2, 3);
+        }
+        try (KvClient west = regions.west().connect();
+                KvClient east = regions.east().connect()) {
+            TxnOutcome.Applied audit = (TxnOutcome.Applied) east.txn(Accounts.audit(), options);
+            assertThat(Accounts.total(audit)).isZero();
+            assertThat(audit.results()).isEqualTo(((TxnOutcome.Applied) west.txn(Accounts.audit(), options)).results());
+        }
     }
 
     private static void assertAcceptsCompareAndSet(Cluster cluster, String key) {

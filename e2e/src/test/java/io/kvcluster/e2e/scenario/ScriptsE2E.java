@@ -203,6 +203,36 @@ final class ScriptsE2E {
     }
 
     @Test
+    void aTransactionFromAFileAppliesOncePerIdempotencyKey() throws IOException {
+        Cluster cluster = Cluster.shared(target);
+        String order = Files.writeString(directory.resolve("order.json"), """
+                {"conditions": [{"key": "scripts/order", "exists": false}],
+                 "operations": [{"type": "INCREMENT", "key": "scripts/stock", "by": -1},
+                                {"type": "PUT", "key": "scripts/order", "value": "ada"}]}""").toString();
+        String misspelt = Files.writeString(
+                        directory.resolve("bad.json"),
+                        "{\"operations\": [{\"type\": \"PUT\", \"key\": \"a\", \"valeu\": \"b\"}]}")
+                .toString();
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(succeed(cluster, "txn", order, "--idempotency-key=order", "-o", "json")
+                            .json()
+                            .at("/results/0/value")
+                            .asText())
+                    .isEqualTo("-1");
+            assertThat(succeed(cluster, "increment", "scripts/stock", "--by=3", "--idempotency-key=refill")
+                            .out()
+                            .lines())
+                    .containsExactly("2");
+        }
+        assertThat(run(cluster, "txn", order, "--detailed-exit-codes").code()).isEqualTo(4);
+        assertThat(run(cluster, "txn", misspelt))
+                .matches(result -> result.code() != 0 && result.err().contains("operations[0]"));
+        assertThat(succeed(cluster, "get", "scripts/order", "-c", "strong").out())
+                .contains("ada");
+    }
+
+    @Test
     void verifyDistinguishesATimeoutFromADifference() throws IOException {
         Cluster cluster = Cluster.shared(target);
         Path records = Files.writeString(directory.resolve("verified.csv"), "key,value\nscripts/verified,old\n");

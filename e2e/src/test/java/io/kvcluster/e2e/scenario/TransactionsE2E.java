@@ -1,7 +1,9 @@
 package io.kvcluster.e2e.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.Increment;
 import io.kvcluster.client.KvClient;
@@ -9,13 +11,20 @@ import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.Txn;
 import io.kvcluster.client.TxnOutcome;
+import io.kvcluster.client.TxnResult;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
 import java.time.Duration;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -94,6 +103,108 @@ final class TransactionsE2E {
             assertThat(failed.status()).as("%s", failed).isEqualTo(412);
             assertThat(failed.json().get("index").intValue()).isZero();
             assertThat(failed.json().get("version")).isEqualTo(met.json().get("version"));
+        }
+    }
+
+    @Test
+    void anotherNodeReplaysAWriteWithTheSameIdempotencyKey() {
+        NodeClient first = cluster.nodes().getFirst();
+        NodeClient last = cluster.nodes().getLast();
+        String order = """
+                {"conditions":[{"key":"txn/order","exists":false}],
+                 "operations":[{"type":"INCREMENT","key":"txn/stock","by":-1},{"type":"PUT","key":"txn/order","value":"ada"}]}""";
+
+        for (List<String> request : List.of(
+                List.of("POST", "/txn", order),
+                List.of("POST", "/increment/txn/stock", ""),
+                List.of("PUT", "/kv/txn/once", "{\"value\":\"v\"}"),
+                List.of("DELETE", "/kv/txn/once", ""))) {
+            String key = UUID.randomUUID().toString();
+            NodeClient.Response applied = first.sendOnce(key, request.get(0), request.get(1), request.get(2));
+            NodeClient.Response replayed = last.sendOnce(key, request.get(0), request.get(1), request.get(2));
+
+            assertThat(applied.json().has("replayed")).as("%s", applied).isFalse();
+            assertThat(replayed.json().path("replayed").asBoolean())
+                    .as("%s", replayed)
+                    .isTrue();
+            assertThat(replayed.json().get("version"))
+                    .isNotNull()
+                    .isEqualTo(applied.json().get("version"));
+        }
+        assertThat(first.get("txn/stock", "consistency=strong").value()).isEqualTo("0");
+        assertThat(first.sendOnce("reused", "POST", "/increment/txn/stock", "").status())
+                .isEqualTo(200);
+        assertThat(first.sendOnce("reused", "POST", "/increment/txn/stock?by=2", "")
+                        .status())
+                .isEqualTo(422);
+    }
+
+    @Test
+    void aTransactionTakes128KeysOrTwoMebibytes() {
+        List<ByteString> keys = IntStream.range(0, 129)
+                .mapToObj(i -> ByteString.copyFromUtf8("txn/wide/" + i))
+                .toList();
+        ByteString large = ByteString.copyFrom(new byte[1_000_000]);
+        try (KvClient client = cluster.connect()) {
+            assertThat(client.txn(txn(keys, (txn, key) -> txn.put(key, key)), OPTIONS))
+                    .asString()
+                    .contains("TXN_TOO_LARGE");
+            TxnOutcome.Applied written = (TxnOutcome.Applied)
+                    client.txn(txn(keys.subList(0, 128), (txn, key) -> txn.put(key, key)), OPTIONS);
+            assertThat(((TxnOutcome.Applied) client.txn(txn(keys.subList(0, 128), Txn.Builder::get), OPTIONS))
+                            .results())
+                    .extracting(TxnResult::version)
+                    .containsOnly(written.version());
+
+            for (List<ByteString> two : Lists.partition(keys.subList(0, 4), 2)) {
+                assertThat(client.txn(txn(two, (txn, key) -> txn.put(key, large)), OPTIONS))
+                        .isInstanceOf(TxnOutcome.Applied.class);
+                assertThat(client.txn(txn(two, (txn, key) -> txn.expire(key, Duration.ofHours(1))), OPTIONS))
+                        .isInstanceOf(TxnOutcome.Applied.class);
+            }
+            assertThat(client.txn(txn(keys.subList(0, 4), Txn.Builder::get), OPTIONS))
+                    .asString()
+                    .contains("TXN_TOO_LARGE");
+            assertThat(client.txn(txn(keys.subList(0, 4), Txn.Builder::persist), OPTIONS))
+                    .asString()
+                    .contains("TXN_TOO_LARGE");
+        }
+    }
+
+    private static Txn txn(List<ByteString> keys, BiConsumer<Txn.Builder, ByteString> operation) {
+        Txn.Builder txn = Txn.builder();
+        keys.forEach(key -> operation.accept(txn, key));
+        return txn.build();
+    }
+
+    @Test
+    void transactRunsAgainIfWhatItReadHasChanged() {
+        ByteString from = ByteString.copyFromUtf8("txn/from");
+        ByteString to = ByteString.copyFromUtf8("txn/to");
+        AtomicInteger runs = new AtomicInteger();
+        try (KvClient client = cluster.connect()) {
+            // The first run writes nothing and the second throws, each after a read that is outdated.
+            TxnOutcome outcome = client.transact(
+                    scope -> {
+                        Optional<ByteString> value = scope.get(from);
+                        if (runs.incrementAndGet() < 3) {
+                            client.increment(from, 1, OPTIONS);
+                        }
+                        if (runs.get() == 2) {
+                            throw new IllegalStateException("inconsistent");
+                        }
+                        value.ifPresent(found -> scope.put(to, found));
+                    },
+                    OPTIONS);
+
+            assertThat(outcome).isInstanceOf(TxnOutcome.Applied.class);
+            assertThat(counter(client.increment(to, 0, OPTIONS))).isEqualTo(2);
+            assertThatThrownBy(() -> client.transact(
+                            scope -> scope.put(
+                                    to,
+                                    scope.get(to).filter(ByteString::isEmpty).orElseThrow()),
+                            OPTIONS))
+                    .isInstanceOf(NoSuchElementException.class);
         }
     }
 

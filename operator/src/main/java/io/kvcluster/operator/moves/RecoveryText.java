@@ -24,6 +24,7 @@ final class RecoveryText {
                 + ranges(preview.mayLoseWrites())
                 + ". Partitions without a surviving replica, which restart empty: "
                 + ranges(preview.withoutSurvivor())
+                + ". A transaction that wrote to such a partition may remain only in part"
                 + (!ring.link().isBound()
                         ? ""
                         : ring.link().isSecondary()

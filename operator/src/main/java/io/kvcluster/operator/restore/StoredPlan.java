@@ -59,7 +59,8 @@ public record StoredPlan(PlannedRestore planned, String point, String inputs, St
         Optional.ofNullable(source.time())
                 .ifPresent(time -> request.setTimeMillis(
                         OffsetDateTime.parse(time).toInstant().toEpochMilli()));
-        return request.build();
+        return request.setAllowPartialTransactions(Boolean.TRUE.equals(source.allowPartialTransactions()))
+                .build();
     }
 
     /** Describes the requested recovery point. The text is stored and compared, so it must not change between releases. */

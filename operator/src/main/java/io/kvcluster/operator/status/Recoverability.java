@@ -1,5 +1,8 @@
 package io.kvcluster.operator.status;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.kvcluster.crd.Backup;
 import io.kvcluster.crd.MemberStatus;
@@ -73,7 +76,13 @@ final class Recoverability {
                 IntStream.range(0, ring.partitions()).boxed().collect(Collectors.toCollection(HashSet::new));
         reports.values().forEach(report -> report.getCurrentList().forEach(lacking::remove));
         if (lacking.isEmpty()) {
-            return met();
+            return hasCommonCut(reports)
+                    ? met()
+                    : unmet(
+                            "RpoExceeded",
+                            "the partitions have no common recovery point within spec.backup.rpo, " + backup.rpo()
+                                    + ", which a restore of whole transactions needs",
+                            "restore any unavailable members, and check the throughput of the archive; or increase spec.backup.rpo");
         }
         Optional<Condition> inaccessible = problem(reports, ArchiveProblem.Kind.DENIED)
                 .or(() -> problem(reports, ArchiveProblem.Kind.UNREACHABLE));
@@ -121,6 +130,18 @@ final class Recoverability {
                 "RpoExceeded",
                 count + " have no recovery point within spec.backup.rpo, " + backup.rpo() + detail,
                 "restore any unavailable members, and check the throughput of the archive; or increase spec.backup.rpo");
+    }
+
+    /** Nothing is known about the later half of the objective, because its cuts may not be uploaded yet. */
+    private boolean hasCommonCut(Map<String, ArchiveStatus> reports) {
+        RangeSet<Long> gaps = TreeRangeSet.create();
+        reports.values().stream()
+                .flatMap(report -> report.getGapsList().stream())
+                .filter(gap -> gap.getAfterMillis() < gap.getBeforeMillis())
+                .forEach(gap -> gaps.add(Range.open(gap.getAfterMillis(), gap.getBeforeMillis())));
+        long now = observation.now().toEpochMilli();
+        long rpo = Durations.parse(backup.rpo()).orElseThrow().toMillis();
+        return !gaps.encloses(Range.closed(now - rpo, now - rpo / 2));
     }
 
     /** <b>Must</b>: there is no grace for another archive or for a known gap, and the restarts of an unavailable cluster do not extend it. */

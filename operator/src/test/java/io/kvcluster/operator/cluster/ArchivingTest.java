@@ -8,6 +8,7 @@ import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.operator.observation.ArchiveClaim;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.status.ConditionEvents;
+import io.kvcluster.proto.backup.ArchiveGap;
 import io.kvcluster.proto.backup.ArchiveProblem;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import java.util.List;
@@ -118,6 +119,28 @@ class ArchivingTest {
                 .extracting(event -> event.warning() + " " + event.reason())
                 .containsExactly("true RpoExceeded");
         assertThat(ConditionEvents.between(cluster.status(), cluster.status())).isEmpty();
+    }
+
+    @Test
+    void gapsThatCoverEachOtherLeaveNoRecoveryPoint() {
+        cluster.applySpec(spec(S3)).run();
+        long now = FakeKubernetes.NOW.toEpochMilli();
+        ArchiveStatus first = ArchiveStatus.newBuilder()
+                .addAllCurrent(FIRST)
+                .addGaps(gap(now - 31_000, now - 20_000))
+                .build();
+
+        assertThat(withFirst(first.toBuilder().addGaps(gap(now - 20_000, now - 10_000))))
+                .startsWith("True");
+        assertThat(withFirst(first.toBuilder().addGaps(gap(now - 21_000, now - 10_000))))
+                .contains("False RpoExceeded", "no common recovery point");
+    }
+
+    private static ArchiveGap gap(long afterMillis, long beforeMillis) {
+        return ArchiveGap.newBuilder()
+                .setAfterMillis(afterMillis)
+                .setBeforeMillis(beforeMillis)
+                .build();
     }
 
     @Test

@@ -42,6 +42,9 @@ public abstract sealed class Caller permits CheckedCaller, Caller.Unchecked {
 
     abstract boolean isEnforced();
 
+    /** Empty if the caller has none, or authentication is disabled. */
+    abstract String identity();
+
     static final class Unchecked extends Caller {
         private static final Caller INSTANCE = new Unchecked();
 
@@ -68,6 +71,11 @@ public abstract sealed class Caller permits CheckedCaller, Caller.Unchecked {
         @Override
         boolean isKnownButCannotRead(byte[] key) {
             return false;
+        }
+
+        @Override
+        String identity() {
+            return "";
         }
 
         @Override

@@ -111,6 +111,12 @@ final class CheckedCaller extends Caller {
     }
 
     @Override
+    String identity() {
+        Policy policy = authenticator.policy();
+        return !policy.isDisabled() && principal(policy) instanceof Principal.Known known ? known.identity() : "";
+    }
+
+    @Override
     boolean isEnforced() {
         return authenticator.policy().isEnforced();
     }

@@ -5,11 +5,12 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.kvcluster.node.command.ClientRequest;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Transaction;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,9 @@ public record KeyAccess(Caller caller) {
                 request.refuse(denial);
             } else if (request instanceof ClientRequest.Watch watch) {
                 watch.started().accept(CheckedWatch.start(caller, next, watch.query(), watch.sink()));
+            } else if (request instanceof ClientRequest.Execute(Command.Txn txn, var done)
+                    && txn.transaction().idempotency() != null) {
+                next.handle(new Command.Txn(txn.transaction().ofCaller(caller.identity()), txn.request()), done);
             } else {
                 next.submit(request);
             }
@@ -69,24 +73,26 @@ public record KeyAccess(Caller caller) {
         };
     }
 
-    /** Checks each permission once, for the first item that needs it, because all items have the same key. */
+    /** <b>Must</b>: every key is checked first, even if the request is then answered from its receipt. */
     private Outcome.@Nullable NotApplied check(Transaction txn) {
-        Map<Need, String> firstUse = new EnumMap<>(Need.class);
+        record Use(Need need, Key key) {}
+        Map<Use, String> firstUses = new LinkedHashMap<>();
+        for (int i = 0; i < txn.conditions().size(); i++) {
+            firstUses.putIfAbsent(new Use(Need.READ, txn.conditions().get(i).key()), "conditions[" + i + "]");
+        }
         for (int i = 0; i < txn.operations().size(); i++) {
             for (Need need : needs(txn.operations().get(i))) {
-                firstUse.putIfAbsent(need, "operations[" + i + "]");
+                firstUses.putIfAbsent(new Use(need, txn.operations().get(i).key()), "operations[" + i + "]");
             }
         }
-        if (!txn.conditions().isEmpty()) {
-            firstUse.put(Need.READ, "conditions[0]");
-        }
-        for (Map.Entry<Need, String> use : firstUse.entrySet()) {
-            Outcome.NotApplied denial = caller.authorize(use.getKey(), txn.key().bytes(), "txn", true);
+        for (Map.Entry<Use, String> first : firstUses.entrySet()) {
+            Use use = first.getKey();
+            Outcome.NotApplied denial = caller.authorize(use.need(), use.key().bytes(), "txn", true);
             if (denial != null) {
                 Outcome.MissingPermission missing = denial.missing();
                 return missing == null
                         ? denial
-                        : Outcome.NotApplied.forbidden(use.getValue() + ": " + denial.message(), missing);
+                        : Outcome.NotApplied.forbidden(first.getValue() + ": " + denial.message(), missing);
             }
         }
         return null;

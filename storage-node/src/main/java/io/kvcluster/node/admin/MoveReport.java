@@ -121,4 +121,9 @@ public record MoveReport(Store store, RingKeeper keeper, NodeRepair repair, Raft
                 .setHints(hints.hints())
                 .build());
     }
+
+    /** The stored keys, including tombstones, without the internal records. */
+    public long clientKeys() {
+        return Math.max(0, store.report().keys() - localGroups.internalRecords());
+    }
 }

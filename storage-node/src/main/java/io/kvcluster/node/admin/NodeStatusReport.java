@@ -74,7 +74,7 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
                 .setClockEpochMillis(clock.wallMillis())
                 .setClockOutOfStep(clocks.skewed())
                 .setClockOffsetMillis(clocks.offsetMillis())
-                .setKeys(storage.keys())
+                .setKeys(moves.clientKeys())
                 .setHints(components.store().hints().report().hints())
                 .setFollowsMoves(true)
                 .setSecurity(components.security().get())

@@ -33,6 +33,10 @@ public record ArchiveReport(Duration lag, long bufferedBytes, Optional<ArchiveSt
                 status.addSnapshotPending(each.getKey());
             }
         }
+        assignments.values().stream()
+                .flatMap(each -> each.gaps(now, rpo))
+                .distinct()
+                .forEach(status::addGaps);
         context.queue().failure().map(ArchiveProblems::of).ifPresent(status::setProblem);
         return new ArchiveReport(
                 Duration.ofMillis(now - oldest), context.queue().bufferedBytes(), Optional.of(status.build()));

@@ -5,6 +5,7 @@ import io.kvcluster.node.history.StoreHistory;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.ByteBudget;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.backup.ArchiveStatus;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,9 +80,17 @@ public final class Archiver {
                 services.feeds(),
                 queue,
                 services.hlc(),
-                services.environment().newRandom("archive"));
+                services.environment().newRandom("archive"),
+                services.replicas(),
+                services.origin().mayHaveTransactions(),
+                new ByteBudget(
+                        node.memory().account(MemoryUse.ARCHIVE),
+                        target.settings().objectBytes()),
+                new ByteBudget(
+                        node.memory().account(MemoryUse.ARCHIVE),
+                        target.settings().objectBytes() / 4));
         this.holds = holds;
-        this.partitions = services.partitions();
+        this.partitions = services.replicas().size();
         this.sealer = new LogSealer(context, assignments.values(), this::resume);
         this.check = new ArchiveCheck(context, this::onArchiveDamaged);
     }
@@ -129,7 +139,7 @@ public final class Archiver {
         if (stopped) {
             return;
         }
-        loop.schedule(context.settings().roundInterval().toNanos(), this::tick);
+        loop.schedule(nanosToNextTick(), this::tick);
         Ring ring = context.node().rings().get();
         // Must: a partition that is being restored is incomplete.
         if (ring == null || ring.isLoading()) {
@@ -163,6 +173,13 @@ public final class Archiver {
         resume();
         chains().forEach(chain -> chain.startRound(ring));
         publish(ArchiveStatus.newBuilder());
+    }
+
+    /** A cut is only as recent for leaderless keys as the last round that ended before it, so rounds start shortly before. */
+    private long nanosToNextTick() {
+        long interval = context.settings().roundInterval().toMillis();
+        long untilPhase = Math.floorMod(interval / 5 - context.millis(), interval) + interval / 2;
+        return TimeUnit.MILLISECONDS.toNanos(context.mayHaveTransactions().getAsBoolean() ? untilPhase : interval);
     }
 
     private void publish(ArchiveStatus.Builder status) {

@@ -1,5 +1,9 @@
 package io.kvcluster.node.backup;
 
+import io.kvcluster.proto.backup.ArchiveGap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one partition that this node archives. */
@@ -19,7 +23,35 @@ final class Assignment {
     /** Objects that were written earlier may be damaged. */
     long damagedBeforeMillis;
 
+    private final List<ArchiveGap> gaps = new ArrayList<>(0);
+    private long lastCutMillis;
+
     Assignment(long assignedMillis) {
         this.assignedMillis = assignedMillis;
+    }
+
+    void onCutUploaded(long millis, BackupSettings settings) {
+        if (lastCutMillis != 0
+                && millis - lastCutMillis > settings.roundInterval().toMillis()) {
+            gaps.removeIf(gap -> gap.getBeforeMillis() < millis - settings.rpo().toMillis());
+            gaps.add(ArchiveGap.newBuilder()
+                    .setAfterMillis(lastCutMillis)
+                    .setBeforeMillis(millis)
+                    .build());
+        }
+        lastCutMillis = millis;
+    }
+
+    /** The known gaps between cuts within the objective. A cut that is overdue starts one without an end. */
+    Stream<ArchiveGap> gaps(long nowMillis, long rpoMillis) {
+        ArchiveGap overdue = lastCutMillis == 0 || lastCutMillis >= nowMillis - rpoMillis / 2
+                ? null
+                : ArchiveGap.newBuilder()
+                        .setAfterMillis(lastCutMillis)
+                        .setBeforeMillis(Long.MAX_VALUE)
+                        .build();
+        return Stream.concat(
+                gaps.stream().filter(gap -> gap.getBeforeMillis() >= nowMillis - rpoMillis),
+                Stream.ofNullable(overdue));
     }
 }

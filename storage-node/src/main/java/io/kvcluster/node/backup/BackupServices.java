@@ -5,6 +5,7 @@ import io.kvcluster.node.feed.RecordFeed;
 import io.kvcluster.node.history.StoreHistory;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.PeerReport;
+import io.kvcluster.node.replica.FeedReplica;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.Hlc;
@@ -18,13 +19,14 @@ import java.util.function.ToLongBiFunction;
 /**
  * The parts of a node that backups and restores use.
  *
+ * @param replicas indexed by partition
  * @param hlc the cluster time as an HLC timestamp
  * @param peerReports the state of the other members
  */
 public record BackupServices(
         Environment environment,
         NodeContext node,
-        int partitions,
+        List<FeedReplica> replicas,
         RecordFeed.Source feeds,
         RecordImporter importer,
         LongSupplier hlc,
@@ -40,7 +42,8 @@ public record BackupServices(
             StoreHistory history,
             ToLongBiFunction<Ring, Integer> importedMillis,
             BooleanSupplier requiresClientAuth,
-            BooleanSupplier lowOnSpace) {}
+            BooleanSupplier lowOnSpace,
+            BooleanSupplier mayHaveTransactions) {}
 
     /** The loop to which this package's state is confined. */
     Loop loop() {

@@ -1,9 +1,12 @@
 package io.kvcluster.node.backup;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.feed.RecentFingerprints;
 import io.kvcluster.node.feed.RecordFeed;
+import io.kvcluster.node.replica.AppliedEntries;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.ring.Partitioner;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,10 +16,15 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Extends one partition's chain with the output of a feed. */
+/** Extends one partition's chain with the output of a feed and, if the cluster may have transactions, with its Raft entries. */
 final class Chain implements RecordFeed.Listener {
     /** A chunk whose records are not compressed yet. */
-    record Sealed(RecordBuffer records, long floor, Chunk.Round lastRound, Function<Section, Chunk> header) {}
+    record Sealed(
+            RecordBuffer records,
+            long floor,
+            Chunk.Round lastRound,
+            List<Chunk.Cut> cuts,
+            Function<Section, Chunk> header) {}
 
     private final ArchiverContext context;
     private final int partition;
@@ -41,6 +49,14 @@ final class Chain implements RecordFeed.Listener {
 
     private RecordBuffer records = new RecordBuffer();
     private List<Chunk.Round> rounds = new ArrayList<>();
+    private List<Chunk.Cut> unsealedCuts = new ArrayList<>();
+    private final Cuts cuts;
+
+    /** The feed and the Raft entries deliver most versions twice. Null until the chain follows the entries. */
+    private @Nullable RecentFingerprints recent;
+
+    private boolean startsAfterGap;
+    private boolean closed;
     private @Nullable RecordFeed feed;
     private boolean inRound;
     private long beginMillis;
@@ -67,6 +83,7 @@ final class Chain implements RecordFeed.Listener {
         this.context = context;
         this.partition = head.snapshot().partition();
         this.onBuffered = onBuffered;
+        this.cuts = new Cuts(context.settings());
         this.lastChunk = head.lastChunk();
         this.anchor = lastChunk;
         this.sealedMillis = context.millis();
@@ -81,10 +98,21 @@ final class Chain implements RecordFeed.Listener {
 
     /** Starts a round unless one is running. */
     void startRound(Ring ring) {
+        if (recent == null && context.mayHaveTransactions().getAsBoolean()) {
+            recent = new RecentFingerprints(context.fingerprints());
+            context.replicas()
+                    .get(partition)
+                    .follow(new EntryCollector(
+                            new Entries(), context.feeds().loop(), context.entries(), context.settings()));
+            // The round counts for a cut only if it starts after the collector.
+            startsAfterGap = true;
+            return;
+        }
         if (inRound || broken || !isReady() || context.millis() <= snapshot.endMillis()) {
             return;
         }
         inRound = true;
+        cuts.onRoundStarted();
         beginMillis = context.millis();
         linkLagMillis =
                 Math.max(0, beginMillis - context.origin().importedMillis().applyAsLong(ring, partition));
@@ -109,6 +137,13 @@ final class Chain implements RecordFeed.Listener {
 
     @Override
     public void onRecord(Key key, KeyRecord record) {
+        if (recent != null) {
+            long fingerprint = Partitioner.hash(key.bytes()) ^ record.digest();
+            if (recent.contains(fingerprint)) {
+                return;
+            }
+            recent.add(fingerprint);
+        }
         long added = records.add(key, record);
         context.queue().reserve(added);
         logBytes += added;
@@ -121,7 +156,10 @@ final class Chain implements RecordFeed.Listener {
         inRound = false;
         position = Objects.requireNonNull(feed).position();
         long endMillis = Math.max(context.millis(), newestMillis);
-        rounds.add(new Chunk.Round(beginMillis, endMillis, records.records(), linkLagMillis));
+        // Must: read after the records. A node learns of transactions before it can receive one of their writes.
+        boolean mayBePartial = recent != null || context.mayHaveTransactions().getAsBoolean();
+        rounds.add(new Chunk.Round(beginMillis, endMillis, records.records(), linkLagMillis, mayBePartial));
+        cuts.onRoundCompleted(rounds.getLast(), position.floor());
         context.target().events().roundCompleted(partition, endMillis);
     }
 
@@ -133,13 +171,41 @@ final class Chain implements RecordFeed.Listener {
         broken = historyLost;
     }
 
+    private final class Entries implements AppliedEntries {
+        @Override
+        public void onGap() {
+            cuts.onGap();
+            Ring ring = context.node().rings().get();
+            if (startsAfterGap && !closed && ring != null) {
+                startsAfterGap = false;
+                startRound(ring);
+            }
+        }
+
+        @Override
+        public void onRecord(Key key, KeyRecord record) {
+            if (!closed && isReady()) {
+                Chain.this.onRecord(key, record);
+            } else {
+                cuts.onGap();
+            }
+        }
+
+        @Override
+        public void onClosed(long hlc) {
+            if (!broken) {
+                unsealedCuts.addAll(cuts.onClosed(hlc, context.millis(), records.records()));
+            }
+        }
+    }
+
     boolean isBroken() {
         return broken;
     }
 
-    /** Whether the chain's first round on this node awaits its upload. */
+    /** Whether the chain's first recovery point on this node awaits its upload. */
     boolean hasFirstRound() {
-        return !sealedRound && !rounds.isEmpty();
+        return !sealedRound && !Chunk.lastRound(rounds, unsealedCuts).equals(Chunk.Round.NONE);
     }
 
     /** <b>Must</b>: such a chain is not continued. Another node may have moved on, and retention then deletes this branch's snapshot. */
@@ -152,6 +218,11 @@ final class Chain implements RecordFeed.Listener {
     }
 
     void close() {
+        closed = true;
+        if (recent != null) {
+            recent.close();
+            context.replicas().get(partition).follow(null);
+        }
         moveAnchor();
         context.queue().release(records.bytes());
         records = new RecordBuffer();
@@ -167,7 +238,7 @@ final class Chain implements RecordFeed.Listener {
      * @param shortcut repeats the records since the anchor, so that a restore skips their chunks
      */
     Optional<Sealed> seal(String object, boolean shortcut) {
-        if (rounds.isEmpty() && records.records() == 0) {
+        if (rounds.isEmpty() && unsealedCuts.isEmpty() && records.records() == 0) {
             return Optional.empty();
         }
         RecordBuffer contents = new RecordBuffer();
@@ -178,7 +249,7 @@ final class Chain implements RecordFeed.Listener {
         contents.addAll(records);
         sinceAnchor.addAll(records);
         context.queue().reserve(contents.bytes());
-        sealedRound |= !rounds.isEmpty();
+        sealedRound |= hasFirstRound();
         sealedMillis = context.millis();
         String parent = shortcut ? anchor : lastChunk;
         String latestSnapshot = snapshotName;
@@ -187,12 +258,21 @@ final class Chain implements RecordFeed.Listener {
         long newest = newestMillis;
         List<Chunk.Round> completed = rounds.stream()
                 .map(round -> new Chunk.Round(
-                        round.beginMillis(), round.endMillis(), repeated + round.records(), round.linkLagMillis()))
+                        round.beginMillis(),
+                        round.endMillis(),
+                        repeated + round.records(),
+                        round.linkLagMillis(),
+                        round.mayBePartial()))
+                .toList();
+        List<Chunk.Cut> closedTimes = unsealedCuts.stream()
+                .map(cut -> new Chunk.Cut(
+                        cut.millis(), cut.beginMillis(), repeated + cut.records(), cut.linkLagMillis(), cut.floor()))
                 .toList();
         Sealed sealed = new Sealed(
                 contents,
                 covered.floor(),
-                completed.isEmpty() ? Chunk.Round.NONE : completed.getLast(),
+                Chunk.lastRound(completed, closedTimes),
+                closedTimes,
                 data -> new Chunk(
                         partition,
                         parent,
@@ -202,10 +282,12 @@ final class Chain implements RecordFeed.Listener {
                         bytes,
                         newest,
                         completed,
-                        data));
+                        data,
+                        closedTimes));
         lastChunk = object;
         records = new RecordBuffer();
         rounds = new ArrayList<>();
+        unsealedCuts = new ArrayList<>();
         return Optional.of(sealed);
     }
 

@@ -3,7 +3,9 @@ package io.kvcluster.node.backup;
 import io.kvcluster.node.backup.ObjectFormat.Added;
 import io.kvcluster.node.feed.RecordFeed;
 import io.kvcluster.proto.link.StoreMark;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * One partition's entry in a log object. Through their parents, the chunks of a partition form a chain.
@@ -14,6 +16,7 @@ import java.util.List;
  * @param floor the HLC timestamp up to which the cursor covers every change
  * @param logBytes the size of the chain's records since that snapshot, before compression
  * @param newestMillis no record of the chain up to this chunk was written later
+ * @param cuts in the order of their times
  */
 record Chunk(
         int partition,
@@ -24,23 +27,50 @@ record Chunk(
         long logBytes,
         long newestMillis,
         List<Round> rounds,
-        Section data) {
+        Section data,
+        @Added List<Cut> cuts) {
+
+    @SuppressWarnings("ConstantValue") // The cuts are absent from the chunks of earlier releases.
+    Chunk {
+        cuts = cuts == null ? List.of() : cuts;
+    }
     /**
      * A complete round of the feed, which is a recovery point. The times are those of the cluster's clock.
      *
      * @param records how many of the chunk's records were delivered before the round ended
      * @param linkLagMillis how far the writes of a linked cluster were behind when the round began
+     * @param mayBePartial the cluster may have had transactions, so only a {@link Cut} is known to keep them whole
      */
     record Round(
             long beginMillis,
             long endMillis,
             int records,
-            @Added long linkLagMillis) {
-        static final Round NONE = new Round(0, 0, 0, 0);
+            @Added long linkLagMillis,
+            @Added boolean mayBePartial) {
+        static final Round NONE = new Round(0, 0, 0, 0, false);
     }
 
+    /**
+     * A time as of which the chain has every Raft-owned key: it is their state if later records are dropped (ADR 48).
+     *
+     * @param beginMillis of the last round that ended by then, like the link's lag and the floor
+     * @param records how many of the chunk's records precede the marker that closed the time
+     */
+    record Cut(long millis, long beginMillis, int records, long linkLagMillis, long floor) {}
+
+    /** The newest recovery point that a restore uses by default. */
     Round lastRound() {
-        return rounds.isEmpty() ? Round.NONE : rounds.getLast();
+        return lastRound(rounds, cuts);
+    }
+
+    static Round lastRound(List<Round> rounds, List<Cut> cuts) {
+        return Stream.concat(
+                        rounds.stream().filter(round -> !round.mayBePartial()),
+                        cuts.stream()
+                                .map(cut -> new Round(
+                                        cut.beginMillis(), cut.millis(), cut.records(), cut.linkLagMillis(), false)))
+                .max(Comparator.comparingLong(Round::beginMillis))
+                .orElse(Round.NONE);
     }
 
     /** Identifies the history of the cluster to which the chain belongs. */

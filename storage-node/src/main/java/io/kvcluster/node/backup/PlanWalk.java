@@ -2,10 +2,13 @@ package io.kvcluster.node.backup;
 
 import io.kvcluster.node.coordinator.RecordImporter;
 import io.kvcluster.node.seams.Archive;
+import io.kvcluster.node.version.Hlc;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,7 @@ public final class PlanWalk {
     private final ArrayDeque<RestorePlan.Part> unstarted;
     private final TreeMap<String, List<Pending>> logs = new TreeMap<>();
     private final ArrayDeque<RestorePlan.Part> snapshots;
+    private final Map<Integer, Long> cutMillis = new HashMap<>();
     private int nextPart;
 
     private PlanWalk(Archive archive, List<RestorePlan.Part> parts, boolean withRecords) {
@@ -51,6 +55,10 @@ public final class PlanWalk {
         this.withRecords = withRecords;
         this.unstarted = new ArrayDeque<>(parts);
         this.snapshots = new ArrayDeque<>(parts);
+        parts.stream()
+                .map(RestorePlan.Part::point)
+                .filter(RecoveryPoint::isCut)
+                .forEach(cut -> cutMillis.put(cut.partition(), cut.endMillis()));
     }
 
     /** Reads and verifies the records. */
@@ -82,7 +90,8 @@ public final class PlanWalk {
     void step(Visitor visitor) throws IOException {
         if (!unread.isEmpty()) {
             Unread section = unread.getFirst();
-            if (section.records() == null || !section.records().read(visitor::onRecord)) {
+            if (section.records() == null
+                    || !section.records().read(item -> visit(section.partition(), item, visitor))) {
                 visitor.onSection(section.partition(), section.bytes());
                 unread.removeFirst();
             }
@@ -99,6 +108,13 @@ public final class PlanWalk {
             readLog(logs.lastEntry().getKey(), logs.lastEntry().getValue(), visitor);
         } else {
             readSnapshot(snapshots.getFirst(), visitor);
+        }
+    }
+
+    /** <b>Must</b>: a cut has no later record. Other partitions may lack the rest of its transaction. */
+    private void visit(int partition, RecordImporter.Item item, Visitor visitor) {
+        if (Hlc.millis(item.record().greatestHlc()) <= cutMillis.getOrDefault(partition, Long.MAX_VALUE)) {
+            visitor.onRecord(item);
         }
     }
 

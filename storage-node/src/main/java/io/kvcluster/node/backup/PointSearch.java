@@ -13,16 +13,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
-/** Searches one cluster's log for recovery points. All methods block. */
+/** Searches one cluster's log for recovery points. If the cluster may have had transactions, they are those of one cut. All methods block. */
 public final class PointSearch {
     /** How much later than its end a round can be sealed, besides the recovery point objective. Clocks differ. */
     private static final long SKEW_MILLIS = 2 * Limits.MAX_CLOCK_OFFSET_MILLIS;
 
     private final ClusterArchive cluster;
     private final Predicate<Chunk> selected;
+    private boolean allowsPartial;
     private int partitions;
 
     public PointSearch(Archive archive, String clusterId) {
@@ -32,6 +34,12 @@ public final class PointSearch {
     PointSearch(ClusterArchive cluster, Predicate<Chunk> selected) {
         this.cluster = cluster;
         this.selected = selected;
+    }
+
+    /** Selects each partition's own rounds, which can have a part of a transaction. */
+    public PointSearch allowingPartialTransactions() {
+        allowsPartial = true;
+        return this;
     }
 
     /**
@@ -44,17 +52,18 @@ public final class PointSearch {
     public List<RecoveryPoint> at(long millis, long nowMillis) throws IOException {
         long horizon = cluster.horizonMillis();
         long rpo = rpoNear(millis);
-        boolean awaitsUpload = Math.abs(nowMillis - millis) < rpo / 2 + SKEW_MILLIS && !isComplete(firstFrom(millis));
+        boolean awaitsUpload =
+                Math.abs(nowMillis - millis) < rpo / 2 + SKEW_MILLIS && !isComplete(firstRestorableFrom(millis));
         if (awaitsUpload) {
             throw new PlanRefusedException(
                     ArchiveProblem.Kind.NOT_READY,
                     "waiting until the source cluster has uploaded the changes up to " + text(millis));
         }
-        Map<Integer, RecoveryPoint> points = lastUntil(millis, millis - rpo, rpo);
+        Map<Integer, RecoveryPoint> points = restorableUntil(millis, millis - rpo, rpo);
         if (millis >= horizon && isComplete(points)) {
             return List.copyOf(points.values());
         }
-        throw noPointAt(millis, horizon);
+        throw noPointAt(millis, horizon, millis >= horizon && isComplete(lastUntil(millis, millis - rpo, rpo)));
     }
 
     /** Returns each partition's newest recovery point, or empty if one of them began before the given time. */
@@ -64,14 +73,14 @@ public final class PointSearch {
 
     /** Reads no log object that was sealed after {@code untilMillis}. */
     Optional<List<RecoveryPoint>> newest(long notBeforeMillis, long untilMillis) throws IOException {
-        Map<Integer, RecoveryPoint> points = lastUntil(untilMillis, notBeforeMillis, 0);
+        Map<Integer, RecoveryPoint> points = restorableUntil(untilMillis, notBeforeMillis, 0);
         return isComplete(points) ? Optional.of(List.copyOf(points.values())) : Optional.empty();
     }
 
     /** Returns the first time at which every partition has a recovery point that began at the given time or later. */
     OptionalLong firstUsableFrom(long millis) throws IOException {
         for (long from = millis; ; ) {
-            Map<Integer, RecoveryPoint> points = firstFrom(from);
+            Map<Integer, RecoveryPoint> points = firstRestorableFrom(from);
             if (!isComplete(points)) {
                 return OptionalLong.empty();
             }
@@ -86,7 +95,7 @@ public final class PointSearch {
 
     private OptionalLong lastUsableUntil(long millis, long horizon) throws IOException {
         for (long until = millis; until >= horizon; ) {
-            Map<Integer, RecoveryPoint> points = lastUntil(until, horizon, rpoNear(until));
+            Map<Integer, RecoveryPoint> points = restorableUntil(until, horizon, rpoNear(until));
             if (!isComplete(points)) {
                 break;
             }
@@ -100,13 +109,13 @@ public final class PointSearch {
         return OptionalLong.empty();
     }
 
-    private PlanRefusedException noPointAt(long millis, long horizon) throws IOException {
+    private PlanRefusedException noPointAt(long millis, long horizon, boolean hasPartialPoint) throws IOException {
         OptionalLong before = lastUsableUntil(millis, horizon);
         OptionalLong after = firstUsableFrom(Math.max(millis, horizon));
         String problem;
         if (before.isPresent() && after.isPresent()) {
-            problem = "the cluster archived nothing at that time; use " + text(before.getAsLong()) + " or "
-                    + text(after.getAsLong()) + ", the nearest usable times";
+            problem = "the cluster archived " + (hasPartialPoint ? "no whole state" : "nothing") + " at that time; use "
+                    + text(before.getAsLong()) + " or " + text(after.getAsLong()) + ", the nearest usable times";
         } else if (before.isPresent()) {
             problem = "it is after the recovery window; use " + text(before.getAsLong())
                     + " or earlier, or omit the time to restore the latest data";
@@ -119,7 +128,10 @@ public final class PointSearch {
         }
         return new PlanRefusedException(
                 ArchiveProblem.Kind.NO_RECOVERY_POINT,
-                "there is no recovery point for " + text(millis) + ": " + problem);
+                "there is no recovery point for " + text(millis) + ": " + problem
+                        + (hasPartialPoint
+                                ? "; or set allowPartialTransactions, which can restore a part of a transaction"
+                                : ""));
     }
 
     /** Returns the recovery point objective of the first log object from the given time on, or else of the last; 0 if there is none. */
@@ -132,20 +144,86 @@ public final class PointSearch {
         return nearest.isEmpty() ? 0 : nearest.getFirst().rpoMillis();
     }
 
+    private boolean needsCut(Map<Integer, RecoveryPoint> rounds) {
+        return !allowsPartial && rounds.values().stream().anyMatch(RecoveryPoint::mayBePartial);
+    }
+
+    /** Like {@link #lastUntil}, but the points never have a part of a transaction unless that is allowed. */
+    public Map<Integer, RecoveryPoint> restorableUntil(long millis, long notBeforeMillis, long rpoMillis)
+            throws IOException {
+        Map<Integer, RecoveryPoint> rounds = lastUntil(millis, notBeforeMillis, rpoMillis);
+        if (!needsCut(rounds)) {
+            return rounds;
+        }
+        Map<Integer, RecoveryPoint> cut = lastCutUntil(millis, notBeforeMillis, rpoMillis);
+        return cut.isEmpty() ? lastUntil(millis, notBeforeMillis, rpoMillis, point -> !point.mayBePartial()) : cut;
+    }
+
+    /** The last time that is a cut of every partition; empty if there is none. */
+    private Map<Integer, RecoveryPoint> lastCutUntil(long millis, long notBeforeMillis, long rpoMillis)
+            throws IOException {
+        TreeMap<Long, Map<Integer, RecoveryPoint>> byTime = new TreeMap<>();
+        // A time can be closed up to one objective later, and its chunk is sealed within another.
+        cluster.logsUntil(millis + 2 * rpoMillis, log -> {
+            // A cut is earlier than its object, so later times get no more points.
+            long sealedMillis = ArchiveLayout.millisOf(log.name());
+            byTime.tailMap(sealedMillis).values().removeIf(points -> !isComplete(points));
+            if (sealedMillis < notBeforeMillis || !byTime.tailMap(sealedMillis).isEmpty()) {
+                return false;
+            }
+            addCuts(log.name(), byTime, cut -> cut.beginMillis() >= notBeforeMillis && cut.endMillis() <= millis);
+            return true;
+        });
+        return byTime.reversed().values().stream()
+                .filter(this::isComplete)
+                .findFirst()
+                .orElse(Map.of());
+    }
+
+    private Map<Integer, RecoveryPoint> firstRestorableFrom(long millis) throws IOException {
+        Map<Integer, RecoveryPoint> rounds = firstFrom(millis);
+        return needsCut(rounds) ? firstCutFrom(millis) : rounds;
+    }
+
+    private Map<Integer, RecoveryPoint> firstCutFrom(long millis) throws IOException {
+        TreeMap<Long, Map<Integer, RecoveryPoint>> byTime = new TreeMap<>();
+        cluster.logsFrom(millis, log -> {
+            byTime.headMap(ArchiveLayout.millisOf(log.name())
+                            - 2 * cluster.log(log.name()).rpoMillis())
+                    .clear();
+            addCuts(log.name(), byTime, cut -> cut.beginMillis() >= millis);
+            return byTime.values().stream().noneMatch(this::isComplete);
+        });
+        return byTime.values().stream().filter(this::isComplete).findFirst().orElse(Map.of());
+    }
+
+    private void addCuts(String log, Map<Long, Map<Integer, RecoveryPoint>> byTime, Predicate<RecoveryPoint> wanted)
+            throws IOException {
+        pointsIn(log, RecoveryPoint::ofCuts).stream()
+                .filter(wanted)
+                .forEach(cut -> byTime.computeIfAbsent(cut.endMillis(), _ -> new TreeMap<>())
+                        .put(cut.partition(), cut));
+    }
+
     /**
-     * Returns, by partition, the last point that lies between the two times. Partitions without one are omitted.
+     * Returns, by partition, the last round that lies between the two times. Partitions without one are omitted.
      *
      * @param rpoMillis a round is sealed within this time
      */
     public Map<Integer, RecoveryPoint> lastUntil(long millis, long notBeforeMillis, long rpoMillis) throws IOException {
+        return lastUntil(millis, notBeforeMillis, rpoMillis, _ -> true);
+    }
+
+    private Map<Integer, RecoveryPoint> lastUntil(
+            long millis, long notBeforeMillis, long rpoMillis, Predicate<RecoveryPoint> wanted) throws IOException {
         Map<Integer, RecoveryPoint> points = new TreeMap<>();
         cluster.logsUntil(millis + rpoMillis, log -> {
             // A round began before its object was sealed.
             if (ArchiveLayout.millisOf(log.name()) < (isComplete(points) ? earliestBegin(points) : notBeforeMillis)) {
                 return false;
             }
-            for (RecoveryPoint point : pointsIn(log.name())) {
-                if (point.beginMillis() >= notBeforeMillis && point.endMillis() <= millis) {
+            for (RecoveryPoint point : pointsIn(log.name(), RecoveryPoint::of)) {
+                if (point.beginMillis() >= notBeforeMillis && point.endMillis() <= millis && wanted.test(point)) {
                     points.merge(
                             point.partition(),
                             point,
@@ -161,7 +239,7 @@ public final class PointSearch {
     private Map<Integer, RecoveryPoint> firstFrom(long millis) throws IOException {
         Map<Integer, RecoveryPoint> points = new TreeMap<>();
         cluster.logsFrom(millis, log -> {
-            pointsIn(log.name()).stream()
+            pointsIn(log.name(), RecoveryPoint::of).stream()
                     .filter(point -> point.beginMillis() >= millis)
                     .forEach(point -> points.putIfAbsent(point.partition(), point));
             return !isComplete(points);
@@ -169,12 +247,13 @@ public final class PointSearch {
         return points;
     }
 
-    private List<RecoveryPoint> pointsIn(String log) throws IOException {
+    private List<RecoveryPoint> pointsIn(String log, BiFunction<String, Chunk, List<RecoveryPoint>> kind)
+            throws IOException {
         Chunk.Header header = cluster.log(log);
         partitions = header.partitions();
         return header.chunks().stream()
                 .filter(selected)
-                .flatMap(chunk -> RecoveryPoint.of(log, chunk).stream())
+                .flatMap(chunk -> kind.apply(log, chunk).stream())
                 .toList();
     }
 

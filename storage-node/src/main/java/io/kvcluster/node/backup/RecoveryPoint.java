@@ -1,5 +1,6 @@
 package io.kvcluster.node.backup;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.kvcluster.node.backup.ObjectFormat.Added;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import java.util.List;
  * @param records how many of that chunk's records belong to the recovery point
  * @param floor the point has every write, at any level, up to this HLC timestamp; 0 if unknown
  * @param linkLagMillis the writes of a linked cluster are complete only until this long before {@code beginMillis}
+ * @param mayBePartial see {@link Chunk.Round}
+ * @param isCut see {@link Chunk.Cut}; the chunks also have records from after {@code endMillis}, which do not belong to the point
  */
 public record RecoveryPoint(
         int partition,
@@ -21,11 +24,29 @@ public record RecoveryPoint(
         long beginMillis,
         long endMillis,
         long floor,
-        @Added long linkLagMillis) {
+        @Added long linkLagMillis,
+        @Added boolean mayBePartial,
+        @Added @JsonProperty("isCut") boolean isCut) {
     long completeUntilMillis() {
         return beginMillis - linkLagMillis;
     }
 
+    static List<RecoveryPoint> ofCuts(String logObject, Chunk chunk) {
+        return chunk.cuts().stream()
+                .map(cut -> new RecoveryPoint(
+                        chunk.partition(),
+                        logObject,
+                        cut.records(),
+                        cut.beginMillis(),
+                        cut.millis(),
+                        cut.floor(),
+                        cut.linkLagMillis(),
+                        false,
+                        true))
+                .toList();
+    }
+
+    /** The points of the rounds. */
     static List<RecoveryPoint> of(String logObject, Chunk chunk) {
         List<RecoveryPoint> points = new ArrayList<>();
         for (Chunk.Round round : chunk.rounds()) {
@@ -37,7 +58,9 @@ public record RecoveryPoint(
                     round.beginMillis(),
                     round.endMillis(),
                     floor,
-                    round.linkLagMillis()));
+                    round.linkLagMillis(),
+                    round.mayBePartial(),
+                    false));
         }
         return points;
     }

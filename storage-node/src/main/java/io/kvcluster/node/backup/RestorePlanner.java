@@ -40,6 +40,9 @@ public final class RestorePlanner {
     private PlannedRestore plan(ClusterArchive cluster, List<String> warnings, long nowMillis) throws IOException {
         String clusterId = cluster.layout().clusterId();
         PointSearch search = new PointSearch(archive, clusterId);
+        if (request.getAllowPartialTransactions()) {
+            search.allowingPartialTransactions();
+        }
         List<RecoveryPoint> points = switch (request.getPointCase()) {
             case BACKUP -> pointsOfBackup(cluster);
             case TIME_MILLIS -> search.at(request.getTimeMillis(), nowMillis);
@@ -49,13 +52,25 @@ public final class RestorePlanner {
                                 () -> new PlanRefusedException(
                                         ArchiveProblem.Kind.NO_RECOVERY_POINT,
                                         "cluster " + clusterId
-                                                + " has not archived all its partitions; wait until its condition Recoverable is True"));
+                                                + " has not archived all its partitions as of one time; wait until its condition Recoverable is True"));
         };
         RestorePlan plan = RestorePlan.of(archive, clusterId, points);
         warnings.addAll(LossBackups.describe(cluster, plan.newestPoint().beginMillis()));
         if (points.stream().anyMatch(point -> point.linkLagMillis() > NOTABLE_LAG_MILLIS)) {
             warnings.add("the source lacked the writes of its linked cluster since "
                     + Instant.ofEpochMilli(plan.completeUntilMillis()));
+        }
+        if (request.getPointCase() == PlanRestoreRequest.PointCase.POINT_NOT_SET) {
+            long partialMillis = search.allowingPartialTransactions()
+                    .newest(0)
+                    .map(PointSearch::latestEnd)
+                    .orElse(0L);
+            if (partialMillis - PointSearch.latestEnd(points)
+                    > cluster.log(plan.newestPoint().logObject()).rpoMillis()) {
+                warnings.add(
+                        "some partitions were archived until " + Instant.ofEpochMilli(partialMillis)
+                                + "; to restore that data, which can have a part of a transaction, set allowPartialTransactions");
+            }
         }
         String text = plan.encode();
         return PlannedRestore.newBuilder()

@@ -1,5 +1,6 @@
 package io.kvcluster.node.backup;
 
+import com.google.common.collect.Iterables;
 import io.kvcluster.node.seams.Archive;
 import io.kvcluster.proto.backup.ArchivedBackup;
 import io.kvcluster.proto.backup.RetentionReport;
@@ -191,13 +192,16 @@ public final class Retention {
 
     private void markNewestPoints() throws IOException {
         try {
+            PointSearch search =
+                    new PointSearch(cluster.archive(), cluster.layout().clusterId());
+            List<RecoveryPoint> whole = search.newest(0).orElse(List.of());
             Optional<List<RecoveryPoint>> newest =
-                    new PointSearch(cluster.archive(), cluster.layout().clusterId()).newest(0);
+                    search.allowingPartialTransactions().newest(0);
             if (newest.isEmpty()) {
                 defer("not every partition has a recovery point yet");
                 return;
             }
-            for (RecoveryPoint point : newest.get()) {
+            for (RecoveryPoint point : Iterables.concat(whole, newest.get())) {
                 markSnapshot(point.baseSnapshot(
                         cluster,
                         cluster.log(point.logObject())
@@ -243,7 +247,8 @@ public final class Retention {
                 }
                 if (!chunk.snapshot().equals(marked.get(chunk.partition()))) {
                     markSnapshot(chunk.snapshot());
-                    for (RecoveryPoint point : RecoveryPoint.of(log.name(), chunk)) {
+                    for (RecoveryPoint point : Iterables.concat(
+                            RecoveryPoint.ofCuts(log.name(), chunk), RecoveryPoint.of(log.name(), chunk))) {
                         String base = point.baseSnapshot(cluster, chunk.snapshot());
                         if (base.equals(chunk.snapshot())) {
                             marked.put(chunk.partition(), base);

@@ -1,6 +1,6 @@
 package io.kvcluster.node.command;
 
-/** A validated client operation on one key. Byte arrays are shared and must not be modified. */
+/** A validated client operation. Byte arrays are shared and must not be modified. */
 public sealed interface Command {
     Key key();
 

@@ -10,7 +10,12 @@ public final class Limits {
     /** The conditions and operations of a transaction. */
     public static final int TXN_ITEMS = 256;
 
-    /** The values that a transaction sends, and separately those that it reads. */
+    public static final int TXN_KEYS = 128;
+
+    /** How long a receipt makes a repeated request return the first outcome. */
+    public static final long RECEIPT_MILLIS = 600_000;
+
+    /** The values that a transaction sends, and separately those that it reads and those that it writes. */
     public static final int TXN_BYTES = 2 * 1024 * 1024;
 
     /** The heap that one condition, operation or result takes besides its key and value. */

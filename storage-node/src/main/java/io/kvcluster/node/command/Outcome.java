@@ -32,8 +32,10 @@ public sealed interface Outcome {
      *
      * @param version the version of all its writes; 0 if no operation wrote
      * @param results one per operation
+     * @param replayed an earlier request with the same idempotency key had this outcome
      */
-    record Committed(long version, List<Transaction.Result> results, ServingInfo servedBy) implements Outcome {
+    record Committed(long version, List<Transaction.Result> results, ServingInfo servedBy, boolean replayed)
+            implements Outcome {
         public Committed {
             results = List.copyOf(results);
         }

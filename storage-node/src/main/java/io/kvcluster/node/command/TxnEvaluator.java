@@ -5,10 +5,16 @@ import io.kvcluster.node.command.Transaction.Result;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Maps a transaction, the state of its key and a time to the new state and the results. It has no side effects. */
+/** Maps a transaction, the values of its keys and a time to the writes and the results. It has no side effects. */
 public final class TxnEvaluator {
     private static final byte[] EMPTY = {};
     private static final Result NOT_FOUND = new Result(false, EMPTY, 0, 0);
@@ -17,8 +23,9 @@ public final class TxnEvaluator {
     private final long version;
     private final long nowMillis;
     private final List<Result> results = new ArrayList<>();
-    private @Nullable Value current;
-    private boolean wrote;
+    private final Map<Key, Value> stored;
+    private final Map<Key, Optional<Value>> writes = new LinkedHashMap<>();
+    private long bytesWritten;
     private long bytesRead;
 
     /**
@@ -33,51 +40,72 @@ public final class TxnEvaluator {
     /** A condition or an operation failed, so no operation takes effect. */
     public record Failed(Outcome.NotApplied error) implements Evaluation {}
 
-    /** No operation changed the key. */
-    public record Unchanged(List<Result> results) implements Evaluation {}
+    /** @param writes the new value of each key that an operation changed; empty for a delete */
+    public record Succeeded(Map<Key, Optional<Value>> writes, List<Result> results) implements Evaluation {}
 
-    /** @param after null if the key is deleted */
-    public record Changed(@Nullable Value after, List<Result> results) implements Evaluation {}
-
-    private TxnEvaluator(@Nullable Value before, long version, long nowMillis) {
-        this.current = before;
+    private TxnEvaluator(Map<Key, Value> stored, long version, long nowMillis) {
+        this.stored = stored;
         this.version = version;
         this.nowMillis = nowMillis;
     }
 
     /**
-     * @param before null if the key has no value; its bytes matter only if {@link Transaction#readsValue}
+     * @param stored the keys that have a value; its bytes matter only as {@link Transaction#keys} says
      * @param version the version of all writes
      * @param nowMillis the time from which TTLs count
      */
-    public static Evaluation evaluate(Transaction txn, @Nullable Value before, long version, long nowMillis) {
+    public static Evaluation evaluate(Transaction txn, Map<Key, Value> stored, long version, long nowMillis) {
         for (int i = 0; i < txn.conditions().size(); i++) {
-            if (!holds(txn.conditions().get(i), before)) {
-                return new Failed(conditionFailed(i, txn.conditions().get(i), before));
+            Transaction.Condition condition = txn.conditions().get(i);
+            if (!holds(condition, stored.get(condition.key()))) {
+                return new Failed(conditionFailed(i, condition, stored.get(condition.key())));
             }
         }
-        TxnEvaluator state = new TxnEvaluator(before, version, nowMillis);
+        TxnEvaluator state = new TxnEvaluator(stored, version, nowMillis);
         for (Transaction.Operation operation : txn.operations()) {
             Outcome.NotApplied error = state.run(operation);
             if (error != null) {
                 return new Failed(error);
             }
         }
-        return state.wrote ? new Changed(state.current, state.results) : new Unchanged(state.results);
+        return new Succeeded(state.writes, state.results);
     }
 
-    /** Evaluates a transaction that does not {@link Transaction#writes write} against a linearizable read of its key. */
-    public static Outcome evaluate(Transaction txn, Outcome.Read read) {
-        Value value = read.siblings().stream()
-                .filter(sibling -> !sibling.deleted())
-                .findFirst()
-                .map(live -> new Value(live.value(), live.version(), live.expiresAtMillis()))
-                .orElse(null);
-        return switch (evaluate(txn, value, 0, 0)) {
-            case Failed(Outcome.NotApplied error) -> error;
-            case Unchanged(List<Result> results) -> new Outcome.Committed(0, results, read.servedBy());
-            case Changed _ -> throw new IllegalArgumentException("the transaction writes");
-        };
+    /**
+     * Returns the error if the stored values that the transaction needs are too large together, and otherwise null. Call
+     * this first: such values are not loaded.
+     */
+    public static Outcome.@Nullable NotApplied checkStoredBytes(Transaction txn, ToLongFunction<Key> valueBytes) {
+        Set<Key> counted = new HashSet<>();
+        long bytes = 0;
+        for (int i = 0; i < txn.conditions().size(); i++) {
+            Transaction.Condition condition = txn.conditions().get(i);
+            bytes += condition.readsValue() && counted.add(condition.key())
+                    ? valueBytes.applyAsLong(condition.key())
+                    : 0;
+            if (bytes > Limits.TXN_BYTES) {
+                return tooLarge("conditions", i, "read", bytes);
+            }
+        }
+        for (int i = 0; i < txn.operations().size(); i++) {
+            Transaction.Operation operation = txn.operations().get(i);
+            bytes += operation.readsValue() && counted.add(operation.key())
+                    ? valueBytes.applyAsLong(operation.key())
+                    : 0;
+            if (bytes > Limits.TXN_BYTES) {
+                return tooLarge("operations", i, "read", bytes);
+            }
+        }
+        return null;
+    }
+
+    private static Outcome.NotApplied tooLarge(String list, int index, String verb, long bytes) {
+        return Outcome.NotApplied.at(
+                index,
+                Reason.TXN_TOO_LARGE,
+                list + "[" + index + "]: the values " + verb + " so far have " + bytes
+                        + " bytes, more than the limit of " + Limits.TXN_BYTES,
+                0);
     }
 
     private static boolean holds(Transaction.Condition condition, @Nullable Value value) {
@@ -103,15 +131,13 @@ public final class TxnEvaluator {
 
     /** Adds the operation's result and returns null, or returns its error. */
     private Outcome.@Nullable NotApplied run(Transaction.Operation operation) {
-        Value before = current;
+        Key key = operation.key();
+        Value before = writes.containsKey(key) ? writes.get(key).orElse(null) : stored.get(key);
         switch (operation) {
             case Transaction.Get _ -> {
                 bytesRead += before == null ? 0 : before.bytes().length;
                 if (bytesRead > Limits.TXN_BYTES) {
-                    return error(
-                            Reason.TXN_TOO_LARGE,
-                            "the values read so far have " + bytesRead + " bytes, more than the limit of "
-                                    + Limits.TXN_BYTES);
+                    return tooLarge("operations", results.size(), "read", bytesRead);
                 }
                 results.add(
                         before == null
@@ -119,15 +145,17 @@ public final class TxnEvaluator {
                                 : new Result(true, before.bytes(), before.version(), before.expiresAtMillis()));
             }
             case Transaction.Put put -> {
-                write(new Value(
-                        put.value(),
-                        version,
-                        put.keepTtl() && before != null ? before.expiresAtMillis() : expiry(put.ttlMillis())));
+                write(
+                        key,
+                        new Value(
+                                put.value(),
+                                version,
+                                put.keepTtl() && before != null ? before.expiresAtMillis() : expiry(put.ttlMillis())));
                 // Must not include a kept expiry, because the caller needs no permission to read.
                 results.add(new Result(false, EMPTY, version, 0));
             }
             case Transaction.Delete _ -> {
-                write(null);
+                write(key, null);
                 results.add(new Result(false, EMPTY, version, 0));
             }
             case Transaction.Increment increment -> {
@@ -135,13 +163,15 @@ public final class TxnEvaluator {
             }
             case Transaction.Expire expire -> results.add(before == null ? NOT_FOUND : expire(expire, before));
         }
-        return null;
+        return bytesWritten > Limits.TXN_BYTES
+                ? tooLarge("operations", results.size() - 1, "written", bytesWritten)
+                : null;
     }
 
     /** <b>Must</b>: writes a new version. Digests omit the expiry, so repair would miss a change of that alone. */
     private Result expire(Transaction.Expire expire, Value before) {
         Value after = new Value(before.bytes(), version, expiry(expire.ttlMillis()));
-        write(after);
+        write(expire.key(), after);
         return new Result(true, EMPTY, version, after.expiresAtMillis());
     }
 
@@ -167,7 +197,7 @@ public final class TxnEvaluator {
                 Long.toString(sum).getBytes(StandardCharsets.US_ASCII),
                 version,
                 before == null ? expiry(increment.ttlMillis()) : before.expiresAtMillis());
-        write(after);
+        write(increment.key(), after);
         results.add(new Result(false, after.bytes(), version, after.expiresAtMillis()));
         return null;
     }
@@ -182,9 +212,9 @@ public final class TxnEvaluator {
         return count != null && count.toString().equals(text) ? count : null;
     }
 
-    private void write(@Nullable Value value) {
-        current = value;
-        wrote = true;
+    private void write(Key key, @Nullable Value value) {
+        bytesWritten += value == null ? 0 : value.bytes().length;
+        writes.put(key, Optional.ofNullable(value));
     }
 
     private long expiry(long ttlMillis) {

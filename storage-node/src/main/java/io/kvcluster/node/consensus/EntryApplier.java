@@ -6,6 +6,7 @@ import io.kvcluster.raft.Entry;
 import io.kvcluster.raft.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes one replica's committed entries through two stages. <em>Applying</em> an entry completes its proposal and makes
@@ -91,6 +92,7 @@ final class EntryApplier {
     /** Continues after a state transfer up to this position. */
     void restart(LogPosition start) {
         resetTo(start.index());
+        stateMachine.onEntriesSkipped();
         latestRing.committed(start.index(), start.term().epoch());
     }
 
@@ -115,9 +117,7 @@ final class EntryApplier {
         for (long index = before + 1; index <= applied; index++) {
             RaftEntry entry = entries.get(index);
             latestRing.committed(index, entry.entry.term().epoch());
-            if (entry.key != null && entry.record != null) {
-                stateMachine.onApplied(entry.key, entry.record);
-            }
+            report(entry);
             proposals.decided(index, entry);
         }
         if (applied < committed && !loading) {
@@ -127,8 +127,19 @@ final class EntryApplier {
         reads.applied(applied);
     }
 
+    private void report(RaftEntry entry) {
+        for (LoggedRecord logged : entry.records) {
+            if (logged.record != null) {
+                stateMachine.onApplied(logged.key, logged.record);
+            }
+        }
+        if (entry.records.isEmpty() && entry.clock != 0) {
+            stateMachine.onClosed(entry.clock);
+        }
+    }
+
     private static boolean needsLoading(RaftEntry entry) {
-        return entry.isEvicted() && !entry.stored;
+        return entry.isEvicted() && !entry.isStored();
     }
 
     private void load(long first) {
@@ -149,17 +160,24 @@ final class EntryApplier {
     }
 
     /** A release counts as stored only after the release marker covers it. */
-    private void recordDurable(RaftEntry entry) {
-        if (entry.isRelease) {
+    private void recordDurable(RaftEntry entry, @Nullable LoggedRecord record) {
+        if (entry.isRelease()) {
             releases.stored(entry, applied);
-        } else {
+        } else if (record == null) {
             markStored(entry);
+        } else {
+            entries.markStored(record);
+            advanceStored();
         }
     }
 
     private void markStored(RaftEntry entry) {
         entries.markStored(entry);
-        while (stored < applied && entries.get(stored + 1).stored) {
+        advanceStored();
+    }
+
+    private void advanceStored() {
+        while (stored < applied && entries.get(stored + 1).isStored()) {
             stored++;
         }
         host.entryStored();

@@ -5,6 +5,7 @@ import io.kvcluster.proto.raft.GroupState;
 import io.kvcluster.raft.Effect;
 import io.kvcluster.raft.LogPosition;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ final class GroupLogWriter {
      *
      * @param durable runs on the partition's loop after the write is on disk
      */
-    void append(Effect.Persist persist, List<ByteBuffer> entries, Runnable durable) {
+    void append(Effect.Persist persist, List<RaftEntry> entries, Runnable durable) {
         byte[] changedState = STATE_UNCHANGED;
         Effect.Persist previous = lastPersist;
         if (previous == null || !persist.hasSameHardState(previous)) {
@@ -44,9 +45,18 @@ final class GroupLogWriter {
             compactedBytes = 0;
         }
         lastPersist = persist;
+        List<ByteBuffer> bytes = new ArrayList<>(entries.size());
+        long clock = 0;
+        boolean ofTransaction = false;
+        for (RaftEntry entry : entries) {
+            bytes.add(entry.bytes().asReadOnlyByteBuffer());
+            clock = Math.max(clock, entry.clock);
+            ofTransaction |= entry.isOfTransaction;
+        }
         log.write(
                 partition,
-                new RaftLog.Write(changedState, persist.start().index(), persist.first() - 1, entries),
+                new RaftLog.Write(
+                        changedState, persist.start().index(), persist.first() - 1, bytes, clock, ofTransaction),
                 durable);
     }
 

@@ -6,6 +6,7 @@ import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.command.RequestContext.Condition;
 import io.kvcluster.node.coordinator.GroupLeaders.Callback;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
+import io.kvcluster.node.coordinator.GroupLeaders.Requester;
 import io.kvcluster.node.coordinator.GroupLeaders.Write;
 import io.kvcluster.node.replica.ReadListener;
 import io.kvcluster.node.replica.RecordView;
@@ -48,9 +49,14 @@ final class LeaderExecutor {
     /** The operations that wait for each key promotion in progress. */
     private final Map<Key, List<Waiter>> promotions = new HashMap<>();
 
-    /** @param write null for a read */
+    /** Null unless this replica leads. */
+    private @Nullable LeaderTerm term;
+
+    /** @param write null unless the operation can be the key's first entry */
     private record Waiter(
-            Callback callback, Runnable retry, @Nullable Write write) {}
+            Requester callback, Runnable retry, @Nullable FirstWrite write) {}
+
+    private record FirstWrite(Write write, Callback callback) {}
 
     LeaderExecutor(
             RaftContext context,
@@ -63,6 +69,43 @@ final class LeaderExecutor {
         this.partition = partition;
         this.rings = rings;
         this.policies = policies;
+        replica.onLeaderChange(this::changeTerm);
+    }
+
+    private void changeTerm() {
+        LeaderTerm ended = term;
+        term = replica.isLeader() ? new LeaderTerm(context, replica, this, partition, rings) : null;
+        if (ended != null) {
+            ended.close();
+        }
+    }
+
+    /** Null unless this replica leads. */
+    @Nullable LeaderTerm term() {
+        return term;
+    }
+
+    /** Runs the task in a task of the group, once this leader may serve and has loaded its slots. */
+    void inTerm(Requester requester, Consumer<LeaderTerm> task) {
+        replica.run(() -> tryInTerm(requester, task));
+    }
+
+    private void tryInTerm(Requester requester, Consumer<LeaderTerm> task) {
+        if (mayServe(requester) && term != null && term.isLoaded(requester, () -> tryInTerm(requester, task))) {
+            task.accept(term);
+        }
+    }
+
+    /**
+     * Returns false after refusing the operation, or queueing its retry behind the transactions on the key.
+     *
+     * <p><b>Must</b>: reads wait too. Another partition may already show the writes of the lock's transaction.
+     */
+    private boolean isUnlocked(Key key, Requester requester, Runnable retry) {
+        return mayServe(requester)
+                && term != null
+                && term.isLoaded(requester, retry)
+                && term.isUnlocked(key, requester, retry);
     }
 
     // --- writes
@@ -72,11 +115,12 @@ final class LeaderExecutor {
     }
 
     private void tryWrite(Write write, Callback callback) {
-        if (!mayServe(callback) || isRefused(callback, replica.writeObstacle(write.value()))) {
+        Runnable retry = () -> tryWrite(write, callback);
+        if (!isUnlocked(write.key(), callback, retry) || isRefused(callback, replica.writeObstacle(write.value()))) {
             return;
         }
         RecordMeta current =
-                ownedMetaOrPromote(write.key(), new Waiter(callback, () -> tryWrite(write, callback), write));
+                ownedMetaOrPromote(write.key(), new Waiter(callback, retry, new FirstWrite(write, callback)));
         if (current == null) {
             return;
         }
@@ -94,7 +138,7 @@ final class LeaderExecutor {
     }
 
     /** Returns false if the operation has timed out or was refused by this call. */
-    boolean mayServe(Callback callback) {
+    boolean mayServe(Requester callback) {
         if (callback.isAbandoned()) {
             return false;
         }
@@ -104,18 +148,18 @@ final class LeaderExecutor {
         return !isRefused(callback, replica.isRecovering() ? LeaderRefusal.CANNOT_SAY : null);
     }
 
-    static boolean isRefused(Callback callback, @Nullable LeaderRefusal obstacle) {
+    static boolean isRefused(Requester callback, @Nullable LeaderRefusal obstacle) {
         if (obstacle != null) {
             callback.refused(obstacle);
         }
         return obstacle != null;
     }
 
-    private static LeaderRefusal toRefusal(Effect.Refused.Cause why) {
+    static LeaderRefusal toRefusal(Effect.Refused.Cause why) {
         return why == Effect.Refused.Cause.OVERLOADED ? LeaderRefusal.OVERLOADED : LeaderRefusal.NOT_THE_LEADER;
     }
 
-    void propose(Key key, KeyRecord record, Callback callback, Runnable committed) {
+    private void propose(Key key, KeyRecord record, Callback callback, Runnable committed) {
         callback.proposed();
         Effect.Refused.Cause why = replica.propose(key, record, new Proposal() {
             @Override
@@ -152,7 +196,7 @@ final class LeaderExecutor {
         afterReadIndex(
                 callback,
                 () -> whenPromotionCommitted(write.key(), callback, () -> tryWrite(write, callback), () -> {
-                    RaftEntry entry = replica.newestCommitted(write.key());
+                    LoggedRecord entry = replica.newestCommitted(write.key());
                     KeyRecord committed = entry == null ? null : entry.record;
                     RecordView held = committed == null
                             ? replica.stateMachine().lookup(write.key())
@@ -175,12 +219,12 @@ final class LeaderExecutor {
     }
 
     /** Runs the task once the key's latest entry is committed or replaced. */
-    void afterLatest(Key key, Callback callback, Runnable then) {
-        RaftEntry latest = replica.newest(key);
-        replica.whenCommitted(latest == null ? 0 : latest.index, callback::isAbandoned, () -> replica.run(then));
+    void afterLatest(Key key, Requester callback, Runnable then) {
+        LoggedRecord latest = replica.newest(key);
+        replica.whenCommitted(latest == null ? 0 : latest.entry.index, callback::isAbandoned, () -> replica.run(then));
     }
 
-    void whenTimestampReserved(RecordMeta current, Runnable then) {
+    private void whenTimestampReserved(RecordMeta current, Runnable then) {
         replica.stateMachine()
                 .whenTimestampReserved(
                         current.greatestHlc(), () -> context.loop().post(then));
@@ -194,11 +238,11 @@ final class LeaderExecutor {
      * @param now runs if it is already committed
      */
     private void whenPromotionCommitted(Key key, Callback callback, Runnable retry, Runnable now) {
-        RaftEntry latest = replica.newest(key);
+        LoggedRecord latest = replica.newest(key);
         if (latest == null || replica.newestCommitted(key) != null || isStoredAsOwned(key)) {
             now.run();
         } else {
-            replica.whenCommitted(latest.index, callback::isAbandoned, () -> replica.run(retry));
+            replica.whenCommitted(latest.entry.index, callback::isAbandoned, () -> replica.run(retry));
         }
     }
 
@@ -248,7 +292,9 @@ final class LeaderExecutor {
     }
 
     private void tryRead(Key key, Callback callback) {
-        if (mayServe(callback) && ownedMetaOrPromote(key, callback, () -> tryRead(key, callback)) != null) {
+        Runnable retry = () -> tryRead(key, callback);
+        boolean proceeds = callback.ignoresLocks() ? mayServe(callback) : isUnlocked(key, callback, retry);
+        if (proceeds && ownedMetaOrPromote(key, callback, retry) != null) {
             afterReadIndex(
                     callback,
                     () -> whenPromotionCommitted(
@@ -259,8 +305,8 @@ final class LeaderExecutor {
         }
     }
 
-    void readCommitted(Key key, Callback callback, Consumer<@Nullable KeyRecord> then) {
-        RaftEntry entry = replica.newestCommitted(key);
+    void readCommitted(Key key, Requester callback, Consumer<@Nullable KeyRecord> then) {
+        LoggedRecord entry = replica.newestCommitted(key);
         if (entry != null) {
             then.accept(entry.record);
             return;
@@ -305,8 +351,8 @@ final class LeaderExecutor {
      *
      * @param retry repeats the operation afterwards
      */
-    void deleteExpired(Key key, RecordMeta expired, Callback callback, Runnable retry) {
-        RecordMeta current = ownedMetaOrPromote(key, callback, retry);
+    private void deleteExpired(Key key, RecordMeta expired, Callback callback, Runnable retry) {
+        RecordMeta current = isUnlocked(key, callback, retry) ? ownedMetaOrPromote(key, callback, retry) : null;
         if (current == null) {
             return;
         }
@@ -328,14 +374,20 @@ final class LeaderExecutor {
         afterLatest(key, callback, retry);
     }
 
-    void afterReadIndex(Callback callback, Runnable then) {
+    /** <b>Must</b>: only the current term counts. The caller has not seen the locks that a later one inherits. */
+    void afterReadIndex(Requester callback, Runnable then) {
         if (isRefused(callback, replica.readObstacle())) {
             return;
         }
+        LeaderTerm started = term;
         replica.read(new PendingRead() {
             @Override
             public void ready() {
-                then.run();
+                if (started != null && started.isOpen()) {
+                    then.run();
+                } else {
+                    failed();
+                }
             }
 
             @Override
@@ -348,7 +400,7 @@ final class LeaderExecutor {
     // --- key promotion and release
 
     /** As {@link #ownedMetaOrPromote(Key, Waiter)}, for an operation that cannot be the key's first entry. */
-    @Nullable RecordMeta ownedMetaOrPromote(Key key, Callback callback, Runnable retry) {
+    @Nullable RecordMeta ownedMetaOrPromote(Key key, Requester callback, Runnable retry) {
         return ownedMetaOrPromote(key, new Waiter(callback, retry, null));
     }
 
@@ -357,12 +409,12 @@ final class LeaderExecutor {
      * operation or scheduling its retry to run once the key is promoted.
      */
     private @Nullable RecordMeta ownedMetaOrPromote(Key key, Waiter waiter) {
-        Callback callback = waiter.callback();
+        Requester callback = waiter.callback();
         if (!replica.isLeader()) {
             callback.refused(LeaderRefusal.NOT_THE_LEADER);
             return null;
         }
-        RaftEntry entry = replica.newest(key);
+        LoggedRecord entry = replica.newest(key);
         if (entry != null) {
             if (!entry.isRelease || isOnlyWriter()) {
                 return entry.meta();
@@ -415,7 +467,8 @@ final class LeaderExecutor {
     void release(Key key) {
         replica.run(() -> {
             RecordView held = replica.stateMachine().lookup(key);
-            boolean may = replica.isLeader()
+            boolean may = term != null
+                    && term.isFree(key)
                     && replica.writeObstacle(null) == null
                     && replica.newest(key) == null
                     && !promotions.containsKey(key)
@@ -506,15 +559,19 @@ final class LeaderExecutor {
         /** An absent key has nothing to adopt, so a waiting write can be its first entry. Returns false if there is no such write. */
         private boolean proposeFirstWrite(RecordMeta absent) {
             List<Waiter> waiting = Objects.requireNonNull(promotions.get(key));
-            Write write = waiting.getFirst().write();
-            if (write == null
-                    || (write.condition() != null && !write.condition().holds(0))
+            FirstWrite candidate = waiting.getFirst().write();
+            if (candidate == null) {
+                return false;
+            }
+            Write write = candidate.write();
+            if ((write.condition() != null && !write.condition().holds(0))
                     || replica.writeObstacle(write.value()) != null) {
                 return false;
             }
             Optional<KeyRecord> record = replica.stateMachine().buildRecord(absent, write.value(), write.expiry());
             record.ifPresent(first -> {
-                Callback callback = waiting.removeFirst().callback();
+                waiting.removeFirst();
+                Callback callback = candidate.callback();
                 propose(key, first, callback, () -> {
                     context.events().keyPromoted(partition);
                     callback.written(first);

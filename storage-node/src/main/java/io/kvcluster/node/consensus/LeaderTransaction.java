@@ -1,135 +1,473 @@
 package io.kvcluster.node.consensus;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Transaction;
-import io.kvcluster.node.command.TxnEvaluator;
-import io.kvcluster.node.command.TxnEvaluator.Value;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
+import io.kvcluster.node.coordinator.GroupLeaders.Requester;
 import io.kvcluster.node.coordinator.GroupLeaders.TxnCallback;
+import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.Hlc;
-import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
-import io.kvcluster.node.version.Sibling;
-import io.kvcluster.node.version.SiblingMeta;
-import io.kvcluster.raft.Term;
+import io.kvcluster.proto.txn.TxnAttempt;
+import io.kvcluster.proto.txn.TxnFinish;
+import io.kvcluster.proto.txn.TxnKeyState;
+import io.kvcluster.proto.txn.TxnLock;
+import io.kvcluster.proto.txn.TxnLockKey;
+import io.kvcluster.proto.txn.TxnParticipant;
+import io.kvcluster.proto.txn.TxnReceipt;
+import io.kvcluster.proto.txn.TxnSlot;
+import io.kvcluster.proto.txn.TxnStep;
+import io.kvcluster.proto.txn.TxnStepResult;
+import io.kvcluster.proto.txn.TxnStepResult.Status;
+import io.kvcluster.proto.txn.TxnWrite;
+import io.kvcluster.ring.Ring;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one transaction on the leader of its key (ADR 46). It is evaluated against the whole log and proposed in the same task, so
- * the next transaction on the key need not wait for its commit. Confined to the partition's loop.
+ * One attempt to run a transaction, on the leader of its home partition (ADR 46 and 47). It holds all keys, evaluates
+ * the transaction against the whole log, and proposes one entry, whose commit is the commit point. The next transaction
+ * on the home's keys need not wait for that commit. Confined to the partition's loop.
+ *
+ * <p><b>Must</b>: while an attempt holds keys, it waits only for keys in higher partitions. Attempts could otherwise
+ * wait for each other.
  */
-final class LeaderTransaction {
-    private static final byte[] EMPTY = {};
+final class LeaderTransaction implements LeaderTerm.Work, Requester {
+    /** Limits the memory of the responses while all partitions are asked at once. */
+    private static final int PARALLEL_VALUE_BYTES = 32 << 10;
 
-    private final Loop loop;
-    private final RaftReplica replica;
-    private final LeaderExecutor executor;
+    private final LeaderTerm term;
     private final Transaction txn;
-    private final Key key;
     private final TxnCallback callback;
 
-    LeaderTransaction(Loop loop, RaftReplica replica, LeaderExecutor executor, Transaction txn, TxnCallback callback) {
-        this.loop = loop;
-        this.replica = replica;
-        this.executor = executor;
+    /** By partition: maps each key to whether its value is needed. */
+    private final NavigableMap<Integer, Map<Key, Boolean>> keys = new TreeMap<>();
+
+    private final @Nullable Receipt receipt;
+
+    /** Null if the home is the only partition. */
+    private final @Nullable TxnAttempt attempt;
+
+    private final KeyLoad home;
+    private final Loop.Timer timeout;
+    private final Set<Integer> asked = new TreeSet<>();
+    private final Map<Key, TxnKeyState> states = new LinkedHashMap<>();
+    private KeyLocks.@Nullable Ticket homeTicket;
+    private KeyLocks.@Nullable Ticket receiptTicket;
+
+    /** The partitions are locked one at a time, in ascending order. */
+    private boolean ordered;
+
+    private int locked;
+    private long valueBytes;
+    private long chargedBytes;
+
+    /** The version must exceed this. */
+    private long floor;
+
+    /** It holds and waits for no more keys: it was refused, restarted or proposed, or has responded. */
+    private boolean ended;
+
+    private LeaderTransaction(LeaderTerm term, Transaction txn, TxnCallback callback) {
+        this.term = term;
         this.txn = txn;
-        this.key = txn.key();
         this.callback = callback;
+        Ring ring = term.ring();
+        txn.keys()
+                .forEach((key, needsValue) -> keys.computeIfAbsent(
+                                ring.partitionOf(key.bytes()), _ -> new LinkedHashMap<>())
+                        .put(key, needsValue));
+        Transaction.Idempotency request = txn.idempotency();
+        this.receipt = request == null ? null : new Receipt(term, txn, request);
+        this.attempt = keys.size() == 1 ? null : term.decisions.begin();
+        this.home = new KeyLoad(term, this, keysOf(term.partition));
+        this.timeout = term.beforeDeadline(callback, () -> refused(LeaderRefusal.LOCK_TIMEOUT));
+        term.begin(this);
     }
 
-    /** Also restarts the transaction after a wait, because the key may have changed meanwhile. */
-    void start() {
-        replica.run(() -> attempt(null));
+    /** Call from a task of the group. */
+    static void start(LeaderTerm term, Transaction txn, TxnCallback callback) {
+        new LeaderTransaction(term, txn, callback).lockHome();
     }
 
-    /** @param loaded the record that the previous attempt read from the store */
-    private void attempt(@Nullable KeyRecord loaded) {
-        if (!executor.mayServe(callback) || isRefused(replica.writeObstacle(txn.onlyDeletes() ? null : EMPTY))) {
-            return;
-        }
-        RecordMeta current = executor.ownedMetaOrPromote(key, callback, this::start);
-        if (current == null) {
-            return;
-        }
-        RaftEntry latest = replica.newest(key);
-        KeyRecord record = latest == null ? loaded : latest.record;
-        if (!txn.readsValue() || current.valueBytes() == 0) {
-            evaluate(current, EMPTY);
-        } else if (record != null && record.meta().equals(current)) {
-            evaluate(current, record.siblings().getFirst().value());
-        } else if (latest != null) {
-            executor.afterLatest(key, callback, this::start); // An evicted entry is read back when it is applied.
-        } else if (loaded != null) {
-            loop.post(this::start); // The key changed during the read.
-        } else if (tryHold(current.valueBytes())) {
-            executor.readCommitted(key, callback, stored -> attempt(stored == null ? KeyRecord.EMPTY : stored));
-        }
+    private Map<Key, Boolean> keysOf(int partition) {
+        return Objects.requireNonNull(keys.get(partition));
     }
 
-    private void evaluate(RecordMeta current, byte[] bytes) {
-        Optional<Dot> issued = replica.stateMachine().nextDot(current);
-        if (issued.isEmpty()) {
-            executor.whenTimestampReserved(current, this::start);
-            return;
-        }
-        Dot dot = issued.get();
-        // Must: one clock reading decides all expiries. It is not before the dot, so a kept expiry is after the dot.
-        long nowMillis = Hlc.millis(Math.max(dot.hlc(), replica.stateMachine().now()));
-        Value before = null;
-        if (!current.isDeletedAt(nowMillis)) {
-            SiblingMeta live = current.siblings().getFirst();
-            before = new Value(bytes, live.dot().hlc(), live.expiryMillis());
-        }
-        switch (TxnEvaluator.evaluate(txn, before, dot.hlc(), nowMillis)) {
-            case TxnEvaluator.Changed changed -> propose(current, dot, changed);
-            case TxnEvaluator.Evaluation _
-            when current.expiredBy(nowMillis) != 0 -> executor.deleteExpired(key, current, callback, this::start);
-            case TxnEvaluator.Failed(Outcome.NotApplied error) -> confirm(() -> callback.failed(error));
-            case TxnEvaluator.Unchanged(List<Transaction.Result> results) ->
-                confirm(() -> callback.committed(null, results));
+    // --- locking
+
+    /** The first attempt starts here, so that a replay needs no other partition. */
+    private void lockHome() {
+        List<Long> hashes = KeyLocks.hashes(keysOf(term.partition).keySet());
+        boolean contended = !term.locks.areFree(hashes);
+        Runnable next = () -> continueAtHome(contended);
+        if (receipt == null) {
+            homeTicket = term.locks.enqueue(hashes, next);
+        } else {
+            // Two tickets, because the receipt is held longer. Those of one attempt are adjacent in all queues.
+            int[] missing = {2};
+            Runnable granted = () -> {
+                if (--missing[0] == 0) {
+                    receipt.read(this, this::mayLoadReceipt, earlier -> replayOr(earlier, next));
+                }
+            };
+            receiptTicket = term.locks.enqueue(List.of(KeyLocks.hash(receipt.key)), granted);
+            homeTicket = term.locks.enqueue(hashes, granted);
         }
     }
 
-    private void propose(RecordMeta current, Dot dot, TxnEvaluator.Changed changed) {
-        Value after = changed.after();
-        if (isRefused(replica.writeObstacle(after == null ? null : after.bytes()))
-                || !tryHold(Outcome.Committed.bytes(changed.results()))) {
+    private boolean mayLoadReceipt(long bytes) {
+        if (bytes > Limits.TXN_SMALL_RESPONSE_BYTES
+                && isRefused(term.context.memory().admitsLoad(bytes) ? null : LeaderRefusal.OVERLOADED)) {
+            return false;
+        }
+        charge(bytes);
+        return true;
+    }
+
+    private void replayOr(@Nullable TxnReceipt earlier, Runnable next) {
+        if (ended) {
             return;
         }
-        Sibling sibling =
-                after == null ? Sibling.tombstone(dot) : Sibling.expiring(dot, after.bytes(), after.expiresAtMillis());
-        KeyRecord record = new KeyRecord(
-                KeyOwnership.OWNED, List.of(sibling), current.context().with(dot));
-        executor.propose(key, record, callback, () -> callback.committed(record, changed.results()));
+        if (earlier == null) {
+            next.run();
+            return;
+        }
+        Outcome.NotApplied reused = Objects.requireNonNull(receipt).checkSameRequest(earlier);
+        TxnEffects effects = reused == null ? TxnEffects.of(earlier) : new TxnEffects(reused, 0, List.of(), Map.of());
+        if (tryHold(effects)) {
+            confirm(() -> {
+                if (reused == null) {
+                    callback.replaying();
+                }
+                effects.reportTo(callback);
+            });
+        }
+    }
+
+    /** Under contention, asking all partitions at once would only waste entries. */
+    private void continueAtHome(boolean contended) {
+        boolean homeIsFirst = keys.firstKey() == term.partition;
+        if (!ordered && contended && !homeIsFirst) {
+            restartInOrder();
+        } else if (!isRefused(term.replica.writeObstacle(!txn.onlyDeletes(), 0))) {
+            ordered |= homeIsFirst && (contended || keys.size() <= 2);
+            home.promote(() -> home.readValues(remainingBytes(), this::onHomeLoaded));
+        }
+    }
+
+    private void onHomeLoaded() {
+        if (!ordered) {
+            keys.keySet().stream()
+                    .filter(partition -> partition != term.partition)
+                    .forEach(this::requestLock);
+        }
+        onLocked(term.partition, home.greatestHlc(), home.states());
+    }
+
+    private void restartInOrder() {
+        abort();
+        LeaderTransaction next = new LeaderTransaction(term, txn, callback);
+        next.ordered = true;
+        next.lock(keys.firstKey());
+    }
+
+    private void lock(int partition) {
+        if (partition == term.partition) {
+            lockHome();
+        } else {
+            requestLock(partition);
+        }
+    }
+
+    private int remainingBytes() {
+        return (int) Math.max(0, Limits.TXN_BYTES - valueBytes);
+    }
+
+    private void requestLock(int partition) {
+        Map<Key, Boolean> wanted = keysOf(partition);
+        TxnLock.Builder lock = TxnLock.newBuilder()
+                .setWait(ordered)
+                .setMaxValueBytes(ordered ? remainingBytes() : PARALLEL_VALUE_BYTES)
+                .setWrites(txn.writes())
+                .setStoresValues(!txn.onlyDeletes());
+        wanted.forEach((key, needsValue) -> lock.addKeys(TxnLockKey.newBuilder()
+                .setKey(UnsafeByteOperations.unsafeWrap(key.bytes()))
+                .setNeedsValue(needsValue)));
+        for (Transaction.Operation operation : txn.operations()) {
+            if (operation instanceof Transaction.Put put && wanted.containsKey(put.key())) {
+                lock.setPutBytes(lock.getPutBytes() + put.value().length);
+            }
+        }
+        asked.add(partition);
+        TxnStep step = TxnStep.newBuilder()
+                .setAttempt(Objects.requireNonNull(attempt))
+                .setLock(lock)
+                .build();
+        term.context.router().send(partition, step, term.context.loop(), callback.deadlineNanos(), result -> {
+            if (!ended) {
+                term.run(() -> onLockResult(partition, result));
+            } else if (result.getStatus() == Status.DONE) {
+                term.decisions.abort(
+                        step.getAttempt(), List.of(partition)); // The first abort may have overtaken the request.
+            }
+        });
+    }
+
+    private void onLockResult(int partition, TxnStepResult result) {
+        if (ended) {
+            return;
+        }
+        if (result.getStatus() == Status.DONE
+                && result.getKeysCount() == keysOf(partition).size()) {
+            charge(result.getSerializedSize());
+            onLocked(partition, result.getTimestamp(), result.getKeysList());
+        } else if (result.getStatus() == Status.CONTENDED) {
+            restartInOrder();
+        } else {
+            abort();
+            callback.refusedBy(partition, StepRequest.refusalOf(result.getStatus()));
+        }
+    }
+
+    private void onLocked(int partition, long timestamp, List<TxnKeyState> found) {
+        Iterator<TxnKeyState> each = found.iterator();
+        for (Key key : keysOf(partition).keySet()) {
+            TxnKeyState state = each.next();
+            states.put(key, state);
+            valueBytes += state.getValueBytes();
+        }
+        floor = Math.max(floor, timestamp);
+        if (++locked == keys.size()) {
+            decide();
+        } else if (ordered) {
+            lock(Objects.requireNonNull(keys.higherKey(partition)));
+        }
+    }
+
+    // --- deciding
+
+    /** <b>Must</b>: the version exceeds the timestamps of all locks and keys, so that versions follow the serial order. */
+    private void decide() {
+        if (ended || callback.isAbandoned()) {
+            abort();
+            return;
+        }
+        int slot = attempt == null ? 0 : term.slots.findFree();
+        RecordMeta slotMeta =
+                attempt == null ? RecordMeta.EMPTY : slot < 0 ? null : term.latestMeta(term.slots.key(slot));
+        if (slotMeta == null) {
+            refused(slot < 0 ? LeaderRefusal.OVERLOADED : LeaderRefusal.CANNOT_SAY);
+            return;
+        }
+        long above = Math.max(Math.max(floor, slotMeta.greatestHlc()), receipt == null ? 0 : receipt.greatestHlc());
+        term.nextDot(above, this::decide).ifPresent(dot -> {
+            // It is not before the dot, so a kept expiry is after the dot.
+            long nowMillis =
+                    Hlc.millis(Math.max(dot.hlc(), term.replica.stateMachine().now()));
+            TxnEffects effects = TxnEffects.of(txn, states, dot.hlc(), nowMillis);
+            if (!tryHold(effects)) {
+                return;
+            }
+            if (effects.writes().isEmpty() && receipt == null) {
+                confirm(() -> effects.reportTo(callback));
+            } else {
+                propose(effects, dot, nowMillis, slot, slotMeta);
+            }
+        });
+    }
+
+    private void propose(TxnEffects effects, Dot dot, long nowMillis, int slot, RecordMeta slotMeta) {
+        dropValues(); // Their charge could refuse this attempt, and each repetition.
+        long receiptBytes = receipt == null ? 0 : effects.resultBytes();
+        boolean storesValues = !txn.onlyDeletes() || receiptBytes > Limits.TXN_SMALL_RESPONSE_BYTES;
+        if (isRefused(term.replica.writeObstacle(storesValues, effects.writtenBytes() + receiptBytes))) {
+            return;
+        }
+        Map<Key, KeyRecord> records = new LinkedHashMap<>();
+        for (TxnWrite write : writesOf(term.partition, effects)) {
+            Key key = Key.of(PeerValueDecoder.bytes(write.getKey()));
+            records.put(key, LeaderTerm.record(home.meta(key), dot, write));
+        }
+        if (receipt != null) {
+            records.put(receipt.key, receipt.record(effects.toReceipt(), dot, nowMillis));
+        }
+        TxnSlot decision = attempt == null ? null : decision(attempt, effects, dot.hlc());
+        if (decision != null) {
+            records.put(term.slots.key(slot), Slots.record(slotMeta, dot, decision));
+        }
+        callback.proposed();
+        if (isRefused(term.propose(records, 0, !storesValues, new Commit(effects, slot, decision)))) {
+            return;
+        }
+        if (decision != null) {
+            term.slots.take(slot);
+        }
+        end(decision == null);
+    }
+
+    private List<TxnWrite> writesOf(int partition, TxnEffects effects) {
+        return keysOf(partition).keySet().stream()
+                .map(effects.writes()::get)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private TxnSlot decision(TxnAttempt id, TxnEffects effects, long version) {
+        TxnSlot.Builder decision = TxnSlot.newBuilder().setAttempt(id);
+        if (receipt != null) {
+            decision.addLocked(KeyLocks.hash(receipt.key));
+        }
+        asked.forEach(partition -> decision.addParticipants(TxnParticipant.newBuilder()
+                .setPartition(partition)
+                .setFinish(TxnFinish.newBuilder().setVersion(version).addAllWrites(writesOf(partition, effects)))));
+        return decision.build();
+    }
+
+    /** <b>Must</b>: after the proposal, the attempt aborts only if its entry was replaced. */
+    private final class Commit implements Proposal {
+        private final TxnEffects effects;
+        private final int slot;
+        private final @Nullable TxnSlot decision;
+
+        Commit(TxnEffects effects, int slot, @Nullable TxnSlot decision) {
+            this.effects = effects;
+            this.slot = slot;
+            this.decision = decision;
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return callback.isAbandoned() && (decision == null || !term.isOpen());
+        }
+
+        /** <b>Must</b>: the response follows the last finish, so that listings, feeds and links then have all writes. */
+        @Override
+        public void committed() {
+            Runnable respond = () -> effects.reportTo(callback);
+            if (decision == null) {
+                respond.run();
+            } else {
+                term.decisions.finish(slot, decision, receiptTicket, new Decisions.Client(callback, respond));
+            }
+        }
+
+        @Override
+        public void lost() {
+            abortParticipants();
+            callback.refused(LeaderRefusal.NOT_THE_LEADER);
+        }
+
+        @Override
+        public void unknown() {
+            callback.unknown();
+        }
     }
 
     /**
-     * <b>Must</b>: a response without an entry waits until leadership is confirmed, and until the entry that it read is
+     * <b>Must</b>: a response without an entry waits until leadership is confirmed, and until the entries that it read are
      * committed in the same term. Otherwise it could reveal a stale state, or one that never takes effect.
      */
     private void confirm(Runnable respond) {
-        Term term = replica.term();
-        RaftEntry latest = replica.newest(key);
-        long index = latest == null ? 0 : latest.index;
-        Runnable respondInTerm = () -> {
-            if (!isRefused(replica.term().equals(term) ? null : LeaderRefusal.NOT_THE_LEADER)) {
-                respond.run();
-            }
-        };
-        executor.afterReadIndex(callback, () -> replica.whenCommitted(index, callback::isAbandoned, respondInTerm));
+        long index = term.replica.lastIndex();
+        releaseHome(true);
+        term.executor.afterReadIndex(
+                this,
+                () -> term.replica.whenCommitted(index, this::isAbandoned, () -> {
+                    if (abort()) {
+                        respond.run();
+                    }
+                }));
     }
 
-    private boolean tryHold(long bytes) {
-        return !isRefused(callback.tryHold(bytes) ? null : LeaderRefusal.OVERLOADED);
+    private boolean tryHold(TxnEffects effects) {
+        return !isRefused(
+                callback.tryHold(Outcome.Committed.bytes(effects.results())) ? null : LeaderRefusal.OVERLOADED);
+    }
+
+    // --- ending
+
+    private void charge(long bytes) {
+        chargedBytes += bytes;
+        term.context.memory().charge(bytes, 0);
+    }
+
+    private void dropValues() {
+        home.close();
+        states.clear();
+        charge(-chargedBytes);
+    }
+
+    private void releaseHome(boolean withReceipt) {
+        if (homeTicket != null) {
+            homeTicket.release();
+        }
+        if (receiptTicket != null && withReceipt) {
+            receiptTicket.release();
+        }
+    }
+
+    private void end(boolean releasesReceipt) {
+        ended = true;
+        term.end(this);
+        timeout.cancel();
+        releaseHome(releasesReceipt);
+        dropValues();
+    }
+
+    /** Returns false if the attempt had already ended. */
+    private boolean abort() {
+        if (ended) {
+            return false;
+        }
+        end(true);
+        abortParticipants();
+        return true;
+    }
+
+    private void abortParticipants() {
+        if (attempt != null) {
+            term.decisions.abort(attempt, asked);
+        }
     }
 
     private boolean isRefused(@Nullable LeaderRefusal obstacle) {
-        return LeaderExecutor.isRefused(callback, obstacle);
+        return LeaderExecutor.isRefused(this, obstacle);
+    }
+
+    @Override
+    public boolean isAbandoned() {
+        return ended;
+    }
+
+    @Override
+    public long deadlineNanos() {
+        return callback.deadlineNanos();
+    }
+
+    @Override
+    public void refused(LeaderRefusal why) {
+        if (abort()) {
+            callback.refused(why);
+        }
+    }
+
+    @Override
+    public void onTermEnded() {
+        refused(LeaderRefusal.NOT_THE_LEADER);
     }
 }

@@ -40,7 +40,7 @@ final class LogSalvage {
 
     private void read(Request request, long index) {
         if (index <= request.last()) {
-            context.loader().load(request.partition(), index, 1, () -> true, found -> write(request, index, found));
+            context.loader().load(request.partition(), index, 1, () -> true, found -> decode(request, index, found));
             return;
         }
         requests.remove();
@@ -51,24 +51,29 @@ final class LogSalvage {
         request.done().run();
     }
 
-    private void write(Request request, long index, List<byte[]> found) {
+    private void decode(Request request, long index, List<byte[]> found) {
         RaftEntry entry = found.isEmpty() ? null : RaftEntry.decodeOrNull(found.getFirst());
-        if (entry == null
-                || entry.key == null
-                || entry.record == null
-                || entry.isRelease
-                || isSuperseded(request.copy(), entry.key, entry.record)) {
+        write(request, index, entry == null ? List.of() : entry.records);
+    }
+
+    private void write(Request request, long index, List<LoggedRecord> remaining) {
+        if (remaining.isEmpty()) {
             read(request, index + 1);
             return;
         }
-        request.copy()
-                .store(
-                        entry.key,
-                        entry.record,
-                        entry.encoded(),
-                        WriteListener.of(
-                                () -> read(request, index + 1),
-                                _ -> context.loop().schedule(RETRY_NANOS, () -> read(request, index))));
+        LoggedRecord first = remaining.getFirst();
+        Runnable next = () -> write(request, index, remaining.subList(1, remaining.size()));
+        if (first.record == null || first.isRelease || isSuperseded(request.copy(), first.key, first.record)) {
+            next.run();
+        } else {
+            request.copy()
+                    .store(
+                            first.key,
+                            first.record,
+                            first.encoded(),
+                            WriteListener.of(
+                                    next, _ -> context.loop().schedule(RETRY_NANOS, () -> read(request, index))));
+        }
     }
 
     /** Also true for a key that the group released and a quorum has written since. */

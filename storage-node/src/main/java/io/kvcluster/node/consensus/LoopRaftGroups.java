@@ -5,15 +5,19 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.coordinator.GroupLeaders.Callback;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
+import io.kvcluster.node.coordinator.GroupLeaders.Requester;
 import io.kvcluster.node.coordinator.GroupLeaders.TxnCallback;
 import io.kvcluster.node.coordinator.GroupLeaders.Write;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.replica.RaftStateMachine;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Mode;
+import io.kvcluster.proto.txn.TxnStep;
+import io.kvcluster.proto.txn.TxnStepResult;
 import io.kvcluster.raft.Event;
 import io.kvcluster.raft.RaftMembers;
 import io.kvcluster.ring.Ring;
@@ -61,6 +65,11 @@ final class LoopRaftGroups implements GroupRecovery.Host {
 
     private volatile RaftGroups.Health health = RaftGroups.Health.GOOD;
     private volatile long memoryUsed;
+    private volatile long oldestLockMillis;
+
+    /** Whether an archive needs markers, as of the last maintenance. */
+    private boolean marking;
+
     private Set<String> fullDisks = Set.of();
     private long shrunkNanos;
     private long ticks;
@@ -69,8 +78,8 @@ final class LoopRaftGroups implements GroupRecovery.Host {
 
     private record Hosted(RaftReplica replica, LeaderExecutor operations, ReleaseScanner releases) {}
 
-    LoopRaftGroups(int loopIndex, RaftGroups.Setup setup, RaftContext context, RaftSupport raftSupport) {
-        this.raftSupport = raftSupport;
+    LoopRaftGroups(int loopIndex, RaftGroups.Setup setup, RaftContext context) {
+        this.raftSupport = context.support();
         this.loopIndex = loopIndex;
         this.setup = setup;
         this.groups = HashMap.newHashMap(2 * setup.replicas().size());
@@ -116,19 +125,27 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         }
         context.loop().schedule(TICK_NANOS, this::tick);
         refresh();
+        if (setup.storage().hasInternalRecords().getAsBoolean()) {
+            raftSupport.markTransactionsStarted();
+        }
         List<String> returned = currentRing == null ? List.of() : links.among(currentRing.members());
         for (Hosted hosted : groups.values()) {
             if (hosted.replica().isLeader()) {
                 returned.forEach(hosted.replica()::linkLost);
             }
             hosted.replica().tick();
+            LeaderTerm term = hosted.operations().term();
+            if (term != null) {
+                term.tick(marking ? setup.markerMillis() : 0);
+            }
         }
         refreshFullDisks();
         relieveMemory();
         shutdown.tick(ticks);
         if (++ticks % MAINTENANCE_TICKS == 0) {
             findAbandonedFences();
-            openSingleLeaderGroups();
+            marking = setup.markerMillis() != 0 && raftSupport.mayHaveTransactions();
+            openEagerGroups();
             releaseDeletedKeys();
             if (raftSupport.hasStarted()) {
                 recovery.openDamaged();
@@ -138,6 +155,10 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         if (ticks % TICKS_BETWEEN_REPORTS == 0) {
             groups.values().forEach(hosted -> hosted.replica().adaptElectionTimeout());
             memoryUsed = context.memory().used();
+            oldestLockMillis = groups.values().stream()
+                    .mapToLong(LoopRaftGroups::oldestLockMillis)
+                    .max()
+                    .orElse(0);
             health = new RaftGroups.Health(
                     partitions(RaftReplica::isLeaderless),
                     partitions(group -> !group.isComplete()),
@@ -145,6 +166,27 @@ final class LoopRaftGroups implements GroupRecovery.Host {
                     !groups.isEmpty(),
                     ticks < CATCH_UP_TICKS && isCatchingUp());
         }
+    }
+
+    private static long oldestLockMillis(Hosted hosted) {
+        LeaderTerm term = hosted.operations().term();
+        long timestamp = term == null ? Long.MAX_VALUE : term.participant.oldestTimestamp();
+        return Math.max(0, Hlc.millis(hosted.replica().stateMachine().now()) - Hlc.millis(timestamp));
+    }
+
+    /** The age of the oldest lock in the groups that this loop leads. A snapshot from the last few ticks. Thread-safe. */
+    long oldestLockMillis() {
+        return oldestLockMillis;
+    }
+
+    /** The groups in which a transaction may be unfinished, or that cannot tell. */
+    int countUnfinished() {
+        return !raftSupport.haveTransactionsStarted()
+                ? 0
+                : (recovery.isOpeningAny() ? 1 : 0)
+                        + partitions(group -> !group.hasCaughtUp()
+                                        || group.stateMachine().hasUnfinishedWrites())
+                                .size();
     }
 
     private boolean isCatchingUp() {
@@ -238,7 +280,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
             if (first) {
                 openPersistedGroups();
             }
-            openSingleLeaderGroups();
+            openEagerGroups();
         }
     }
 
@@ -266,16 +308,16 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         return incomplete;
     }
 
-    /** In single-leader mode, groups start before the first request. */
-    private void openSingleLeaderGroups() {
+    /** In single-leader mode, and for markers, groups start before the first request. */
+    private void openEagerGroups() {
         Ring ring = currentRing;
-        if (ring == null || ring.table().getMode() != Mode.SINGLE_LEADER) {
+        if (ring == null || (!marking && ring.table().getMode() != Mode.SINGLE_LEADER)) {
             return;
         }
         for (int partition = loopIndex;
                 partition < setup.replicas().size();
                 partition += setup.node().loops().size()) {
-            if (ring.isWrittenByLeader(partition) && takesPart(ring, partition)) {
+            if ((marking || ring.isWrittenByLeader(partition)) && takesPart(ring, partition)) {
                 withGroup(partition, () -> {});
             }
         }
@@ -479,14 +521,29 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     }
 
     void transact(int partition, Transaction txn, TxnCallback callback) {
-        withLeader(
-                partition,
-                callback,
-                hosted -> new LeaderTransaction(context.loop(), hosted.replica(), hosted.operations(), txn, callback)
-                        .start());
+        inTerm(partition, callback, term -> LeaderTransaction.start(term, txn, callback));
     }
 
-    private void withLeader(int partition, Callback callback, Consumer<Hosted> then) {
+    /** See {@link TxnRouter.LocalGroups}. */
+    void serve(
+            int partition, TxnStep step, String from, long deadlineNanos, Consumer<TxnStepResult.Builder> responder) {
+        StepRequest request = new StepRequest(context, step, from, deadlineNanos, result -> {
+            String leader = result.getStatus() == TxnStepResult.Status.NOT_THE_LEADER ? leader(partition) : null;
+            responder.accept(leader == null ? result : result.setLeader(leader));
+        });
+        try {
+            inTerm(partition, request, request.decode(setup.replicas().size()));
+        } catch (MalformedMessageException bad) {
+            context.peers().reportMalformed(from, bad);
+            request.refused(LeaderRefusal.CANNOT_SAY);
+        }
+    }
+
+    private void inTerm(int partition, Requester requester, Consumer<LeaderTerm> task) {
+        withLeader(partition, requester, hosted -> hosted.operations().inTerm(requester, task));
+    }
+
+    private void withLeader(int partition, Requester callback, Consumer<Hosted> then) {
         shutdown.requestArrived();
         relieveMemory();
         withGroup(partition, () -> {

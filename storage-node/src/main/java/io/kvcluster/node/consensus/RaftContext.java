@@ -30,4 +30,6 @@ record RaftContext(
         GroupEvents events,
         ReplicationDelays delays,
         LeadershipChecks confirmations,
-        FollowedLeaders followed) {}
+        FollowedLeaders followed,
+        RaftSupport support,
+        TxnRouter router) {}

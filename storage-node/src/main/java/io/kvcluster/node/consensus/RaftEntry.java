@@ -4,17 +4,20 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerValueDecoder;
-import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
-import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.proto.raft.GroupEntry;
+import io.kvcluster.proto.raft.GroupRecord;
 import io.kvcluster.raft.Entry;
 import io.kvcluster.raft.Term;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -23,51 +26,90 @@ final class RaftEntry {
     private static final int TERM = ProtoFields.message(GroupEntry.TERM_FIELD_NUMBER);
     private static final int KEY = ProtoFields.message(GroupEntry.KEY_FIELD_NUMBER);
     private static final int RECORD = ProtoFields.message(GroupEntry.RECORD_FIELD_NUMBER);
+    private static final int RECORDS = ProtoFields.message(GroupEntry.RECORDS_FIELD_NUMBER);
+    private static final int CLOCK = GroupEntry.CLOCK_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_FIXED64;
+    private static final int URGENT = ProtoFields.number(GroupEntry.URGENT_FIELD_NUMBER);
 
-    /** Heap that an entry takes besides its key and payload, with the bookkeeping of the Raft core and the log. */
-    private static final int OVERHEAD_BYTES = 256;
+    /** Heap that an entry takes besides its records, with the bookkeeping of the Raft core and the log. */
+    private static final int OVERHEAD_BYTES = 224;
+
+    private static final int RECORD_OVERHEAD_BYTES = 64;
 
     final Entry entry;
-    /** Null while evicted. */
-    private @Nullable ByteString bytes;
-    /** Null for the no-op entry that starts a term. */
-    final @Nullable Key key;
 
-    /** Whether the entry releases a deleted key to leaderless quorums. */
-    final boolean isRelease;
+    /** Empty for a marker, and for the no-op entry that starts a term. */
+    final List<LoggedRecord> records;
 
-    /** False for a delete and for a no-op entry. */
-    final boolean hasValue;
+    /** See {@code GroupEntry.clock}; 0 for none. */
+    final long clock;
 
-    /** Null for a no-op entry, while evicted, and once stored. */
-    @Nullable KeyRecord record;
-    /** Stands in for the record while it is evicted. */
-    private @Nullable RecordMeta evictedMeta;
-    /** The key's previous entry, if that is not stored yet either. */
-    @Nullable RaftEntry older;
+    /** Whether it has the format that releases without internal records would misread. */
+    final boolean isOfTransaction;
+
+    /** Whether a replica without disk space or memory may decline it. */
+    final boolean isDeclinable;
 
     long index;
-    /** Whether this record, or a later one of the key, is durable in the replica. */
-    boolean stored;
 
-    /** The encoded record. A slice of {@link #bytes}, to save memory. */
-    private ByteString encoded;
+    private final boolean hasValue;
+
+    /** Null while evicted. */
+    private @Nullable ByteString bytes;
+
+    /** The records that are not stored yet. An entry without records counts as one until the writer has passed it. */
+    private int unstored;
+
+    private record Decoded(Key key, KeyRecord record, ByteString encoded) {}
 
     private RaftEntry(
-            Entry entry, ByteString bytes, @Nullable Key key, @Nullable KeyRecord record, ByteString encoded) {
-        this.entry = entry;
+            Term term, ByteString bytes, List<Decoded> decoded, long clock, boolean isOfTransaction, boolean urgent) {
+        // Only entries with a size get compacted, so a marker counts with its overhead.
+        this.entry = new Entry(term, !decoded.isEmpty() ? bytes.size() : clock == 0 ? 0 : OVERHEAD_BYTES);
         this.bytes = bytes;
-        this.key = key;
-        this.record = record;
-        this.isRelease = record != null && record.ownership() == KeyOwnership.RELEASED;
-        this.hasValue = record != null && record.valueBytes() > 0;
-        this.encoded = encoded;
+        this.clock = clock;
+        this.isOfTransaction = isOfTransaction;
+        LoggedRecord[] logged = new LoggedRecord[decoded.size()];
+        boolean value = false;
+        for (int i = 0; i < logged.length; i++) {
+            Decoded each = decoded.get(i);
+            logged[i] = new LoggedRecord(this, each.key(), each.record(), each.encoded());
+            value |= each.record().valueBytes() > 0;
+        }
+        this.records = List.of(logged);
+        this.hasValue = value;
+        this.isDeclinable = value && !urgent;
+        this.unstored = Math.max(1, logged.length);
     }
 
     static RaftEntry noOp(Term term) {
-        ByteString bytes =
-                GroupEntry.newBuilder().setTerm(RaftCodec.encode(term)).build().toByteString();
-        return new RaftEntry(new Entry(term, 0), bytes, null, null, ByteString.EMPTY);
+        return marker(term, 0);
+    }
+
+    /** @param closed see {@code GroupEntry.clock} */
+    static RaftEntry marker(Term term, long closed) {
+        ByteString bytes = GroupEntry.newBuilder()
+                .setTerm(RaftCodec.encode(term))
+                .setClock(closed)
+                .build()
+                .toByteString();
+        return new RaftEntry(term, bytes, List.of(), closed, false, false);
+    }
+
+    /** The parameters are those of {@code GroupEntry}. */
+    static RaftEntry ofTransaction(Term term, Map<Key, KeyRecord> records, long clock, boolean urgent) {
+        GroupEntry.Builder message = GroupEntry.newBuilder()
+                .setTerm(RaftCodec.encode(term))
+                .setClock(clock)
+                .setUrgent(urgent);
+        records.forEach((key, record) -> message.addRecords(GroupRecord.newBuilder()
+                .setKey(UnsafeByteOperations.unsafeWrap(key.bytes()))
+                .setRecord(UnsafeByteOperations.unsafeWrap(RecordCodec.encode(record)))));
+        try {
+            // The decoded records share the bytes of the entry, and do not keep the request in memory.
+            return decode(message.build().toByteString());
+        } catch (MalformedMessageException impossible) {
+            throw new IllegalStateException(impossible);
+        }
     }
 
     static RaftEntry of(Term term, Key key, KeyRecord record) {
@@ -89,13 +131,21 @@ final class RaftEntry {
         RecordCodec.encode(record, all, all.length - recordBytes);
         ByteString bytes = UnsafeByteOperations.unsafeWrap(all);
         return new RaftEntry(
-                new Entry(term, all.length), bytes, key, record, bytes.substring(all.length - recordBytes));
+                term,
+                bytes,
+                List.of(new Decoded(key, record, bytes.substring(all.length - recordBytes))),
+                0,
+                false,
+                false);
     }
 
     static RaftEntry decode(ByteString bytes) throws MalformedMessageException {
         Term term = Term.NONE;
         ByteString key = ByteString.EMPTY;
         ByteString record = ByteString.EMPTY;
+        List<Decoded> several = new ArrayList<>(0);
+        long clock = 0;
+        boolean urgent = false;
         try {
             CodedInputStream in = bytes.newCodedInput();
             in.enableAliasing(true);
@@ -106,6 +156,15 @@ final class RaftEntry {
                     key = in.readBytes();
                 } else if (tag == RECORD) {
                     record = in.readBytes();
+                } else if (tag == RECORDS) {
+                    int outer = in.pushLimit(in.readRawVarint32());
+                    GroupRecord each = GroupRecord.parseFrom(in);
+                    in.popLimit(outer);
+                    several.add(decoded(each.getKey(), each.getRecord()));
+                } else if (tag == CLOCK) {
+                    clock = in.readFixed64();
+                } else if (tag == URGENT) {
+                    urgent = in.readBool();
                 } else {
                     in.skipField(tag);
                 }
@@ -113,14 +172,17 @@ final class RaftEntry {
         } catch (IOException bad) {
             throw new MalformedMessageException("Raft entry of " + bytes.size() + " bytes: " + bad.getMessage(), bad);
         }
-        return key.isEmpty()
-                ? new RaftEntry(new Entry(term, 0), bytes, null, null, ByteString.EMPTY)
-                : new RaftEntry(
-                        new Entry(term, bytes.size()),
-                        bytes,
-                        PeerValueDecoder.key(key),
-                        PeerValueDecoder.record(record),
-                        record);
+        return new RaftEntry(
+                term,
+                bytes,
+                key.isEmpty() ? several : List.of(decoded(key, record)),
+                clock,
+                !several.isEmpty(),
+                urgent);
+    }
+
+    private static Decoded decoded(ByteString key, ByteString record) throws MalformedMessageException {
+        return new Decoded(PeerValueDecoder.key(key), PeerValueDecoder.record(record), record);
     }
 
     /** Decodes an entry from the log. Returns null if the bytes are malformed. */
@@ -150,51 +212,56 @@ final class RaftEntry {
         return Objects.requireNonNull(bytes, "the entry is evicted");
     }
 
-    /** Null for a no-op entry and once stored. */
-    @Nullable RecordMeta meta() {
-        return record != null ? record.meta() : evictedMeta;
+    boolean isRelease() {
+        return !records.isEmpty() && records.getFirst().isRelease;
     }
 
-    /** A no-op entry has no payload to evict. */
+    /** <b>Must</b>: only when all its records are. Otherwise compaction could drop a part of a transaction. */
+    boolean isStored() {
+        return unstored == 0;
+    }
+
+    /** An entry without records has no payload to evict. */
     void evict() {
-        if (key != null) {
-            evictedMeta = meta();
-            record = null;
+        if (!records.isEmpty()) {
+            records.forEach(LoggedRecord::evict);
             bytes = null;
-            encoded = ByteString.EMPTY;
         }
     }
 
     /** @param loaded the same entry, read back from the log */
     void restore(RaftEntry loaded) {
         bytes = loaded.bytes;
-        encoded = loaded.encoded;
-        record = stored ? null : loaded.record;
-        evictedMeta = null;
+        for (int i = 0; i < records.size(); i++) {
+            records.get(i).restore(loaded.records.get(i));
+        }
     }
 
-    void markStored() {
-        stored = true;
-        older = null;
-        record = null;
-        evictedMeta = null;
+    /** @param record null if the entry has none */
+    void markStored(@Nullable LoggedRecord record) {
+        if (record == null) {
+            unstored = 0;
+        } else if (!record.isStored()) {
+            record.markStored();
+            unstored--;
+        }
     }
 
-    /** Heap that the payload takes now: the encoded entry, and the decoded record as long as that is needed. */
+    /** Heap that the payload takes now: the encoded entry, and the decoded records as long as they are needed. */
     long payloadBytes() {
-        return (bytes == null ? 0L : entry.bytes()) + (record == null ? 0 : entry.bytes());
+        return bytes == null || records.isEmpty() ? 0 : (isStored() ? 1L : 2L) * entry.bytes();
     }
 
-    /** Disk space that its record still needs. */
+    /** Disk space that its records still need. */
     long unstoredBytes() {
-        return hasValue && !stored ? entry.bytes() : 0;
+        return hasValue && !isStored() ? entry.bytes() : 0;
     }
 
     long metadataBytes() {
-        return OVERHEAD_BYTES + (key == null ? 0 : key.bytes().length);
-    }
-
-    byte[] encoded() {
-        return encoded.toByteArray();
+        long sum = OVERHEAD_BYTES;
+        for (int i = 0; i < records.size(); i++) {
+            sum += RECORD_OVERHEAD_BYTES + records.get(i).key.bytes().length;
+        }
+        return sum;
     }
 }

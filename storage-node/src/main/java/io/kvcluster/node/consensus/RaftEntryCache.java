@@ -17,10 +17,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The retained entries of one replica by index, and the entries that are not stored yet by key. */
+/** The retained entries of one replica by index, and the records that are not stored yet by key. */
 final class RaftEntryCache {
     private final List<RaftEntry> entries = new ArrayList<>();
-    private final Map<Key, RaftEntry> newest = new HashMap<>();
+    private final Map<Key, LoggedRecord> newest = new HashMap<>();
     private final RaftMemory memory;
     private long first;
     private long bytes;
@@ -87,8 +87,8 @@ final class RaftEntryCache {
         bytes += entry.entry.bytes();
         memory.charge(entry.payloadBytes(), entry.metadataBytes());
         memory.chargeUnstored(entry.unstoredBytes());
-        if (entry.key != null) {
-            entry.older = newest.put(entry.key, entry);
+        for (LoggedRecord record : entry.records) {
+            record.older = newest.put(record.key, record);
         }
     }
 
@@ -97,8 +97,10 @@ final class RaftEntryCache {
         while (last() >= from && !entries.isEmpty()) {
             RaftEntry entry = entries.removeLast();
             removed(entry);
-            if (entry.key != null && newest.get(entry.key) == entry) {
-                restoreNewest(entry.key, entry.older);
+            for (LoggedRecord record : entry.records) {
+                if (newest.get(record.key) == record) {
+                    restoreNewest(record.key, record.older);
+                }
             }
         }
     }
@@ -109,8 +111,8 @@ final class RaftEntryCache {
         memory.chargeUnstored(-entry.unstoredBytes());
     }
 
-    private void restoreNewest(Key key, @Nullable RaftEntry older) {
-        if (older == null || older.stored) {
+    private void restoreNewest(Key key, @Nullable LoggedRecord older) {
+        if (older == null || older.isStored()) {
             newest.remove(key);
         } else {
             newest.put(key, older);
@@ -124,20 +126,26 @@ final class RaftEntryCache {
         first = after + 1;
     }
 
-    /** Marks the entry and the key's older entries as stored. */
+    /** Marks all records of the entry as in {@link #markStored(LoggedRecord)}. */
     void markStored(RaftEntry entry) {
-        RaftEntry each = entry;
+        entry.records.forEach(this::markStored);
+        entry.markStored(null);
+    }
+
+    /** Marks the record and the key's older records as stored. */
+    void markStored(LoggedRecord record) {
+        LoggedRecord each = record;
         while (each != null) {
-            RaftEntry older = each.older;
-            long before = each.payloadBytes();
-            memory.chargeUnstored(holds(each) ? -each.unstoredBytes() : 0);
-            each.markStored();
-            recharge(each, before);
+            LoggedRecord older = each.older;
+            RaftEntry entry = each.entry;
+            long payload = entry.payloadBytes();
+            long unstored = entry.unstoredBytes();
+            entry.markStored(each);
+            memory.chargeUnstored(holds(entry) ? entry.unstoredBytes() - unstored : 0);
+            recharge(entry, payload);
             each = older;
         }
-        if (entry.key != null && newest.get(entry.key) == entry) {
-            newest.remove(entry.key);
-        }
+        newest.remove(record.key, record);
     }
 
     private void recharge(RaftEntry entry, long payloadBytesBefore) {
@@ -176,7 +184,7 @@ final class RaftEntryCache {
             return false;
         }
         RaftEntry entry = get(index);
-        return entry.isRelease && entry.key != null && newest(entry.key, applied) == entry;
+        return entry.isRelease() && newest(entry.records.getFirst().key, applied) == entry.records.getFirst();
     }
 
     /** Removes the entries up to this index, which must all be stored. */
@@ -200,17 +208,17 @@ final class RaftEntryCache {
 
             @Override
             public @Nullable RecordView committed(Key key) {
-                RaftEntry entry = newest(key, applied.getAsLong());
-                return entry == null || entry.record == null
+                LoggedRecord logged = newest(key, applied.getAsLong());
+                return logged == null || logged.record == null
                         ? null
-                        : new RecordView(entry.record.meta(), entry.encoded());
+                        : new RecordView(logged.record.meta(), logged.encoded());
             }
 
             @Override
             public void forEach(BiConsumer<Key, RecordMeta> record) {
                 newest.forEach((key, latest) -> {
-                    for (RaftEntry entry = latest; entry != null && !entry.stored; entry = entry.older) {
-                        record.accept(key, Objects.requireNonNull(entry.meta()));
+                    for (LoggedRecord each = latest; each != null && !each.isStored(); each = each.older) {
+                        record.accept(key, Objects.requireNonNull(each.meta()));
                     }
                 });
             }
@@ -218,27 +226,28 @@ final class RaftEntryCache {
             @Override
             public void forEachUnapplied(BiConsumer<Key, RecordMeta> record) {
                 for (long index = Math.max(first, applied.getAsLong() + 1); index <= last(); index++) {
-                    RaftEntry entry = get(index);
-                    RecordMeta meta = entry.meta();
-                    if (entry.key != null && meta != null) {
-                        record.accept(entry.key, meta);
+                    for (LoggedRecord each : get(index).records) {
+                        RecordMeta meta = each.meta();
+                        if (meta != null) {
+                            record.accept(each.key, meta);
+                        }
                     }
                 }
             }
         };
     }
 
-    /** The key's latest entry; null if the stored record is current. */
-    @Nullable RaftEntry newest(Key key) {
+    /** The key's latest record in the log; null if the stored record is current. */
+    @Nullable LoggedRecord newest(Key key) {
         return newest.get(key);
     }
 
     /** Like {@link #newest}, among the entries up to an index. */
-    @Nullable RaftEntry newest(Key key, long upTo) {
-        RaftEntry entry = newest.get(key);
-        while (entry != null && entry.index > upTo) {
-            entry = entry.older;
+    @Nullable LoggedRecord newest(Key key, long upTo) {
+        LoggedRecord record = newest.get(key);
+        while (record != null && record.entry.index > upTo) {
+            record = record.older;
         }
-        return entry == null || entry.stored ? null : entry;
+        return record == null || record.isStored() ? null : record;
     }
 }

@@ -17,8 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -32,6 +34,7 @@ public final class RaftGroups implements GroupLeaders {
      *
      * @param replicas indexed by partition
      * @param randoms creates one random generator per loop
+     * @param markerMillis the distance between the markers that an archive needs; 0 if the node has none
      */
     public record Setup(
             NodeContext node,
@@ -40,26 +43,27 @@ public final class RaftGroups implements GroupLeaders {
             Storage storage,
             Callbacks callbacks,
             Supplier<RandomGenerator> randoms,
-            GroupSettings settings) {
+            GroupSettings settings,
+            long markerMillis) {
         public Setup {
             replicas = List.copyOf(replicas);
         }
     }
 
     /** @param headroom the bytes of records for which the disk is guaranteed to have space */
-    public record Storage(RaftLog log, Supplier<LogSpace> space, LongSupplier headroom) {}
+    public record Storage(
+            RaftLog log, Supplier<LogSpace> space, LongSupplier headroom, BooleanSupplier hasInternalRecords) {}
 
     /**
      * Work that the groups delegate to the rest of the node.
      *
-     * @param firstGroup runs, on any thread, when this store joins its first group; peers without Raft support are
-     *     refused from then on
+     * @param requireProtocol refuses peers below this protocol version from then on; runs on any thread
      * @param reportedProtocol a store's newest protocol version according to the operator; 0 if unknown
      */
     public record Callbacks(
             StateTransfers stateTransfers,
             FencedKeys fenced,
-            Runnable firstGroup,
+            IntConsumer requireProtocol,
             ToIntFunction<String> reportedProtocol) {}
 
     /** Starts state transfers. Called on the partition's loop. */
@@ -114,6 +118,7 @@ public final class RaftGroups implements GroupLeaders {
     private final RaftSupport raftSupport;
     private final GroupStats stats;
     private final FollowedLeaders followed;
+    private final TxnRouter router;
     private final List<LoopRaftGroups> loops = new ArrayList<>();
 
     public RaftGroups(Setup setup, GroupEvents events) {
@@ -123,9 +128,15 @@ public final class RaftGroups implements GroupLeaders {
                 setup.node().rings(),
                 setup.node().peers(),
                 setup.callbacks().reportedProtocol(),
-                setup.callbacks().firstGroup());
+                setup.callbacks().requireProtocol());
         this.stats = new GroupStats(setup.node().storeId(), setup.replicas().size(), events);
         this.followed = new FollowedLeaders(setup.replicas().size());
+        this.router = new TxnRouter(
+                setup.node(),
+                setup.replicas().size(),
+                stats,
+                (partition, step, from, deadline, responder) ->
+                        loopOf(partition).serve(partition, step, from, deadline, responder));
         for (int i = 0; i < setup.node().loops().size(); i++) {
             RandomGenerator random = setup.randoms().get();
             RaftMemory memory = new RaftMemory(
@@ -151,8 +162,10 @@ public final class RaftGroups implements GroupLeaders {
                             setup.node().loops().get(i),
                             setup.node().clock(),
                             setup.node().peers()),
-                    followed);
-            loops.add(new LoopRaftGroups(i, setup, context, raftSupport));
+                    followed,
+                    raftSupport,
+                    router);
+            loops.add(new LoopRaftGroups(i, setup, context));
         }
     }
 
@@ -203,6 +216,7 @@ public final class RaftGroups implements GroupLeaders {
                                 request.partition(),
                                 request.storeId(),
                                 request.message().getGroupMessage()));
+        table.registerPartitionService(BodyCase.TXN_STEP, router::serve);
         table.registerNodeService(BodyCase.CONFIRM_REQUEST, followed::serve);
         table.registerPartitionService(BodyCase.FENCE_REQUEST, new FenceRequests(setup.replicas())::serve);
     }
@@ -244,6 +258,39 @@ public final class RaftGroups implements GroupLeaders {
     @Override
     public Outcome.@Nullable NotApplied obstacle() {
         return raftSupport.obstacle();
+    }
+
+    @Override
+    public Outcome.@Nullable NotApplied transactionsObstacle() {
+        return raftSupport.transactionsObstacle();
+    }
+
+    /** See {@link RaftSupport#mayHaveTransactions}. Thread-safe. */
+    public boolean mayHaveTransactions() {
+        return raftSupport.mayHaveTransactions();
+    }
+
+    /** The age of the oldest lock in the groups that this store leads; 0 for none. Thread-safe. */
+    public long oldestLockMillis() {
+        return loops.stream().mapToLong(LoopRaftGroups::oldestLockMillis).max().orElse(0);
+    }
+
+    /** The stored slots and receipts. Thread-safe. */
+    public long internalRecords() {
+        return setup.replicas().stream()
+                .mapToLong(replica -> replica.stateMachine().internalRecords())
+                .sum();
+    }
+
+    /** Counts the groups in which a transaction may be unfinished. {@code done} runs on a core loop. Thread-safe. */
+    public void countUnfinished(IntConsumer done) {
+        AtomicInteger sum = new AtomicInteger();
+        onEveryLoop(
+                (loop, counted) -> {
+                    sum.addAndGet(loop.countUnfinished());
+                    counted.run();
+                },
+                () -> done.accept(sum.get()));
     }
 
     /** Whether this replica lost data and has not been restored yet. Thread-safe. */

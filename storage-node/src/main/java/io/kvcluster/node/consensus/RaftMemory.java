@@ -46,10 +46,14 @@ final class RaftMemory {
 
     /** Large values stop earlier, so that they cannot starve small ones. */
     boolean admitsValue(long bytes) {
-        boolean fits = bytes <= Priority.SMALL_BYTES
+        return admitsLoad(bytes) && !lacksHeadroom();
+    }
+
+    /** As {@link #admitsValue}, for values that are only read. */
+    boolean admitsLoad(long bytes) {
+        return bytes <= Priority.SMALL_BYTES
                 ? used < limit / 6 * 5
                 : used < limit / 3 * 2 && (used <= limit / 8 || account.hasRoom());
-        return fits && !lacksHeadroom();
     }
 
     /** The records of the pending entries should be written now: more of them might not fit on a disk that is nearly full. */

@@ -14,7 +14,6 @@ import io.kvcluster.raft.Message;
 import io.kvcluster.raft.Raft;
 import io.kvcluster.raft.RaftMembers;
 import io.kvcluster.raft.Term;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +57,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     private final Successors successors;
 
     private @Nullable String leader;
+    private Runnable leaderListener = () -> {};
     private RaftMembers members;
 
     /** The last index that was offered to the core for compaction. */
@@ -105,7 +105,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         this.entries = new RaftEntryCache(persisted.stored().start().index() + 1, context.memory());
         for (RaftEntry entry : persisted.entries()) {
             entries.add(entry);
-            if (entry.isRelease && entry.index <= persisted.released()) {
+            if (entry.isRelease() && entry.index <= persisted.released()) {
                 entries.markStored(entry);
             }
         }
@@ -167,6 +167,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
             case Effect.LeaderChanged(String peer, Term term) -> {
                 leader = peer;
                 context.events().leaderChanged(partition, peer, term);
+                leaderListener.run();
             }
         }
     }
@@ -244,7 +245,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
             compact(leftBehind);
             long applied = applier.appliedIndex();
             long durable = core.durableIndex();
-            entries.evict(entry -> entry.stored
+            entries.evict(entry -> entry.isStored()
                     || (entry.index > applied && entry.index <= durable && !proposals.isWaiting(entry.index)));
         });
     }
@@ -320,7 +321,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         }
         for (int i = 0; i < newEntries.size(); i++) {
             long index = append.previous().index() + 1 + i;
-            if (newEntries.get(i).hasValue
+            if (newEntries.get(i).isDeclinable
                     && index > entries.last()
                     && (noMemory || !isNeededToCommit(index, append))) {
                 declined |= !noMemory;
@@ -347,16 +348,19 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         } else if (persist.truncateFrom() > 0) {
             entries.truncate(persist.truncateFrom());
         }
-        List<ByteBuffer> bytes = new ArrayList<>(persist.entries().size());
+        List<RaftEntry> appended = new ArrayList<>(persist.entries().size());
         for (int i = 0; i < persist.entries().size(); i++) {
             long at = persist.first() + i - first;
             RaftEntry entry = at >= 0 && at < newEntries.size()
                     ? newEntries.get((int) at)
                     : RaftEntry.noOp(persist.entries().get(i).term());
             entries.add(entry);
-            bytes.add(entry.bytes().asReadOnlyByteBuffer());
+            appended.add(entry);
+            if (entry.isOfTransaction) {
+                context.support().markTransactionsStarted();
+            }
         }
-        logWriter.append(persist, bytes, () -> run(() -> step(new Event.Persisted(persist.number()))));
+        logWriter.append(persist, appended, () -> run(() -> step(new Event.Persisted(persist.number()))));
     }
 
     private void writeState(Runnable durable) {
@@ -400,6 +404,11 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
 
     // --- client operations
 
+    /** @param listener runs when the leader or the term changes, and when the replica closes */
+    void onLeaderChange(Runnable listener) {
+        leaderListener = listener;
+    }
+
     boolean isLeader() {
         return context.storeId().equals(leader);
     }
@@ -418,23 +427,31 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         return applier.storedIndex();
     }
 
+    long lastIndex() {
+        return core.last().index();
+    }
+
     RaftStateMachine stateMachine() {
         return stateMachine;
     }
 
-    /** The key's latest entry, committed or not; null if the stored record is current. */
-    @Nullable RaftEntry newest(Key key) {
+    /** The key's latest record in the log, committed or not; null if the stored record is current. */
+    @Nullable LoggedRecord newest(Key key) {
         return entries.newest(key);
     }
 
     /** Like {@link #newest}, but only among committed entries. */
-    @Nullable RaftEntry newestCommitted(Key key) {
+    @Nullable LoggedRecord newestCommitted(Key key) {
         return entries.newest(key, applier.appliedIndex());
     }
 
     /** Proposes the record. Returns null, or the reason for a refusal. Call only from a task of {@link #run}. */
     Effect.Refused.@Nullable Cause propose(Key key, KeyRecord record, Proposal proposal) {
-        RaftEntry entry = RaftEntry.of(core.term(), key, record);
+        return propose(RaftEntry.of(core.term(), key, record), proposal);
+    }
+
+    /** As {@link #propose(Key, KeyRecord, Proposal)}, for an entry of the current term. */
+    Effect.Refused.@Nullable Cause propose(RaftEntry entry, Proposal proposal) {
         long index = core.last().index() + 1;
         refused = null;
         proposals.add(index, entry, proposal);
@@ -501,17 +518,22 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
 
     /** Why this leader cannot commit the value, or a delete, now; null if it can. */
     @Nullable LeaderRefusal writeObstacle(byte @Nullable [] value) {
+        return writeObstacle(value != null, value == null ? 0 : value.length);
+    }
+
+    /** As {@link #writeObstacle(byte[])}, for values of this total size. */
+    @Nullable LeaderRefusal writeObstacle(boolean storesValues, long bytes) {
         acceptsValues = acceptsValues || members.canCommit(this::hasSpace);
         if (!acceptsValues && !canCommit()) {
             return commitRefusal();
         }
-        if (value == null) {
+        if (!storesValues) {
             return context.memory().isExhausted() ? LeaderRefusal.OVERLOADED : null;
         }
         if (!acceptsValues || context.space().get() != LogSpace.AVAILABLE) {
             return LeaderRefusal.DISK_FULL;
         }
-        return context.memory().admitsValue(value.length) ? null : LeaderRefusal.OVERLOADED;
+        return context.memory().admitsValue(bytes) ? null : LeaderRefusal.OVERLOADED;
     }
 
     /** Why this leader cannot serve a read now; null if it can. Reads need one committed entry of its term. */
@@ -624,6 +646,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     void close() {
         closed = true;
         leader = null;
+        leaderListener.run();
         context.followed().publish(partition, null);
         stateMachine.attach(RaftStateMachine.UnstoredEntries.NONE);
         proposals.forget(Long.MAX_VALUE);

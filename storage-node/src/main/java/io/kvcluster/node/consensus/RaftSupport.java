@@ -7,22 +7,25 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that all members support Raft before a group starts. Thread-safe.
+ * Checks that all members support Raft before a group starts, and internal records before the first is written. Thread-safe.
  *
  * <p><b>Must</b>: a member of an older release takes part in quorums but ignores fences and Raft-owned keys. No group
  * may start while such a member exists, and once this store is in a group, it refuses connections from such members.
+ * The same holds for a member that would skip the records of a transaction.
  */
 final class RaftSupport {
     private final String storeId;
     private final Supplier<@Nullable Ring> rings;
     private final Peers peers;
     private final ToIntFunction<String> reportedProtocol;
-    private final Runnable firstGroup;
+    private final IntConsumer requireProtocol;
+    private volatile boolean transactionsStarted;
     private final AtomicBoolean started = new AtomicBoolean();
 
     RaftSupport(
@@ -30,23 +33,71 @@ final class RaftSupport {
             Supplier<@Nullable Ring> rings,
             Peers peers,
             ToIntFunction<String> reportedProtocol,
-            Runnable firstGroup) {
+            IntConsumer requireProtocol) {
         this.storeId = storeId;
         this.rings = rings;
         this.peers = peers;
         this.reportedProtocol = reportedProtocol;
-        this.firstGroup = firstGroup;
+        this.requireProtocol = requireProtocol;
     }
 
     /** Records that this store has joined a group. */
     void markStarted() {
         if (!started.get() && started.compareAndSet(false, true)) {
-            firstGroup.run();
+            requireProtocol.accept(PeerProtocol.RAFT);
         }
     }
 
     boolean hasStarted() {
         return started.get();
+    }
+
+    /** Records that this store has an internal record, or an entry with several records. */
+    void markTransactionsStarted() {
+        if (!transactionsStarted) {
+            requireProtocol.accept(PeerProtocol.INTERNAL_RECORDS);
+            transactionsStarted = true;
+        }
+    }
+
+    boolean haveTransactionsStarted() {
+        return transactionsStarted;
+    }
+
+    /** Whether the cluster can have transactions without further notice: it uses Raft, and every member supports them. */
+    boolean mayHaveTransactions() {
+        Ring ring = rings.get();
+        return ring != null
+                && (hasStarted() || isRequiredByAny(ring, PeerProtocol.RAFT))
+                && transactionsObstacle() == null;
+    }
+
+    /** Returns the reason why no internal record may be written yet, or null if one may. */
+    Outcome.@Nullable NotApplied transactionsObstacle() {
+        Ring ring = transactionsStarted ? null : rings.get();
+        if (ring == null || isRequiredByAny(ring, PeerProtocol.INTERNAL_RECORDS)) {
+            return null;
+        }
+        for (Member member : ring.members()) {
+            String other = member.getStoreId();
+            int protocol = peers.protocol(other) != 0 ? peers.protocol(other) : reportedProtocol.applyAsInt(other);
+            if (!other.equals(storeId) && !member.getDiskGone() && protocol < PeerProtocol.INTERNAL_RECORDS) {
+                return new Outcome.NotApplied(
+                        Reason.NOT_BUILT,
+                        true,
+                        "idempotency keys and transactions with several keys are unavailable until every member is known to support them: "
+                                + member.getName()
+                                + (protocol == 0
+                                        ? " has not been reachable since this node started"
+                                        : " runs an older release"));
+            }
+        }
+        return null;
+    }
+
+    /** Such a member has verified all others. */
+    private boolean isRequiredByAny(Ring ring, int protocol) {
+        return ring.members().stream().anyMatch(member -> peers.requiresProtocol(protocol, member.getStoreId()));
     }
 
     /** Whether every member supports key release. */
@@ -67,9 +118,8 @@ final class RaftSupport {
         if (ring == null) {
             return null;
         }
-        if (ring.members().stream()
-                .anyMatch(member -> peers.requiresProtocol(PeerProtocol.RAFT, member.getStoreId()))) {
-            return null; // another node has started a group, so it has verified all members
+        if (isRequiredByAny(ring, PeerProtocol.RAFT)) {
+            return null;
         }
         Outcome.NotApplied unreached = null;
         for (Member member : ring.members()) {

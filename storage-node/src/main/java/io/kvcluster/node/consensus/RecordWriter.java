@@ -4,7 +4,9 @@ import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.RaftStateMachine;
 import io.kvcluster.node.replica.WriteListener;
 import io.kvcluster.node.seams.Loop;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the records of committed entries to the partition's replica, retrying until they are durable. Reads use the
@@ -22,7 +24,7 @@ final class RecordWriter {
     private final RaftEntryCache entries;
     private final RaftStateMachine stateMachine;
     private final Consumer<Runnable> executor;
-    private final Consumer<RaftEntry> stored;
+    private final BiConsumer<RaftEntry, @Nullable LoggedRecord> stored;
 
     /** The last index of the latest batch. */
     private long lastStarted;
@@ -34,14 +36,14 @@ final class RecordWriter {
     /**
      * @param entries all entries that are not stored yet
      * @param executor runs a task of the group
-     * @param stored receives each entry whose record is durable, in a task of the group
+     * @param stored receives each durable record with its entry, or an entry that needs no write, in a task of the group
      */
     RecordWriter(
             Loop loop,
             RaftEntryCache entries,
             RaftStateMachine stateMachine,
             Consumer<Runnable> executor,
-            Consumer<RaftEntry> stored) {
+            BiConsumer<RaftEntry, @Nullable LoggedRecord> stored) {
         this.loop = loop;
         this.entries = entries;
         this.stateMachine = stateMachine;
@@ -87,29 +89,31 @@ final class RecordWriter {
         bytes = 0;
         while (lastStarted < upTo) {
             RaftEntry entry = entries.get(++lastStarted);
-            if (entry.key == null || entries.newest(entry.key, upTo) == entry) {
-                write(entry); // also marks the key's older entries as stored
-            } else if (entry.stored) {
-                executor.accept(() -> stored.accept(entry)); // stored before the last restart
+            if (entry.records.isEmpty() || entry.isStored()) { // the latter before the last restart
+                executor.accept(() -> stored.accept(entry, null));
+            }
+            for (LoggedRecord record : entry.records) {
+                if (entries.newest(record.key, upTo) == record) {
+                    write(record); // also marks the key's older records as stored
+                }
             }
         }
     }
 
-    private void write(RaftEntry entry) {
-        if (entry.key == null || entry.record == null) {
-            executor.accept(() -> stored.accept(entry));
+    private void write(LoggedRecord logged) {
+        if (logged.record == null) {
+            executor.accept(() -> stored.accept(logged.entry, logged));
             return;
         }
-        stateMachine.store(entry.key, entry.record, entry.encoded(), new WriteListener() {
+        stateMachine.store(logged.key, logged.record, logged.encoded(), new WriteListener() {
             @Override
             public void durable() {
-                executor.accept(() -> stored.accept(entry));
+                executor.accept(() -> stored.accept(logged.entry, logged));
             }
 
             @Override
             public void refused(Refusal why) {
-
-                loop.schedule(RETRY_NANOS, () -> executor.accept(() -> write(entry)));
+                loop.schedule(RETRY_NANOS, () -> executor.accept(() -> write(logged)));
             }
         });
     }

@@ -8,9 +8,11 @@ import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.ReplicationMode;
-import io.kvcluster.node.command.TxnEvaluator;
+import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.memory.MemoryLease;
+import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.ring.Ring;
 import java.util.List;
@@ -56,6 +58,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
     final ReadMemory readMemory;
     private final Supplier<ConflictPolicy> policies;
     private final Supplier<@Nullable Ring> rings;
+    private final GroupLeaders groups;
     private final Protocol quorums;
     private final Protocol strong;
     private final Protocol singleLeader;
@@ -79,6 +82,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
             SynchronousLink link,
             List<Loop> loops) {
         this.link = link;
+        this.groups = groups;
         this.node = node;
         this.rings = rings;
         this.policies = policies;
@@ -125,28 +129,56 @@ public final class Coordinator implements CommandHandler, KeyLister {
         Outcome.NotApplied refusal = refusal();
         if (refusal != null) {
             done.accept(refusal);
-        } else if (command instanceof Command.Txn && keepsSiblings()) {
-            done.accept(new Outcome.NotApplied(
-                    Reason.NEEDS_LAST_WRITER_WINS,
-                    false,
-                    "transactions require spec.conflictResolution LastWriterWins, but this cluster keeps siblings"));
-        } else if (command instanceof Command.Txn txn && txn.isRead()) {
-            read(txn, done);
+        } else if (command instanceof Command.Txn txn) {
+            transact(txn, command.request().forwarded() ? done : counting(txn, done));
         } else {
-            Ring ring = node.rings().current();
-            execute(withDefaultReplication(command, ring), ring, done);
+            execute(command, done);
         }
     }
 
-    /** One strong read serves a transaction without writes. It then promotes no key, and works in a read-only cluster. */
-    private void read(Command.Txn txn, Consumer<Outcome> done) {
-        execute(
-                new Command.Get(txn.key(), txn.request()),
-                node.rings().current(),
-                outcome -> done.accept(
-                        outcome instanceof Outcome.Read read
-                                ? TxnEvaluator.evaluate(txn.transaction(), read)
-                                : outcome));
+    private void transact(Command.Txn txn, Consumer<Outcome> done) {
+        if (keepsSiblings()) {
+            done.accept(
+                    new Outcome.NotApplied(
+                            Reason.NEEDS_LAST_WRITER_WINS,
+                            false,
+                            "transactions and idempotency keys require spec.conflictResolution LastWriterWins, but this cluster keeps siblings"));
+        } else if (txn.isRead() && !txn.request().forwarded()) {
+            MemoryLease memory = node.memory().account(MemoryUse.RESPONSES).newLease();
+            Runnable withLocks = () -> transactOnLeader((Command.Txn) txn.forwardingToLeader(), done);
+            Loop loop = lanes.get(node.rings().current().partitionOf(txn.key().bytes()) % lanes.size()).loop;
+            new ReadOnlyTransaction(this::execute, loop, txn, memory, withLocks, done).startPass();
+        } else {
+            transactOnLeader(txn, done);
+        }
+    }
+
+    private void transactOnLeader(Command.Txn txn, Consumer<Outcome> done) {
+        Outcome.NotApplied obstacle = txn.transaction().needsInternalRecords() ? groups.transactionsObstacle() : null;
+        if (obstacle == null) {
+            execute(txn, done);
+        } else {
+            done.accept(obstacle);
+        }
+    }
+
+    private Consumer<Outcome> counting(Command.Txn txn, Consumer<Outcome> done) {
+        OperationEvents.TxnPath path = pathOf(txn.transaction());
+        return outcome -> {
+            node.events().transactionFinished(path, outcome);
+            done.accept(outcome);
+        };
+    }
+
+    private OperationEvents.TxnPath pathOf(Transaction txn) {
+        if (!txn.writes()) {
+            return OperationEvents.TxnPath.READ_ONLY;
+        }
+        Ring ring = node.rings().current();
+        int home = ring.partitionOf(txn.key().bytes());
+        return txn.hasOneKey() || txn.keys().keySet().stream().allMatch(key -> ring.partitionOf(key.bytes()) == home)
+                ? OperationEvents.TxnPath.ONE_PARTITION
+                : OperationEvents.TxnPath.SEVERAL_PARTITIONS;
     }
 
     /** The default becomes part of the command, so that a node to which it is forwarded applies it too. */
@@ -194,7 +226,9 @@ public final class Coordinator implements CommandHandler, KeyLister {
                 : new Outcome.NotApplied(Reason.CLOCK_SKEW, true, "node " + node.name() + ": " + clockSkewReason);
     }
 
-    private void execute(Command command, Ring ring, Consumer<Outcome> done) {
+    private void execute(Command given, Consumer<Outcome> done) {
+        Ring ring = node.rings().current();
+        Command command = withDefaultReplication(given, ring);
         int partition = ring.partitionOf(command.key().bytes());
         Lane lane = lanes.get(partition % lanes.size());
         OperationTrace trace = node.events().tracing()

@@ -42,6 +42,9 @@ final class Execution implements Runnable {
     /** The record of a successful write that this node coordinated. */
     private @Nullable KeyRecord written;
 
+    /** This node is the home's leader of a transaction that succeeded. */
+    private boolean evaluated;
+
     /** @param level the requested level, or the cluster's default */
     Execution(
             Coordinator coordinator,
@@ -132,7 +135,7 @@ final class Execution implements Runnable {
     }
 
     static boolean isSynchronous(Command command) {
-        return command.request().replication() == ReplicationMode.SYNC && !(command instanceof Command.Get);
+        return command.request().replication() == ReplicationMode.SYNC && !command.isRead();
     }
 
     /** Completes a command that was not admitted. Thread-safe. */
@@ -246,12 +249,20 @@ final class Execution implements Runnable {
         written = record;
     }
 
+    /** Like {@link #onWritten}, for a transaction. */
+    void onEvaluated() {
+        evaluated = true;
+    }
+
     /** Call exactly once. A synchronous write leaves its lane first, so that a slow link delays no other command. */
     void complete(Outcome outcome) {
         lane.leave();
         lane.writes -= isWrite() ? 1 : 0;
-        boolean succeeded = outcome instanceof Outcome.Applied || outcome instanceof Outcome.Committed;
-        if (written != null && succeeded && isSynchronous(command)) {
+        if (evaluated && isSynchronous(command) && command instanceof Command.Txn txn) {
+            new SynchronousTransaction(
+                            coordinator, txn, lane.loop, failure -> respond(failure == null ? outcome : failure))
+                    .start();
+        } else if (written != null && outcome instanceof Outcome.Applied && isSynchronous(command)) {
             coordinator.link.replicate(
                     command.key(),
                     written,

@@ -16,6 +16,9 @@ public interface GroupLeaders {
     /** Returns the reason why groups cannot start, such as an older or unreachable member, or null if they can. */
     Outcome.@Nullable NotApplied obstacle();
 
+    /** Returns the reason why {@link Transaction#needsInternalRecords such transactions} cannot run yet, or null if they can. Thread-safe. */
+    Outcome.@Nullable NotApplied transactionsObstacle();
+
     /** The store ID of the partition's leader; null if it is unknown. */
     @Nullable String leader(int partition);
 
@@ -49,12 +52,24 @@ public interface GroupLeaders {
             Expiry expiry,
             @Nullable Condition condition) {}
 
+    /** Waits for the leader. */
+    interface Requester {
+        /** The deadline has passed. A write that has not been proposed yet never will be. */
+        boolean isAbandoned();
+
+        /** On the node's monotonic clock. */
+        long deadlineNanos();
+
+        /** The operation had no effect and never will. */
+        void refused(LeaderRefusal why);
+    }
+
     /**
      * Receives one outcome, unless it is abandoned first. After a leader change, the outcome of a write may take long.
      */
-    interface Callback {
-        /** The deadline has passed. A write that has not been proposed yet never will be. */
-        boolean isAbandoned();
+    interface Callback extends Requester {
+        /** A read for a feed need not wait for a lock, because the end of the lock is reported as another change. */
+        boolean ignoresLocks();
 
         /** The write is about to enter the log; until then it cannot take effect. */
         void proposed();
@@ -75,9 +90,6 @@ public interface GroupLeaders {
          */
         void mismatch(long version);
 
-        /** The operation had no effect and never will. */
-        void refused(LeaderRefusal why);
-
         /** This node left the group and cannot determine the outcome of the write. */
         void unknown();
     }
@@ -87,8 +99,14 @@ public interface GroupLeaders {
         /** Returns false if there is no memory for values and results of this total size. */
         boolean tryHold(long bytes);
 
-        /** @param written the committed record; null if no operation wrote */
-        void committed(@Nullable KeyRecord written, List<Transaction.Result> results);
+        /** Like {@link #refused}, but by the leader of another of the transaction's partitions. */
+        void refusedBy(int partition, LeaderRefusal why);
+
+        /** The outcome that follows comes from a receipt. */
+        void replaying();
+
+        /** @param version 0 if no operation wrote */
+        void committed(long version, List<Transaction.Result> results);
 
         /** A condition or an operation failed. */
         void failed(Outcome.NotApplied error);
@@ -109,7 +127,11 @@ public interface GroupLeaders {
         /** The leader's disk is full, or too few replicas have space to commit a value. */
         DISK_FULL,
         /** The key may have siblings, which Raft does not support. */
-        NEEDS_LAST_WRITER_WINS
+        NEEDS_LAST_WRITER_WINS,
+        /** The leader's ring is read-only. */
+        READ_ONLY,
+        /** The deadline is about to pass, and the operation still waits for its keys. */
+        LOCK_TIMEOUT
     }
 
     /** For a node without Raft groups. */
@@ -117,6 +139,11 @@ public interface GroupLeaders {
         @Override
         public Outcome.NotApplied obstacle() {
             return new Outcome.NotApplied(Reason.NOT_BUILT, true, "this node has no Raft groups");
+        }
+
+        @Override
+        public Outcome.NotApplied transactionsObstacle() {
+            return obstacle();
         }
 
         @Override

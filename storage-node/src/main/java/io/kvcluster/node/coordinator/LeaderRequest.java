@@ -25,12 +25,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Routes one operation to the partition's Raft leader, on this node or another. While no leader is known it retries
- * until the deadline, so a failover adds latency but no errors. A write that may have arrived is never resent.
+ * until the deadline, so a failover adds latency but no errors. A write that may have arrived is resent only if it has an idempotency key.
  */
 final class LeaderRequest implements GroupLeaders.TxnCallback {
-    /** Refusals that come from the leader. Any other one means that the node cannot lead now. */
+    /** Refusals that describe the partition. Any other one means that the node cannot lead now. */
     private static final Set<Reason> LEADERS_REASONS = EnumSet.of(
-            Reason.DISK_FULL, Reason.OVERLOADED, Reason.CANNOT_SAY, Reason.NOT_ENOUGH_REPLICAS, Reason.LINK_DOWN);
+            Reason.DISK_FULL,
+            Reason.OVERLOADED,
+            Reason.CANNOT_SAY,
+            Reason.NOT_ENOUGH_REPLICAS,
+            Reason.LINK_DOWN,
+            Reason.NO_LEADER,
+            Reason.TIMEOUT,
+            Reason.NOT_BUILT);
 
     private final Execution execution;
     private final ReplicaSet.NodeServices node;
@@ -42,6 +49,10 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
     private boolean mayBeAccepted;
 
     private boolean finished;
+    private boolean replayed;
+
+    /** An earlier try of a request with an idempotency key ended like this. */
+    private Outcome.@Nullable Unknown unsettled;
     /** The latest refusal that is more specific than a missing leader. */
     private Outcome.@Nullable NotApplied refusal;
 
@@ -141,6 +152,16 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
     }
 
     @Override
+    public long deadlineNanos() {
+        return execution.deadlineNanos();
+    }
+
+    @Override
+    public boolean ignoresLocks() {
+        return execution.recordRead() != null;
+    }
+
+    @Override
     public void proposed() {
         mayBeAccepted = true;
     }
@@ -167,12 +188,16 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
     }
 
     @Override
-    public void committed(@Nullable KeyRecord written, List<Transaction.Result> results) {
-        if (written != null) {
-            execution.onWritten(written);
-        }
+    public void replaying() {
+        replayed = true;
+        node.events().replayed();
+    }
+
+    @Override
+    public void committed(long version, List<Transaction.Result> results) {
+        execution.onEvaluated();
         execution.trace().responded(node.name());
-        finish(new Outcome.Committed(written == null ? 0 : written.greatestHlc(), results, servingInfo()));
+        finish(new Outcome.Committed(version, results, servingInfo(), replayed));
     }
 
     @Override
@@ -195,14 +220,19 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
 
     @Override
     public void refused(GroupLeaders.LeaderRefusal why) {
+        refusedBy(execution.partition(), why);
+    }
+
+    @Override
+    public void refusedBy(int partition, GroupLeaders.LeaderRefusal why) {
         mayBeAccepted = false;
         if (finished) {
             return;
         }
         if (execution.isForLeader() || why == GroupLeaders.LeaderRefusal.NO_QUORUM) {
-            finish(notApplied(why));
+            finish(notApplied(partition, why));
         } else {
-            retryOrFinish(why == GroupLeaders.LeaderRefusal.NOT_THE_LEADER ? null : notApplied(why));
+            retryOrFinish(notApplied(partition, why));
         }
     }
 
@@ -213,6 +243,8 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
                 && (!why.retryable()
                         || why.reason() == Reason.NOT_ENOUGH_REPLICAS
                         || why.reason() == Reason.LINK_DOWN
+                        || why.reason() == Reason.TIMEOUT
+                        || why.reason() == Reason.NOT_BUILT
                         || (why.reason() == Reason.DISK_FULL && !mayFindSpace()));
         if (why != null && hopeless) {
             finish(why);
@@ -250,11 +282,23 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
         if (execution.command() instanceof Command.Get) {
             refused(GroupLeaders.LeaderRefusal.NOT_THE_LEADER);
         } else {
-            finish(
+            resendOrFinish(
                     new Outcome.Unknown(
                             Reason.PEER_LOST,
                             "node " + node.name()
                                     + " lost the leadership of the key's partition during the write; the write may have been applied"));
+        }
+    }
+
+    private void resendOrFinish(Outcome.Unknown unknown) {
+        if (!finished
+                && execution.command() instanceof Command.Txn txn
+                && txn.transaction().idempotency() != null) {
+            unsettled = unknown;
+            mayBeAccepted = false;
+            retryLater();
+        } else {
+            finish(unknown);
         }
     }
 
@@ -321,6 +365,8 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
             if (!finished) {
                 retryOrFinish(LEADERS_REASONS.contains(refused.reason()) ? refused : null);
             }
+        } else if (outcome instanceof Outcome.Unknown unknown && unknown.reason() == Reason.PEER_LOST) {
+            resendOrFinish(unknown);
         } else {
             finish(outcome);
         }
@@ -335,7 +381,7 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
             mayBeAccepted = false;
             retryLater();
         } else if (why == PeerFailure.LOST) {
-            finish(new Outcome.Unknown(
+            resendOrFinish(new Outcome.Unknown(
                     Reason.PEER_LOST,
                     "lost the connection to Raft leader " + to.getName() + "; the write may have been applied"));
         } else {
@@ -359,30 +405,33 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
                     Reason.TIMEOUT,
                     "the Raft leader did not respond before the deadline; the write may have been applied"));
         } else {
-            finish(refusal == null ? notApplied(GroupLeaders.LeaderRefusal.NOT_THE_LEADER) : refusal);
+            finish(
+                    refusal == null
+                            ? notApplied(execution.partition(), GroupLeaders.LeaderRefusal.NOT_THE_LEADER)
+                            : refusal);
         }
     }
 
-    private Outcome.NotApplied notApplied(GroupLeaders.LeaderRefusal why) {
+    private Outcome.NotApplied notApplied(int partition, GroupLeaders.LeaderRefusal why) {
+        String leader = partition == execution.partition() ? "node " + node.name() : "another node";
         return switch (why) {
             case NOT_THE_LEADER, NO_QUORUM ->
                 new Outcome.NotApplied(
                         Reason.NO_LEADER,
                         true,
-                        "partition " + execution.partition()
+                        "partition " + partition
                                 + " has no Raft leader; the Available condition of the KvCluster gives the cause");
             case TOO_FEW_REPLICAS ->
                 new Outcome.NotApplied(
                         Reason.NOT_ENOUGH_REPLICAS,
                         true,
-                        "node " + node.name() + " leads partition " + execution.partition()
+                        leader + " leads partition " + partition
                                 + ", but reaches too few replicas for the quorums in spec.quorums");
             case CANNOT_SAY ->
                 new Outcome.NotApplied(
                         Reason.CANNOT_SAY,
                         true,
-                        "node " + node.name()
-                                + " leads the key's partition, but its replica is still being repaired or reindexed");
+                        leader + " leads the key's partition, but its replica is still being repaired or reindexed");
             case OVERLOADED ->
                 new Outcome.NotApplied(
                         Reason.OVERLOADED,
@@ -392,21 +441,33 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
                 new Outcome.NotApplied(
                         Reason.DISK_FULL,
                         true,
-                        "partition " + execution.partition()
+                        "partition " + partition
                                 + " has too few replicas with free disk space; reads and deletes still work; delete data or increase spec.storage.size");
             case NEEDS_LAST_WRITER_WINS ->
                 new Outcome.NotApplied(
                         Reason.NEEDS_LAST_WRITER_WINS,
                         false,
                         "level strong requires spec.conflictResolution LastWriterWins, but this cluster keeps siblings");
+            case READ_ONLY -> WriteRestrictions.readOnly(node.rings().current());
+            case LOCK_TIMEOUT ->
+                new Outcome.NotApplied(
+                        Reason.TIMEOUT,
+                        true,
+                        "the keys did not become available before the deadline: other transactions hold them, or a partition is slow; nothing was applied");
         };
     }
 
+    /** <b>Must</b>: only an evaluation settles an earlier unknown outcome. Its errors have an index. */
     private void finish(Outcome outcome) {
         if (!finished) {
             finished = true;
             deadline.cancel();
-            completeWhenLocallyVisible(outcome);
+            completeWhenLocallyVisible(
+                    unsettled != null
+                                    && outcome instanceof Outcome.NotApplied error
+                                    && error.index().isEmpty()
+                            ? unsettled
+                            : outcome);
         }
     }
 

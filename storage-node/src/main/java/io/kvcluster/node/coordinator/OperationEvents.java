@@ -15,6 +15,18 @@ public interface OperationEvents extends ResolverEvents {
         TXN
     }
 
+    enum TxnPath {
+        READ_ONLY,
+        ONE_PARTITION,
+        SEVERAL_PARTITIONS
+    }
+
+    /** A transaction that this node received from a client has ended. Called on any thread. */
+    default void transactionFinished(TxnPath path, Outcome outcome) {}
+
+    /** This node, as a leader, answered a request from its receipt. */
+    default void replayed() {}
+
     void finished(ConsistencyLevel level, Kind kind, Outcome outcome, long nanos);
 
     /** Too few replicas responded for the consistency level. */

@@ -69,7 +69,7 @@ final class StoredRecordScan {
     }
 
     void start() {
-        if (!(replica.repair().listUnchecked(question.after(), question.limit())
+        if (!(replica.repair().listForClients(question.after(), question.limit())
                 instanceof RepairableReplica.Listing.Page page)) {
             refused.accept(Refusal.RECOVERING);
             return;

@@ -1,5 +1,6 @@
 package io.kvcluster.node.coordinator;
 
+import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
@@ -15,7 +16,7 @@ final class WriteRestrictions {
     /** Returns null if the command may run. */
     static Outcome.@Nullable NotApplied check(Ring ring, Execution execution, SynchronousLink remote) {
         RingLink link = ring.link();
-        boolean write = execution.isWrite();
+        boolean write = !execution.command().isRead();
         // Any command on a key that Raft still controls is forwarded to the leader at level strong.
         boolean strong = execution.level() == ConsistencyLevel.STRONG
                 && !execution.command().request().forwarded();
@@ -24,12 +25,14 @@ final class WriteRestrictions {
             return fenced;
         }
         if (link.imports() && (write || strong)) {
-            boolean multiWriter = link.isMultiWriter(execution.command().key().bytes());
+            boolean multiWriter = execution.command() instanceof Command.Txn txn
+                    ? txn.transaction().keys().keySet().stream().anyMatch(key -> link.isMultiWriter(key.bytes()))
+                    : link.isMultiWriter(execution.command().key().bytes());
             if (multiWriter && strong) {
                 return new Outcome.NotApplied(
                         Reason.MULTI_WRITER_KEY,
                         false,
-                        "level strong and conditional writes are unavailable, because the key has one of the prefixes in spec.link.multiWriterPrefixes and both linked clusters write it; use level quorum, or a key with another prefix");
+                        "level strong and conditional writes are unavailable, because a key has one of the prefixes in spec.link.multiWriterPrefixes and both linked clusters write it; use level quorum, or a key with another prefix");
             }
             // Must: the context of a new write would cover the store's lost siblings, and delete them in the primary.
             if (multiWriter
@@ -51,11 +54,13 @@ final class WriteRestrictions {
                                 + " of this key to its primary");
             }
         }
-        return write && ring.isReadOnly()
-                ? new Outcome.NotApplied(
-                        Reason.READ_ONLY,
-                        false,
-                        "cluster " + ring.cluster() + " accepts no writes, because spec.readOnly is true")
-                : null;
+        return write && ring.isReadOnly() ? readOnly(ring) : null;
+    }
+
+    static Outcome.NotApplied readOnly(Ring ring) {
+        return new Outcome.NotApplied(
+                Reason.READ_ONLY,
+                false,
+                "cluster " + ring.cluster() + " accepts no writes, because spec.readOnly is true");
     }
 }

@@ -7,7 +7,7 @@ import java.util.Arrays;
  * A bounded set that remembers at least the most recent fingerprints. It starts small, because most watches are idle, and
  * grows as far as its budget allows. Not thread-safe.
  */
-final class RecentFingerprints {
+public final class RecentFingerprints {
     private static final int MIN_SLOTS = 16;
     private static final int MAX_SLOTS = 8_192;
 
@@ -20,16 +20,16 @@ final class RecentFingerprints {
     private int size;
     private long reservedBytes;
 
-    RecentFingerprints(ByteBudget budget) {
+    public RecentFingerprints(ByteBudget budget) {
         this.budget = budget;
     }
 
-    boolean contains(long fingerprint) {
+    public boolean contains(long fingerprint) {
         long stored = fingerprint | 1;
         return current[slotOf(current, stored)] == stored || previous[slotOf(previous, stored)] == stored;
     }
 
-    void add(long fingerprint) {
+    public void add(long fingerprint) {
         long stored = fingerprint | 1;
         int slot = slotOf(current, stored);
         if (current[slot] != stored) {
@@ -70,7 +70,7 @@ final class RecentFingerprints {
         return true;
     }
 
-    void close() {
+    public void close() {
         budget.release(reservedBytes);
         reservedBytes = 0;
     }

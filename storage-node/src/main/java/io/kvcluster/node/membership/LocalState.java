@@ -1,6 +1,7 @@
 package io.kvcluster.node.membership;
 
 import io.kvcluster.node.peer.LocalStoreInfo;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -16,7 +17,7 @@ public final class LocalState implements LocalStoreInfo {
     private final BooleanSupplier ready;
     private final BooleanSupplier diskFull;
     private volatile long drainedEpoch;
-    private volatile int protocolMin = 1;
+    private final AtomicInteger protocolMin = new AtomicInteger(1);
 
     /**
      * @param address this node's stable host name, as listed in the ring
@@ -48,14 +49,14 @@ public final class LocalState implements LocalStoreInfo {
         drainedEpoch = epoch;
     }
 
-    /** Sets the minimum protocol version. Peers that support only older versions are rejected from now on. */
+    /** Raises the minimum protocol version. Peers that support only older versions are rejected from now on. */
     public void requireProtocol(int minimum) {
-        protocolMin = minimum;
+        protocolMin.accumulateAndGet(minimum, Math::max);
     }
 
     @Override
     public int protocolMin() {
-        return protocolMin;
+        return protocolMin.get();
     }
 
     @Override

@@ -109,6 +109,7 @@ final class PeerRejections {
                         || response.getForwardAnswer().hasRecord()
                         || (response.getForwardAnswer().hasTxn()
                                 && memoryBytes(response) > Limits.TXN_SMALL_RESPONSE_BYTES);
+            case TXN_STEP_RESPONSE -> response.getSerializedSize() > Limits.TXN_SMALL_RESPONSE_BYTES;
             case FEED_READ_RESPONSE, KEYS_ANSWER, SCAN_RESPONSE -> true;
             default -> false;
         };

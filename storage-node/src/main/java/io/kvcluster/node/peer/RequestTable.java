@@ -113,7 +113,7 @@ public final class RequestTable implements PeerRequestHandler {
                 yield message.getSerializedSize()
                         + Limits.TXN_ITEM_BYTES * (txn.getConditionsCount() + txn.getOperationsCount());
             }
-            case IMPORT_REQUEST -> message.getSerializedSize();
+            case IMPORT_REQUEST, TXN_STEP -> message.getSerializedSize();
             default -> 0;
         };
         if (bytes == 0) {

@@ -1,5 +1,6 @@
 package io.kvcluster.node.replica;
 
+import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
@@ -31,7 +32,7 @@ final class ChangeNotifier {
      * @param before null if the key was absent
      */
     void replaced(Key key, @Nullable RecordMeta before, RecordMeta after) {
-        FeedReplica.Listener journal = listener;
+        FeedReplica.Listener journal = journalFor(key);
         if (journal == null) {
             return;
         }
@@ -49,7 +50,7 @@ final class ChangeNotifier {
 
     /** A Raft entry with a write was applied. */
     void committed(Key key, RecordMeta record) {
-        FeedReplica.Listener journal = listener;
+        FeedReplica.Listener journal = journalFor(key);
         if (journal != null) {
             journal.changed(key, record);
         }
@@ -57,10 +58,14 @@ final class ChangeNotifier {
 
     /** A tombstone or an expired value was removed. The latter leaves no other trace of its expiry. */
     void collected(Key key, RecordMeta record) {
-        FeedReplica.Listener journal = listener;
+        FeedReplica.Listener journal = journalFor(key);
         if (journal != null && hasValue(record.siblings())) {
             journal.changed(key, null);
         }
+    }
+
+    private FeedReplica.@Nullable Listener journalFor(Key key) {
+        return InternalKeys.includes(key) ? null : listener;
     }
 
     /** An emptied value counts, because a watch may not have reported its expiry yet. */

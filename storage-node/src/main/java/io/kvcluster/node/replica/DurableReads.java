@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 final class DurableReads {
     private static final Logger LOG = LoggerFactory.getLogger(DurableReads.class);
 
+    private final ReplicaStorage storage;
     private final int partition;
     private final RecordStore store;
     private final TimestampSource timestamps;
@@ -31,6 +32,7 @@ final class DurableReads {
     private boolean awaitsFirstRead;
 
     DurableReads(ReplicaStorage copy, TimestampSource timestamps, LargeReads largeReads) {
+        this.storage = copy;
         this.partition = copy.partition();
         this.store = copy.store();
         this.timestamps = timestamps;
@@ -144,7 +146,7 @@ final class DurableReads {
         if (isSuspect()) {
             return new ListedKeys.Refused(Refusal.CANNOT_SAY);
         }
-        return switch (store.scan(partition, after, limit)) {
+        return switch (storage.scanForClients(KeyRange.ALL, after, limit)) {
             case RecordStore.Scan.Unavailable _ -> new ListedKeys.Refused(Refusal.RECOVERING);
             case RecordStore.Scan.Page page -> ListedKeys.of(page);
         };
@@ -154,7 +156,7 @@ final class DurableReads {
         if (isSuspect()) {
             return new FoundKeys.Refused(Refusal.CANNOT_SAY);
         }
-        return switch (store.scan(partition, range, after, limit)) {
+        return switch (storage.scanForClients(range, after, limit)) {
             case RecordStore.Scan.Unavailable _ -> new FoundKeys.Refused(Refusal.RECOVERING);
             case RecordStore.Scan.Page page -> found(page);
         };

@@ -1,5 +1,6 @@
 package io.kvcluster.node.replica;
 
+import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
@@ -51,6 +52,11 @@ public final class FeedReplica {
         storage.notifier().attach(listener);
     }
 
+    /** Replaces the listener of the applied Raft entries; null for none. Thread-safe. */
+    public void follow(@Nullable AppliedEntries listener) {
+        storage.loop().post(() -> stateMachine.follow(listener));
+    }
+
     /** Returns null if this store holds the partition, and it has not changed since this ring epoch. */
     public @Nullable Refusal checkEpoch(long epoch) {
         return stateMachine.checkEpoch(epoch);
@@ -73,13 +79,19 @@ public final class FeedReplica {
     /** False only if no stored record and no Raft entry has an expiry. */
     public boolean mayHaveExpiringKeys() {
         boolean[] found = {storage.tree().mayHaveExpiringKeys()};
-        stateMachine.unstored().forEach((_, record) -> found[0] |= record.firstExpiryFrom(1) != 0);
+        stateMachine
+                .unstored()
+                .forEach((key, record) -> found[0] |= !InternalKeys.includes(key) && record.firstExpiryFrom(1) != 0);
         return found[0];
     }
 
     /** Visits the Raft entries that are not known to be committed, or are committed but not applied yet. */
     public void forEachUnapplied(BiConsumer<Key, RecordMeta> entry) {
-        stateMachine.unstored().forEachUnapplied(entry);
+        stateMachine.unstored().forEachUnapplied((key, record) -> {
+            if (!InternalKeys.includes(key)) {
+                entry.accept(key, record);
+            }
+        });
     }
 
     /**
@@ -90,7 +102,7 @@ public final class FeedReplica {
      * @param limit the maximum number of stored records
      */
     public @Nullable Page scan(KeyRange range, Optional<Key> after, int limit) {
-        if (!(storage.store().scan(storage.partition(), range, after, limit) instanceof RecordStore.Scan.Page stored)) {
+        if (!(storage.scanForClients(range, after, limit) instanceof RecordStore.Scan.Page stored)) {
             return null;
         }
         List<Row> rows = new ArrayList<>();
@@ -105,6 +117,7 @@ public final class FeedReplica {
                 stored.last() ? Optional.empty() : Optional.of(rows.getLast().key());
         stateMachine.unstored().forEach((key, record) -> {
             if (range.contains(key)
+                    && !InternalKeys.includes(key)
                     && (after.isEmpty() || key.compareTo(after.get()) > 0)
                     && (upTo.isEmpty() || key.compareTo(upTo.get()) <= 0)) {
                 rows.add(new Row(key, record, true));

@@ -65,9 +65,9 @@ final class KeyScans {
         };
     }
 
-    /** Lists all keys. Does not need the Merkle tree. */
-    Listing listAll(Optional<Key> after, int rows) {
-        return switch (scan(after, rows)) {
+    /** Lists all keys of a scan. Does not need the Merkle tree. */
+    Listing listAll(Scan scan) {
+        return switch (scan) {
             case Scan.Unavailable _ -> new Listing.CannotSay();
             case Scan.Page page -> {
                 List<Entry> entries = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.kvcluster.node.replica;
 
+import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordStore.Scan;
@@ -10,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +28,13 @@ final class PartitionTree {
     /** Raft-owned keys that can eventually be released. */
     private long releasable;
 
-    /** Keys with a version that has an expiry. */
+    /** Keys of clients with a version that has an expiry. */
     private long expiring;
 
     private long firstExpiryMillis = Long.MAX_VALUE;
     private long deletions;
+
+    private final AtomicLong internal = new AtomicLong();
     /** Keys that are being promoted. */
     private final Set<Key> fenced = new LinkedHashSet<>();
 
@@ -77,11 +81,20 @@ final class PartitionTree {
         return meta != null && (Collectable.mayBecomeCollectable(meta) || Collectable.mayBeReleased(meta));
     }
 
-    private void count(@Nullable RecordMeta meta, int by) {
+    /** The number of internal records among the keys that the build has reached. Thread-safe. */
+    long internal() {
+        return internal.get();
+    }
+
+    private void count(Key key, @Nullable RecordMeta meta, int by) {
         if (meta != null) {
+            boolean isInternal = InternalKeys.includes(key);
+            if (isInternal) {
+                internal.addAndGet(by);
+            }
             tombstones += Collectable.mayBecomeCollectable(meta) ? by : 0;
             releasable += Collectable.mayBeReleased(meta) ? by : 0;
-            expiring += meta.firstExpiryFrom(1) != 0 ? by : 0;
+            expiring += !isInternal && meta.firstExpiryFrom(1) != 0 ? by : 0;
             if (by > 0) {
                 noteExpiry(ExpiredValues.firstExpiry(meta));
             }
@@ -121,6 +134,7 @@ final class PartitionTree {
         tombstones = 0;
         releasable = 0;
         expiring = 0;
+        internal.set(0);
         fenced.clear();
         tree = new MerkleTree(2);
     }
@@ -135,6 +149,7 @@ final class PartitionTree {
             tombstones = 0;
             releasable = 0;
             expiring = 0;
+            internal.set(0);
         }
         switch (store.scan(partition, Optional.ofNullable(lastScanned), rows)) {
             case Scan.Unavailable _ -> reset();
@@ -146,7 +161,7 @@ final class PartitionTree {
                         return false;
                     }
                     tree.replace(row.key().bytes(), 0, meta.digest());
-                    count(meta, 1);
+                    count(row.key(), meta, 1);
                     trackFence(row.key(), meta);
                     lastScanned = row.key();
                 }
@@ -164,7 +179,7 @@ final class PartitionTree {
             return;
         }
         tree.replace(key.bytes(), before == null ? 0 : before.digest(), after == null ? 0 : after.digest());
-        count(after, 1);
-        count(before, -1);
+        count(key, after, 1);
+        count(key, before, -1);
     }
 }

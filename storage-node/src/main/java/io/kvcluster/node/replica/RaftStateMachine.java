@@ -1,11 +1,14 @@
 package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Expiry;
+import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.Change.Decision;
+import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordStore.Lookup;
+import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.version.Context;
 import io.kvcluster.node.version.Dot;
@@ -14,11 +17,15 @@ import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.Sibling;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +43,7 @@ public final class RaftStateMachine {
     private final KeyScans scans;
     private final LateWrites lateWrites;
     private UnstoredEntries unstored = UnstoredEntries.NONE;
+    private @Nullable AppliedEntries follower;
     /** Keys that a local leader is promoting, each with its promotion. */
     private final Map<Key, Object> promotions = new HashMap<>();
 
@@ -168,6 +176,7 @@ public final class RaftStateMachine {
     public Map<Key, Long> versionsInLog() {
         Map<Key, Long> versions = new HashMap<>();
         unstored.forEach((key, record) -> versions.merge(key, record.greatestHlc(), Math::max));
+        versions.keySet().removeIf(InternalKeys::includes);
         return versions;
     }
 
@@ -246,14 +255,17 @@ public final class RaftStateMachine {
     public void attach(UnstoredEntries log) {
         unstored = log;
         promotions.clear();
+        onEntriesSkipped();
     }
 
     /**
      * The lowest timestamp up to {@code wanted} that exists only in the Raft log. No promise may cover it, because
      * repair compares stored records. A record that was promoted unchanged is already stored.
+     *
+     * <p><b>Must</b>: a stored lock counts too. The writes of its transaction come later, with a version just above it.
      */
     long oldestUnstoredHlc(long wanted) {
-        long[] oldest = {Long.MAX_VALUE};
+        long[] oldest = {oldestOccupiedSlot()};
         unstored.forEach((key, record) -> {
             long hlc = record.greatestHlc();
             if (hlc <= wanted && hlc < oldest[0] && !record.siblings().isEmpty()) {
@@ -265,6 +277,71 @@ public final class RaftStateMachine {
             }
         });
         return oldest[0];
+    }
+
+    // --- internal records
+
+    private long oldestOccupiedSlot() {
+        Map<Key, RecordMeta> slots = storedSlots();
+        return slots == null
+                ? 1
+                : slots.values().stream()
+                        .filter(slot -> slot.valueBytes() > 0)
+                        .mapToLong(RecordMeta::greatestHlc)
+                        .min()
+                        .orElse(Long.MAX_VALUE);
+    }
+
+    private @Nullable Map<Key, RecordMeta> storedSlots() {
+        if (!(storage.store().scan(storage.partition(), InternalKeys.ALL_SLOTS, Optional.empty(), InternalKeys.SLOTS)
+                instanceof RecordStore.Scan.Page page)) {
+            return null;
+        }
+        Map<Key, RecordMeta> slots = new TreeMap<>();
+        for (IndexRow row : page.rows()) {
+            RecordMeta meta = storage.records().meta(row.meta());
+            if (meta == null) {
+                return null;
+            }
+            slots.put(row.key(), meta);
+        }
+        return slots;
+    }
+
+    /**
+     * The slots that hold a lock or a decision, or that an unapplied entry changes. Returns null while the index is
+     * unavailable.
+     */
+    public @Nullable Set<Key> slotsInUse() {
+        Map<Key, RecordMeta> slots = storedSlots();
+        if (slots == null) {
+            return null;
+        }
+        unstored.forEach((key, record) -> {
+            if (InternalKeys.ALL_SLOTS.contains(key)) {
+                slots.merge(key, record, BinaryOperator.maxBy(Comparator.comparingLong(RecordMeta::greatestHlc)));
+            }
+        });
+        slots.values().removeIf(slot -> slot.valueBytes() == 0);
+        unstored.forEachUnapplied((key, record) -> {
+            if (InternalKeys.ALL_SLOTS.contains(key)) {
+                slots.put(key, record);
+            }
+        });
+        return slots.keySet();
+    }
+
+    /** Whether a transaction may have taken effect in other partitions and not yet here, or the reverse. */
+    public boolean hasUnfinishedWrites() {
+        Set<Key> slots = slotsInUse();
+        boolean[] found = {slots == null || !slots.isEmpty()};
+        unstored.forEachUnapplied((_, _) -> found[0] = true);
+        return found[0];
+    }
+
+    /** Thread-safe. */
+    public long internalRecords() {
+        return storage.tree().internal();
     }
 
     // --- key release
@@ -322,9 +399,14 @@ public final class RaftStateMachine {
         timestamps.whenReady(floor, then);
     }
 
-    /** Issues the dot for a write of the key. Returns empty while no timestamp is available. */
-    public Optional<Dot> nextDot(RecordMeta current) {
-        return timestamps.next(current.greatestHlc());
+    /** Issues a dot above {@code floor}. Returns empty while no timestamp is available. */
+    public Optional<Dot> nextDot(long floor) {
+        return timestamps.next(floor);
+    }
+
+    /** From now on, this node and all that hear from it issue only higher timestamps. */
+    public void advanceClockPast(long hlc) {
+        timestamps.whenPast(hlc, () -> {});
     }
 
     /**
@@ -354,7 +436,10 @@ public final class RaftStateMachine {
 
     /** Reports an applied entry to the change feed. Its record is stored later, and only if it is still the key's latest. */
     public void onApplied(Key key, KeyRecord record) {
-        if (!storage.notifier().isAttached()) {
+        if (follower != null && record.ownership() == KeyOwnership.OWNED && !InternalKeys.includes(key)) {
+            follower.onRecord(key, record);
+        }
+        if (!storage.notifier().isAttached() || InternalKeys.includes(key)) {
             return;
         }
         if (record.ownership() == KeyOwnership.RELEASED) {
@@ -365,6 +450,26 @@ public final class RaftStateMachine {
             }
         }
         storage.notifier().committed(key, record.meta());
+    }
+
+    /** Reports an applied marker. */
+    public void onClosed(long hlc) {
+        if (follower != null) {
+            follower.onClosed(hlc);
+        }
+    }
+
+    /** The replica continues after entries that it did not apply. */
+    public void onEntriesSkipped() {
+        if (follower != null) {
+            follower.onGap();
+        }
+    }
+
+    void follow(@Nullable AppliedEntries listener) {
+        onEntriesSkipped();
+        follower = listener;
+        onEntriesSkipped();
     }
 
     /** The node's current HLC time. */

@@ -1,6 +1,7 @@
 package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.RecordStore.Lookup;
@@ -181,7 +182,12 @@ public final class RepairableReplica {
 
     /** Lists all keys, without the tree or an epoch check, for a replica that is being drained. */
     public Listing listUnchecked(Optional<Key> after, int rows) {
-        return scans.listAll(after, rows);
+        return scans.listAll(storage.store().scan(partition(), after, rows));
+    }
+
+    /** Like {@link #listUnchecked}, without the internal records. */
+    public Listing listForClients(Optional<Key> after, int rows) {
+        return scans.listAll(storage.scanForClients(KeyRange.ALL, after, rows));
     }
 
     /** Examines up to {@code rows} keys and removes the tombstones below the watermark. */

@@ -34,7 +34,8 @@ final class StatusCodes {
                     NOT_ACCEPTABLE,
                     UNSUPPORTED_MEDIA_TYPE,
                     INVALID_REQUEST_ID,
-                    TXN_TOO_LARGE -> Status.Code.INVALID_ARGUMENT;
+                    TXN_TOO_LARGE,
+                    IDEMPOTENCY_KEY_REUSED -> Status.Code.INVALID_ARGUMENT;
             case UNKNOWN_PATH, METHOD_NOT_ALLOWED, NOT_BUILT -> Status.Code.UNIMPLEMENTED;
             case UNAUTHENTICATED -> Status.Code.UNAUTHENTICATED;
             case FOREIGN_ORIGIN, FORBIDDEN -> Status.Code.PERMISSION_DENIED;
@@ -102,6 +103,7 @@ final class StatusCodes {
             case VERSION_MISMATCH, CONDITION_FAILED -> 412;
             case UNSUPPORTED_MEDIA_TYPE -> 415;
             case NOT_A_REPLICA -> 421;
+            case IDEMPOTENCY_KEY_REUSED -> 422;
             case INTERNAL -> 500;
             case NOT_BUILT -> 501;
             case NO_RING,

@@ -1,5 +1,6 @@
 package io.kvcluster.node.storage;
 
+import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.log.Invariant;
 import io.kvcluster.node.storage.log.LogEntry;
@@ -110,6 +111,11 @@ final class RecordPayload {
         @Override
         protected void putPayload(ByteBuffer into) {
             put(into, key, meta, record);
+        }
+
+        @Override
+        protected int minFormatVersion() {
+            return InternalKeys.includes(key) ? INTERNAL_RECORDS_FORMAT : super.minFormatVersion();
         }
 
         /** The record of a fenced or Raft-owned key must be synced before it is acknowledged. */

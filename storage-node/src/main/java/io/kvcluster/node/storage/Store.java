@@ -260,6 +260,11 @@ public final class Store implements RecordStore, Scrub {
         return storeLog.headroomBytes();
     }
 
+    /** Whether the log has ever had an internal record or a Raft entry with several records. Thread-safe. */
+    public boolean hasInternalRecords() {
+        return storeLog.formatVersion() >= LogEntry.INTERNAL_RECORDS_FORMAT;
+    }
+
     @Override
     public void markWritesDiscarded() {
         storeLog.markWritesDiscarded();

@@ -235,6 +235,11 @@ final class GaugeMetrics {
                 () -> node.groups().memoryLimitBytes());
         gauge(
                 registry,
+                "kvstore_transaction_oldest_lock_seconds",
+                "Age of the oldest transaction lock in the Raft groups that this node leads",
+                () -> node.groups().oldestLockMillis() / 1e3);
+        gauge(
+                registry,
                 "kvstore_group_lag_entries",
                 "Largest follower lag, in entries, among the Raft groups that this node leads",
                 () -> node.groups().lag());

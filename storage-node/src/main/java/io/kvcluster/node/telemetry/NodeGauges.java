@@ -120,7 +120,8 @@ public interface NodeGauges {
             int incomplete,
             int stalled,
             long memoryBytes,
-            long memoryLimitBytes) {}
+            long memoryLimitBytes,
+            long oldestLockMillis) {}
 
     /**
      * @param oldestHintSeconds age of the oldest hint; 0 if there are none

@@ -3,11 +3,13 @@ package io.kvcluster.node.telemetry;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.coordinator.OperationEvents.Kind;
+import io.kvcluster.node.coordinator.OperationEvents.TxnPath;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 
@@ -35,6 +37,9 @@ public final class OperationMetrics {
     private final CounterDataPoint[][][] outcomeCounters;
     private final DistributionDataPoint[][] durations;
     private final CounterDataPoint[] quorumFailures;
+    private final CounterDataPoint[][] transactions =
+            new CounterDataPoint[TxnPath.values().length][OutcomeLabel.values().length];
+    private final Counter replays;
 
     OperationMetrics(PrometheusRegistry registry) {
         Counter operations = Counter.builder()
@@ -55,6 +60,22 @@ public final class OperationMetrics {
                 .name("kvstore_quorum_failures_total")
                 .help("Operations that failed because too few replicas responded")
                 .labelNames("operation")
+                .withoutExemplars()
+                .register(registry);
+        Counter byPath = Counter.builder()
+                .name("kvstore_transactions_total")
+                .help("Transactions that this node received from clients")
+                .labelNames("path", "outcome")
+                .withoutExemplars()
+                .register(registry);
+        for (TxnPath path : TxnPath.values()) {
+            for (OutcomeLabel end : EnumSet.complementOf(EnumSet.of(OutcomeLabel.NOT_FOUND))) {
+                transactions[path.ordinal()][end.ordinal()] = byPath.labelValues(label(path), label(end));
+            }
+        }
+        replays = Counter.builder()
+                .name("kvstore_transaction_replays_total")
+                .help("Repeated requests that this node answered from a receipt")
                 .withoutExemplars()
                 .register(registry);
         int levels = ConsistencyLevel.values().length;
@@ -80,6 +101,14 @@ public final class OperationMetrics {
         outcomeCounters[level.ordinal()][operation.ordinal()][
                 outcomeLabel(outcome).ordinal()].inc();
         durations[level.ordinal()][operation.ordinal()].observe(nanos * SECONDS_PER_NANO);
+    }
+
+    void transactionFinished(TxnPath path, Outcome outcome) {
+        transactions[path.ordinal()][outcomeLabel(outcome).ordinal()].inc();
+    }
+
+    void replayed() {
+        replays.inc();
     }
 
     public void quorumFailed(Kind operation) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.coordinator.OperationEvents;
+import io.kvcluster.node.coordinator.OperationEvents.TxnPath;
 import io.kvcluster.node.coordinator.OperationTrace;
 import io.kvcluster.node.replica.ReplicaEvents;
 import java.util.Locale;
@@ -30,6 +31,16 @@ public final class OperationTelemetry implements OperationEvents, ReplicaEvents 
     @Override
     public void finished(ConsistencyLevel level, Kind kind, Outcome outcome, long nanos) {
         metrics.operations().finished(level, kind, outcome, nanos);
+    }
+
+    @Override
+    public void transactionFinished(TxnPath path, Outcome outcome) {
+        metrics.operations().transactionFinished(path, outcome);
+    }
+
+    @Override
+    public void replayed() {
+        metrics.operations().replayed();
     }
 
     @Override

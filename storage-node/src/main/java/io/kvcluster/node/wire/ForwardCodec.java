@@ -3,6 +3,7 @@ package io.kvcluster.node.wire;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.Transaction;
 import io.kvcluster.proto.kv.Consistency;
 import io.kvcluster.proto.peer.ForwardAnswer;
 import io.kvcluster.proto.peer.ForwardRequest;
@@ -21,7 +22,12 @@ public final class ForwardCodec {
             case Command.Put put -> forward.setPut(RequestCodec.encode(put)).build();
             case Command.Delete delete ->
                 forward.setDelete(RequestCodec.encode(delete)).build();
-            case Command.Txn txn -> forward.setTxn(TxnCodec.encode(txn)).build();
+            case Command.Txn txn -> {
+                Transaction.Idempotency idempotency = txn.transaction().idempotency();
+                yield forward.setTxn(TxnCodec.encode(txn))
+                        .setCaller(idempotency == null ? "" : idempotency.caller())
+                        .build();
+            }
         };
     }
 
@@ -53,7 +59,10 @@ public final class ForwardCodec {
             case GET -> RequestCodec.decode(forward.getGet(), deadlineNanos, true);
             case PUT -> RequestCodec.decode(forward.getPut(), deadlineNanos, true);
             case DELETE -> RequestCodec.decode(forward.getDelete(), deadlineNanos, true);
-            case TXN -> TxnCodec.decode(forward.getTxn(), deadlineNanos, true);
+            case TXN -> {
+                Command.Txn txn = TxnCodec.decode(forward.getTxn(), deadlineNanos, true);
+                yield new Command.Txn(txn.transaction().ofCaller(forward.getCaller()), txn.request());
+            }
             case OPERATION_NOT_SET ->
                 throw new InvalidRequest(
                                 Reason.INVALID_OPERATION,

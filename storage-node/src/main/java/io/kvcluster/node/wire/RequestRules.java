@@ -1,6 +1,7 @@
 package io.kvcluster.node.wire;
 
 import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Reason;
@@ -34,6 +35,16 @@ public final class RequestRules {
         }
         if (bytes.length > Limits.KEY_BYTES) {
             throw limitExceeded(Reason.KEY_TOO_LARGE, field, bytes.length, "bytes", Limits.KEY_BYTES);
+        }
+        if (InternalKeys.includes(bytes)) {
+            String rule = "a key that does not start with these bytes";
+            String prefix = "0x" + InternalKeys.prefixInHex();
+            throw refusal(
+                    Reason.INVALID_PARAMETER,
+                    field,
+                    prefix,
+                    rule,
+                    field + " starts with the reserved bytes " + prefix + ", but must be " + rule);
         }
         return Key.of(bytes);
     }
@@ -110,7 +121,7 @@ public final class RequestRules {
     }
 
     /** Runs for every request. A stream here would cost more than all other checks combined. */
-    private static boolean isPrintable(String id) {
+    static boolean isPrintable(String id) {
         for (int i = 0; i < id.length(); i++) {
             if (id.charAt(i) <= 0x20 || id.charAt(i) >= 0x7f) {
                 return false;

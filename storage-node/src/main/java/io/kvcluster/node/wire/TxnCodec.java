@@ -2,6 +2,8 @@ package io.kvcluster.node.wire;
 
 import static io.kvcluster.node.wire.RequestCodec.wrap;
 
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
@@ -19,6 +21,7 @@ import io.kvcluster.proto.kv.TxnOperation;
 import io.kvcluster.proto.kv.TxnPut;
 import io.kvcluster.proto.kv.TxnRequest;
 import io.kvcluster.proto.kv.TxnResponse;
+import io.kvcluster.proto.kv.TxnResult;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -40,8 +43,12 @@ public final class TxnCodec {
                 IntStream.range(0, request.getOperationsCount())
                         .mapToObj(i -> decode("operations[" + i + "]", request.getOperations(i)))
                         .toList());
+        boolean keyed = !request.getIdempotencyKey().isEmpty() || request.getSequence() != 0;
         return new Command.Txn(
-                txn,
+                keyed
+                        ? txn.with(TxnRules.idempotency(
+                                "idempotency_key", request.getIdempotencyKey(), request.getSequence()))
+                        : txn,
                 new RequestContext(
                         ConsistencyLevel.STRONG,
                         deadlineNanos,
@@ -128,13 +135,29 @@ public final class TxnCodec {
     }
 
     public static TxnRequest encode(Command.Txn command) {
-        TxnRequest.Builder request = TxnRequest.newBuilder()
+        TxnRequest.Builder request = encodeItems(command.transaction())
                 .setRequestId(command.request().requestId())
                 .setForwardToLeader(command.request().forwardToLeader())
                 .setReplication(ReplicationModes.encode(command.request().replication()));
-        command.transaction().conditions().forEach(condition -> encode(condition, request.addConditionsBuilder()));
-        command.transaction().operations().forEach(operation -> encode(operation, request.addOperationsBuilder()));
+        Transaction.Idempotency idempotency = command.transaction().idempotency();
+        if (idempotency != null) {
+            request.setIdempotencyKey(idempotency.key()).setSequence(idempotency.sequence());
+        }
         return request.build();
+    }
+
+    /** Identifies the conditions and operations. Receipts store it, so it must not change between releases. */
+    public static ByteString hash(Transaction txn) {
+        return wrap(Hashing.murmur3_128()
+                .hashBytes(encodeItems(txn).build().toByteArray())
+                .asBytes());
+    }
+
+    private static TxnRequest.Builder encodeItems(Transaction txn) {
+        TxnRequest.Builder request = TxnRequest.newBuilder();
+        txn.conditions().forEach(condition -> encode(condition, request.addConditionsBuilder()));
+        txn.operations().forEach(operation -> encode(operation, request.addOperationsBuilder()));
+        return request;
     }
 
     private static void encode(Transaction.Condition condition, TxnCondition.Builder encoded) {
@@ -170,27 +193,37 @@ public final class TxnCodec {
 
     /** @param callerEpoch as in {@link ResponseCodec} */
     public static TxnResponse encode(Outcome.Committed committed, long callerEpoch) {
-        TxnResponse.Builder response = TxnResponse.newBuilder()
-                .setVersion(committed.version())
-                .setServedBy(ResponseCodec.encode(committed.servedBy(), callerEpoch));
-        committed
-                .results()
-                .forEach(result -> response.addResultsBuilder()
-                        .setFound(result.found())
-                        .setValue(wrap(result.value()))
-                        .setVersion(result.version())
-                        .setExpiresAtMillis(result.expiresAtMillis()));
-        return response.build();
+        return encode(committed.version(), committed.results())
+                .setServedBy(ResponseCodec.encode(committed.servedBy(), callerEpoch))
+                .setReplayed(committed.replayed())
+                .build();
+    }
+
+    public static TxnResponse.Builder encode(long version, List<Transaction.Result> results) {
+        TxnResponse.Builder response = TxnResponse.newBuilder().setVersion(version);
+        results.forEach(result -> response.addResults(TxnResult.newBuilder()
+                .setFound(result.found())
+                .setValue(wrap(result.value()))
+                .setVersion(result.version())
+                .setExpiresAtMillis(result.expiresAtMillis())));
+        return response;
     }
 
     static Outcome.Committed decode(TxnResponse response) {
-        List<Transaction.Result> results = response.getResultsList().stream()
+        return new Outcome.Committed(
+                response.getVersion(),
+                results(response),
+                ResponseCodec.decode(response.getServedBy()),
+                response.getReplayed());
+    }
+
+    public static List<Transaction.Result> results(TxnResponse response) {
+        return response.getResultsList().stream()
                 .map(result -> new Transaction.Result(
                         result.getFound(),
                         result.getValue().toByteArray(),
                         result.getVersion(),
                         result.getExpiresAtMillis()))
                 .toList();
-        return new Outcome.Committed(response.getVersion(), results, ResponseCodec.decode(response.getServedBy()));
     }
 }

@@ -4,7 +4,9 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Transaction;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Validates transactions for all transports. Each check throws {@link InvalidRequestException} on failure. */
 public final class TxnRules {
@@ -16,37 +18,54 @@ public final class TxnRules {
             throw invalid(Reason.INVALID_BODY, "operations", "empty", "a list with at least one operation");
         }
         if (conditions + operations > Limits.TXN_ITEMS) {
-            throw tooLarge(conditions + operations, "conditions and operations", Limits.TXN_ITEMS);
+            throw RequestRules.limitExceeded(
+                    Reason.TXN_TOO_LARGE,
+                    "transaction",
+                    conditions + operations,
+                    "conditions and operations",
+                    Limits.TXN_ITEMS);
         }
     }
 
     /** Checks the rules that concern the transaction as a whole. */
     public static Transaction transaction(
             List<Transaction.Condition> conditions, List<Transaction.Operation> operations) {
-        Transaction txn = new Transaction(conditions, operations);
         long bytes = 0;
+        Set<Key> keys = new HashSet<>();
         for (int i = 0; i < conditions.size(); i++) {
-            requireKeyOf(txn, conditions.get(i).key(), "conditions", i);
+            keys.add(conditions.get(i).key());
             bytes += conditions.get(i) instanceof Transaction.IfValue condition ? condition.value().length : 0;
+            checkTotals("conditions", i, keys.size(), bytes);
         }
         for (int i = 0; i < operations.size(); i++) {
-            requireKeyOf(txn, operations.get(i).key(), "operations", i);
+            keys.add(operations.get(i).key());
             bytes += operations.get(i) instanceof Transaction.Put put ? put.value().length : 0;
+            checkTotals("operations", i, keys.size(), bytes);
         }
-        if (bytes > Limits.TXN_BYTES) {
-            throw tooLarge(bytes, "bytes of values", Limits.TXN_BYTES);
-        }
-        return txn;
+        return new Transaction(conditions, operations);
     }
 
-    private static void requireKeyOf(Transaction txn, Key key, String list, int index) {
-        if (!key.equals(txn.key())) {
-            throw invalid(
-                    Reason.TXN_TOO_LARGE,
-                    list + "[" + index + "].key",
-                    "a second key",
-                    "the key of operations[0], because a transaction can use only one");
+    private static void checkTotals(String list, int index, int keys, long bytes) {
+        if (keys > Limits.TXN_KEYS || bytes > Limits.TXN_BYTES) {
+            String field = "transaction up to " + list + "[" + index + "]";
+            throw keys > Limits.TXN_KEYS
+                    ? RequestRules.limitExceeded(Reason.TXN_TOO_LARGE, field, keys, "keys", Limits.TXN_KEYS)
+                    : RequestRules.limitExceeded(
+                            Reason.TXN_TOO_LARGE, field, bytes, "bytes of values", Limits.TXN_BYTES);
         }
+    }
+
+    /** @param field the name of the key in error messages */
+    public static Transaction.Idempotency idempotency(String field, String key, long sequence) {
+        if (key.isEmpty() || key.length() > Limits.REQUEST_ID_CHARACTERS || !RequestRules.isPrintable(key)) {
+            throw invalid(
+                    Reason.INVALID_PARAMETER,
+                    field,
+                    "'" + key + "'",
+                    "1 to " + Limits.REQUEST_ID_CHARACTERS
+                            + " printable ASCII characters without spaces, such as a UUID");
+        }
+        return new Transaction.Idempotency(key, sequence, "");
     }
 
     /** @param keepTtlField the field name for error messages */
@@ -64,10 +83,6 @@ public final class TxnRules {
             throw invalid(Reason.INVALID_PARAMETER, minField, Long.toString(min), "at most max, which is " + max);
         }
         return new Transaction.Increment(key, by, min, max, ttlMillis);
-    }
-
-    private static InvalidRequestException tooLarge(long given, String unit, int limit) {
-        return RequestRules.limitExceeded(Reason.TXN_TOO_LARGE, "transaction", given, unit, limit);
     }
 
     /** Creates the error "FIELD is VALUE, but must be RULE". */

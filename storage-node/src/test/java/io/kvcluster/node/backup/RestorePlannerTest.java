@@ -34,7 +34,16 @@ class RestorePlannerTest {
 
     private void putLog(long millis, boolean clientAuth) throws IOException {
         Chunk chunk = new Chunk(
-                0, "", SNAPSHOT, "", 0, 0, 0, List.of(new Chunk.Round(millis, millis, 0, 0)), new Section(0, 0, ""));
+                0,
+                "",
+                SNAPSHOT,
+                "",
+                0,
+                0,
+                0,
+                List.of(new Chunk.Round(millis, millis, 0, 0, false)),
+                new Section(0, 0, ""),
+                List.of());
         archive.put(
                 LAYOUT.log(millis, "store", 1),
                 new ObjectFormat.Writer()

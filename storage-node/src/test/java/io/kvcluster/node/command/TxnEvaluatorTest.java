@@ -3,9 +3,11 @@ package io.kvcluster.node.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvcluster.node.command.TxnEvaluator.Changed;
+import com.google.common.collect.Maps;
+import io.kvcluster.node.command.TxnEvaluator.Succeeded;
 import io.kvcluster.node.command.TxnEvaluator.Value;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -33,15 +35,15 @@ class TxnEvaluatorTest {
         "-9223372036854775808, 9223372036854775807, -1"
     })
     void anIncrementAddsAndKeepsTheExpiry(String before, long by, String after) {
-        Changed changed = changed(stored(before), increment(by, Long.MIN_VALUE, Long.MAX_VALUE));
+        Succeeded changed = changed(stored(before), increment(by, Long.MIN_VALUE, Long.MAX_VALUE));
 
-        assertValue(changed.after(), after, EXPIRY);
+        assertValue(changed.writes().get(KEY).orElse(null), after, EXPIRY);
         assertThat(changed.results().getFirst().value()).asString(UTF_8).isEqualTo(after);
     }
 
     @Test
     void anIncrementOfAnAbsentKeyStartsAtZeroAndAppliesTheTtl() {
-        assertValue(changed(null, increment(3, 3, 3)).after(), "3", NOW + 60);
+        assertValue(changed(null, increment(3, 3, 3)).writes().get(KEY).orElse(null), "3", NOW + 60);
     }
 
     @ParameterizedTest
@@ -69,9 +71,9 @@ class TxnEvaluatorTest {
 
     @Test
     void operationsSeeEarlierOnes() {
-        Changed changed = changed(stored("old"), GET, put("1", false), increment(1, 0, 9), GET, DELETE, GET);
+        Succeeded changed = changed(stored("old"), GET, put("1", false), increment(1, 0, 9), GET, DELETE, GET);
 
-        assertThat(changed.after()).isNull();
+        assertThat(changed.writes().get(KEY).orElse(null)).isNull();
         assertThat(changed.results().stream().map(result -> new String(result.value(), UTF_8)))
                 .containsExactly("old", "", "2", "2", "", "");
         assertThat(changed.results().stream().map(Transaction.Result::version))
@@ -80,20 +82,26 @@ class TxnEvaluatorTest {
 
     @Test
     void aPutKeepsTheExpiryOnlyOnRequestAndNeverRevealsIt() {
-        Changed keeping = changed(stored("old"), put("new", true));
+        Succeeded keeping = changed(stored("old"), put("new", true));
 
-        assertValue(keeping.after(), "new", EXPIRY);
+        assertValue(keeping.writes().get(KEY).orElse(null), "new", EXPIRY);
         assertThat(keeping.results().getFirst().expiresAtMillis()).isZero();
-        assertValue(changed(stored("old"), put("new", false)).after(), "new", 0);
+        assertValue(changed(stored("old"), put("new", false)).writes().get(KEY).orElse(null), "new", 0);
     }
 
     @Test
     void expireCopiesTheValueToANewVersionAndIgnoresAnAbsentKey() {
         Transaction.Expire expire = new Transaction.Expire(KEY, 60);
 
-        assertValue(changed(stored("v"), expire).after(), "v", NOW + 60);
-        assertValue(changed(stored("v"), new Transaction.Expire(KEY, 0)).after(), "v", 0);
-        assertThat(evaluate(null, List.of(), expire)).isInstanceOf(TxnEvaluator.Unchanged.class);
+        assertValue(changed(stored("v"), expire).writes().get(KEY).orElse(null), "v", NOW + 60);
+        assertValue(
+                changed(stored("v"), new Transaction.Expire(KEY, 0))
+                        .writes()
+                        .get(KEY)
+                        .orElse(null),
+                "v",
+                0);
+        assertThat(changed(null, expire).writes()).isEmpty();
     }
 
     @Test
@@ -105,8 +113,8 @@ class TxnEvaluatorTest {
         List<Transaction.Condition> absent =
                 List.of(new Transaction.IfVersion(KEY, 0), new Transaction.IfExists(KEY, false));
 
-        assertThat(evaluate(stored(""), met, DELETE)).isInstanceOf(Changed.class);
-        assertThat(evaluate(null, absent, DELETE)).isInstanceOf(Changed.class);
+        assertThat(evaluate(stored(""), met, DELETE)).isInstanceOf(Succeeded.class);
+        assertThat(evaluate(null, absent, DELETE)).isInstanceOf(Succeeded.class);
         assertThat(met)
                 .allMatch(condition -> error(null, List.of(condition), DELETE).version() == 0);
         assertThat(absent)
@@ -121,8 +129,28 @@ class TxnEvaluatorTest {
     void theValuesReadAreLimited() {
         Value large = stored("x".repeat(Limits.VALUE_BYTES));
 
-        assertThat(evaluate(large, List.of(), GET, GET)).isInstanceOf(TxnEvaluator.Unchanged.class);
+        assertThat(evaluate(large, List.of(), GET, GET)).isInstanceOf(Succeeded.class);
         assertThat(error(large, List.of(), GET, GET, GET).reason()).isEqualTo(Reason.TXN_TOO_LARGE);
+    }
+
+    @Test
+    void theValuesLoadedAndWrittenAreLimitedAcrossKeys() {
+        List<Key> keys = List.of(Key.of("a"), Key.of("b"), Key.of("c"));
+        Transaction txn = new Transaction(
+                List.of(),
+                keys.stream()
+                        .<Transaction.Operation>map(key -> new Transaction.Expire(key, 1))
+                        .toList());
+        Value large = stored("x".repeat(Limits.VALUE_BYTES));
+
+        assertThat(TxnEvaluator.checkStoredBytes(txn, _ -> Limits.VALUE_BYTES / 2))
+                .isNull();
+        assertThat(TxnEvaluator.checkStoredBytes(txn, _ -> Limits.VALUE_BYTES).index())
+                .hasValue(2);
+        assertThat(((TxnEvaluator.Failed) TxnEvaluator.evaluate(txn, Maps.toMap(keys, _ -> large), NEW, NOW))
+                        .error()
+                        .message())
+                .startsWith("operations[2]: the values written");
     }
 
     private static void assertValue(Value value, String text, long expiresAtMillis) {
@@ -141,8 +169,8 @@ class TxnEvaluatorTest {
         return new Transaction.Put(KEY, value.getBytes(UTF_8), 0, keepTtl);
     }
 
-    private static Changed changed(@Nullable Value before, Transaction.Operation... operations) {
-        return (Changed) evaluate(before, List.of(), operations);
+    private static Succeeded changed(@Nullable Value before, Transaction.Operation... operations) {
+        return (Succeeded) evaluate(before, List.of(), operations);
     }
 
     private static Outcome.NotApplied error(
@@ -152,6 +180,10 @@ class TxnEvaluatorTest {
 
     private static TxnEvaluator.Evaluation evaluate(
             @Nullable Value before, List<Transaction.Condition> conditions, Transaction.Operation... operations) {
-        return TxnEvaluator.evaluate(new Transaction(conditions, List.of(operations)), before, NEW, NOW);
+        return TxnEvaluator.evaluate(
+                new Transaction(conditions, List.of(operations)),
+                before == null ? Map.of() : Map.of(KEY, before),
+                NEW,
+                NOW);
     }
 }

@@ -170,10 +170,10 @@ class HandshakeTest {
 
     @Test
     void protocolsWithoutCommonVersionAreRefused() {
-        assertThat(handshakeResult(hello().setProtocolMin(13).setProtocolMax(14)))
-                .contains("x supports 13..14", "1..12");
+        assertThat(handshakeResult(hello().setProtocolMin(14).setProtocolMax(15)))
+                .contains("x supports 14..15", "1..13");
         assertThat(handshakeResult(hello().setProtocolMin(0).setProtocolMax(0))).contains("no common protocol version");
-        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(13)))
+        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(14)))
                 .isEqualTo("welcome");
     }
 

@@ -1,5 +1,6 @@
 package io.kvcluster.node.rpc;
 
+import com.google.common.collect.Maps;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.ConsistencyLevel;
@@ -128,15 +129,15 @@ public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
     }
 
     private Outcome evaluate(Transaction txn) {
-        byte[] stored = values.get(txn.key());
         long version = versions.incrementAndGet();
-        TxnEvaluator.Value before = stored == null ? null : new TxnEvaluator.Value(stored, 1L << 60, 0);
-        return switch (TxnEvaluator.evaluate(txn, before, version, 0)) {
+        Map<Key, TxnEvaluator.Value> stored =
+                Maps.transformValues(values, bytes -> new TxnEvaluator.Value(bytes, 1L << 60, 0));
+        return switch (TxnEvaluator.evaluate(txn, stored, version, 0)) {
             case TxnEvaluator.Failed failed -> failed.error();
-            case TxnEvaluator.Unchanged unchanged -> new Outcome.Committed(0, unchanged.results(), SERVING_INFO);
-            case TxnEvaluator.Changed(var after, var results) -> {
-                values.compute(txn.key(), (_, _) -> after == null ? null : after.bytes());
-                yield new Outcome.Committed(version, results, SERVING_INFO);
+            case TxnEvaluator.Succeeded(var writes, var results) -> {
+                writes.forEach((key, after) -> values.compute(
+                        key, (_, _) -> after.map(TxnEvaluator.Value::bytes).orElse(null)));
+                yield new Outcome.Committed(writes.isEmpty() ? 0 : version, results, SERVING_INFO, false);
             }
         };
     }

@@ -68,6 +68,7 @@ class StatusCodesTest {
             PEER_LOST                 UNAVAILABLE         503
             INTERNAL                  INTERNAL            500
             TXN_TOO_LARGE             INVALID_ARGUMENT    413
+            IDEMPOTENCY_KEY_REUSED    INVALID_ARGUMENT    422
             CONDITION_FAILED          FAILED_PRECONDITION 412
             NOT_AN_INTEGER            FAILED_PRECONDITION 409
             INTEGER_OUT_OF_RANGE      FAILED_PRECONDITION 409

@@ -132,8 +132,7 @@ final class SimLink<F> implements Transport.Link<F> {
             network.world().at(network.delay(from, to), this::deliver);
             return;
         }
-        F frame = inFlight.removeFirst().frame();
-        network.arrives(id, from, to, frame);
+        F frame = network.arrives(id, from, to, inFlight.removeFirst().frame());
         other.dispatch(() -> target.received(frame));
         if (wasFull && inFlight.size() < network.window() / 2 + 1) {
             wasFull = false;

@@ -37,6 +37,8 @@ public final class SimNetwork<F> {
     private long linksCreated;
     private FrameObserver<F> observer = (link, from, to, frame) -> {};
 
+    private FrameEditor<F> editor = (from, to, frame) -> frame;
+
     private record Direction(String from, String to) {}
 
     /** Observes each frame when it reaches its destination. {@code link} is the same for both directions of a link. */
@@ -166,8 +168,19 @@ public final class SimNetwork<F> {
         return hosts.containsKey(address);
     }
 
-    void arrives(long link, String from, String to, F frame) {
+    /** Replaces each frame on its arrival. */
+    public interface FrameEditor<F> {
+        F edit(String from, String to, F frame);
+    }
+
+    public void edit(FrameEditor<F> newEditor) {
+        editor = newEditor;
+    }
+
+    F arrives(long link, String from, String to, F sent) {
+        F frame = editor.edit(from, to, sent);
         observer.arrives(link, from, to, frame);
+        return frame;
     }
 
     long nextLink() {

@@ -32,6 +32,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,11 +147,13 @@ final class BackupSimulation implements SimExtension, BackupEvents {
         OptionalLong restorable = OptionalLong.empty();
         for (int i = 0; i < SAMPLED_TIMES; i++) {
             long millis = SimClock.START_MILLIS + random.nextLong(loadEndNanos / MILLIS + 1);
-            Collection<RecoveryPoint> points = find(ring, millis).values();
-            if (points.size() == ring.partitions()) {
+            Collection<RecoveryPoint> whole = findWhole(ring, millis);
+            if (whole.size() == ring.partitions()) {
                 restorable = OptionalLong.of(millis);
             }
-            for (RecoveryPoint point : points) {
+            for (RecoveryPoint point : Stream.concat(find(ring, millis, RPO).values().stream(), whole.stream())
+                    .distinct()
+                    .toList()) {
                 cluster.reached(Mark.ARCHIVE_RESTORED_TO_A_TIME);
                 restore(ring, point).stream()
                         .filter(read -> KeyKind.of(read.key).isLinearizable())
@@ -165,9 +168,7 @@ final class BackupSimulation implements SimExtension, BackupEvents {
         if (cluster.violation().isEmpty() && restorable.isPresent()) {
             try {
                 new RestoreSimulation(archive, random, cluster)
-                        .run(
-                                restorable.getAsLong(),
-                                find(ring, restorable.getAsLong()).values());
+                        .run(restorable.getAsLong(), findWhole(ring, restorable.getAsLong()));
             } catch (IOException | AssertionError failure) {
                 cluster.reportViolation("in the restored cluster:", failure);
             }
@@ -214,8 +215,15 @@ final class BackupSimulation implements SimExtension, BackupEvents {
                         + Objects.requireNonNull(restored.get(read.key)).names() + ", but " + read.describe());
     }
 
-    private Map<Integer, RecoveryPoint> find(Ring ring, long millis) {
-        return find(ring, millis, RPO);
+    /** The points that a restore uses by default. */
+    private Collection<RecoveryPoint> findWhole(Ring ring, long millis) {
+        try {
+            return new PointSearch(archive, ring.clusterId())
+                    .restorableUntil(millis, millis - RPO.toMillis(), RPO.toMillis())
+                    .values();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private Map<Integer, RecoveryPoint> find(Ring ring, long millis, Duration rpo) {
@@ -254,7 +262,10 @@ final class BackupSimulation implements SimExtension, BackupEvents {
                 new SimOperation.Request(key, Action.get(), ConsistencyLevel.QUORUM, new byte[0], 0);
         long invoked = Objects.requireNonNull(beginNanos.get(new Moment(point.partition(), point.beginMillis())));
         SimOperation read = new SimOperation(1_000_000 + ++reads, "restore/" + reads, request, invoked);
-        read.completed = Objects.requireNonNull(endNanos.get(new Moment(point.partition(), point.endMillis())));
+        // A cut ends at a time of the nodes' clocks, which may be at any real time.
+        read.completed = point.isCut()
+                ? nanos()
+                : Objects.requireNonNull(endNanos.get(new Moment(point.partition(), point.endMillis())));
         read.outcome = new Outcome.Read(
                 version == null || !version.isLive(point.endMillis())
                         ? List.of()

@@ -9,6 +9,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.command.RequestContexts;
+import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.seams.MemoryArchive;
 import io.kvcluster.proto.backup.PlanRestoreRequest;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,7 @@ final class DisasterScript {
     final Timeline timeline = new Timeline();
     final StatusCheck status;
     final RandomGenerator random;
+    private int transfers;
 
     DisasterScript(SimRun run, List<String> multiWriterPrefixes) {
         link = new LinkScript(run, 3, 3, multiWriterPrefixes, UnaryOperator.identity(), archiving(), archiving());
@@ -66,6 +68,31 @@ final class DisasterScript {
                 case 3 -> put(key, level, Duration.ofDays(1).toMillis());
                 default -> put(key, level, 0);
             }
+            if (i % 4 == 0) {
+                transfer();
+            }
+        }
+    }
+
+    private void transfer() {
+        Transaction txn = Transfers.random(random).with(new Transaction.Idempotency("transfer-" + transfers++, 0, ""));
+        for (int attempt = 0; attempt < 100; attempt++) {
+            SimMachine node = east.cluster.anyMachine();
+            Outcome outcome = east.outcome(node, TwoPhaseScript.command(node, txn, 10_000));
+            record(txn, outcome);
+            if (TxnClient.isEvaluated(outcome)) {
+                return;
+            }
+            link.runForMillis(100);
+        }
+        throw new AssertionError("the primary evaluates no transfer");
+    }
+
+    private void record(Transaction txn, Outcome outcome) {
+        if (outcome instanceof Outcome.Committed committed) {
+            txn.keys().keySet().stream()
+                    .filter(key -> timeline.latest().getOrDefault(key, 0L) < committed.version())
+                    .forEach(key -> timeline.write(status.millis(), key, committed.version()));
         }
     }
 
@@ -208,8 +235,23 @@ final class DisasterScript {
     // --- endings
 
     void drain() {
+        for (int i = 0; i < 40; i++) {
+            Transaction txn = Transfers.random(random);
+            SimMachine node = east.cluster.anyMachine();
+            east.cluster.world.at(
+                    random.nextLong(400_000_000),
+                    () -> node.submit(TwoPhaseScript.command(node, txn, 10_000), outcome -> record(txn, outcome)));
+        }
+        link.runForMillis(random.nextInt(200));
         link.eastLink.setReadOnly(true);
+        link.runForMillis(400);
         observeUntil("the primary is drained", () -> link.eastLink.reports().isDrained());
+        assertThat(Transfers.ACCOUNTS.stream()
+                        .flatMap(key -> LinkScript.get(west, key).stream())
+                        .mapToLong(Long::parseLong)
+                        .sum())
+                .as("the secondary's total")
+                .isZero();
         link.eastLink.setReadOnly(false);
     }
 

@@ -18,7 +18,10 @@ enum Mark {
     RECORDS_INSTEAD_OF_ENTRIES,
     // transactions
     COUNTER_AT_MAXIMUM,
-    INCREMENT_ENDED_UNKNOWN,
+    TXN_ENDED_UNKNOWN,
+    TXN_REPLAYED,
+    TXN_CONDITION_FAILED,
+    TXN_RESTORED,
     // single-leader mode
     LED_BY_ONE,
     LEADERLESS_AGAIN,
@@ -230,7 +233,7 @@ enum Mark {
 
     /** Returns the additional marks for runs with transactions. */
     static Set<Mark> transactions() {
-        return EnumSet.range(COUNTER_AT_MAXIMUM, INCREMENT_ENDED_UNKNOWN);
+        return EnumSet.range(COUNTER_AT_MAXIMUM, TXN_RESTORED);
     }
 
     /** Returns the additional marks for runs that switch between leaderless and single-leader mode. */

@@ -1,6 +1,7 @@
 package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.NodeCore;
+import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.seams.SimLoop;
@@ -19,6 +20,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Inspects the contents of all replicas between simulation steps. */
 final class Replicas {
@@ -161,7 +164,8 @@ final class Replicas {
         for (int p = 0; p < SimCluster.PARTITIONS; p++) {
             for (SimMachine machine : holders(p)) {
                 for (IndexRow row : rows(machine, p)) {
-                    if (isGone(RecordCodec.decodeMeta(row.meta()))) {
+                    // A receipt outlasts every run.
+                    if (isGone(RecordCodec.decodeMeta(row.meta())) && !InternalKeys.includes(row.key())) {
                         return Optional.of(row.key() + " on " + machine.name + ": " + RecordCodec.decodeMeta(row.meta())
                                 + ", repaired up to "
                                 + replica(machine, p).repair().repairedUpTo());
@@ -185,6 +189,7 @@ final class Replicas {
                                     .toList()));
         }
         values.values().removeIf(List::isEmpty);
+        values.keySet().removeIf(InternalKeys::includes);
         return values;
     }
 
@@ -221,7 +226,27 @@ final class Replicas {
                 contents(machine, p).forEach((key, record) -> keepNewest(newest, key, record));
             }
         }
+        newest.keySet().removeIf(InternalKeys::includes);
         return newest;
+    }
+
+    /** The internal records on all running machines. */
+    Stream<Map.Entry<Key, RecordMeta>> internalRecords() {
+        return serving().stream()
+                .filter(machine -> machine.core() != null)
+                .flatMap(machine -> IntStream.range(0, SimCluster.PARTITIONS)
+                        .filter(p -> holders(p).contains(machine))
+                        .boxed()
+                        .flatMap(p -> contents(machine, p).entrySet().stream()))
+                .filter(record -> InternalKeys.includes(record.getKey()));
+    }
+
+    Optional<String> occupiedSlot() {
+        return internalRecords()
+                .filter(record -> InternalKeys.ALL_SLOTS.contains(record.getKey())
+                        && record.getValue().valueBytes() > 0)
+                .findFirst()
+                .map(Object::toString);
     }
 
     static void keepNewest(Map<Key, SiblingMeta> newest, Key key, RecordMeta record) {

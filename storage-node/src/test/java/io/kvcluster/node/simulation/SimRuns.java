@@ -64,7 +64,7 @@ final class SimRuns {
                 return PromotionSimulation.run(seed, traced);
             }
         },
-        /** Counters, in the simulations with Raft groups. */
+        /** Transactions, in the simulations with Raft groups. */
         TXN(Mark.transactions()) {
             @Override
             Simulation.Result run(long seed, boolean traced) {

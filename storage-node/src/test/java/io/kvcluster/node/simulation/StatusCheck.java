@@ -3,6 +3,7 @@ package io.kvcluster.node.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.backup.PlanWalk;
+import io.kvcluster.node.backup.RecoveryPoint;
 import io.kvcluster.node.backup.RestorePlan;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.coordinator.RecordImporter;
@@ -113,6 +114,18 @@ record StatusCheck(LinkScript link, Timeline timeline) {
                     plan.getCompleteUntilMillis() - SLACK_MILLIS,
                     Timeline.versions(newest),
                     claim + " of " + cluster.ring().cluster());
+            // The imported writes of a secondary, and the writes after a loss of data, can be parts of transactions.
+            if (cluster == link.east
+                    && cluster.ring().recoveryEpoch() == 0
+                    && cluster.cluster.machines.stream().noneMatch(machine -> machine.lostData)) {
+                List<RecoveryPoint> points = RestorePlan.decode(plan.getPlan()).parts().stream()
+                        .map(RestorePlan.Part::point)
+                        .toList();
+                assertThat(Transfers.total(
+                                Transfers.restored(copy, cluster.ring().clusterId(), points, Transfers.ACCOUNTS)))
+                        .as("%s: the total", claim)
+                        .isZero();
+            }
             return plan;
         } catch (IOException failure) {
             throw new AssertionError(claim + ", but the restore fails: " + failure.getMessage(), failure);

@@ -1,50 +1,233 @@
 package io.kvcluster.node.simulation;
 
+import static io.kvcluster.node.simulation.TwoPhaseRulesTest.VERSION;
+import static io.kvcluster.node.simulation.TwoPhaseScript.SLOTS;
+import static io.kvcluster.node.simulation.TwoPhaseScript.TOTAL;
 import static io.kvcluster.node.simulation.TxnRulesTest.OUTCOME;
 import static io.kvcluster.node.simulation.TxnRulesTest.STORED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.kvcluster.node.PlantedFault;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each script of {@link TxnRulesTest} must fail, at the expected assertion, when its rule is removed. */
+/** Each script for a rule of transactions must fail, at the expected assertion, when its rule is removed. */
 @Tag("lengthy")
 class TxnFaultsTest {
     static Stream<Arguments> faults() {
         return Stream.of(
                 fault(
                         PlantedFault.TXN_IGNORES_UNCOMMITTED_ENTRY,
-                        TxnRulesTest::aFailureWaitsForTheEntryThatItRead,
+                        () -> new TxnRulesTest().aFailureWaitsForTheEntryThatItRead(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.TXN_SKIPS_READ_INDEX,
+                        () -> new TxnRulesTest().anIsolatedLeaderReportsNoFailure(),
                         OUTCOME),
                 fault(
                         PlantedFault.TXN_RESPONDS_IN_ANY_TERM,
-                        TxnRulesTest::aFailureIsNotReportedIfTheEntryThatItReadIsReplaced,
+                        () -> new TxnRulesTest().aFailureIsNotReportedIfTheEntryThatItReadIsReplaced(),
                         OUTCOME),
-                fault(PlantedFault.TXN_SKIPS_READ_INDEX, TxnRulesTest::anIsolatedLeaderReportsNoFailure, OUTCOME),
                 fault(
                         PlantedFault.TXN_KEEPS_EXPIRED_VALUE,
-                        TxnRulesTest::aFailedConditionDeletesAnExpiredValue,
+                        () -> new TxnRulesTest().aFailedConditionDeletesAnExpiredValue(),
                         STORED),
                 fault(
-                        PlantedFault.TXN_USES_OUTDATED_VALUE,
-                        TxnRulesTest::concurrentIncrementsOfAValueOnDiskCountOnceAndShareFsyncs,
+                        PlantedFault.TXN_IGNORES_LOCKS_AT_HOME,
+                        () -> new TxnRulesTest().concurrentIncrementsOfAValueOnDiskCountOnceAndShareFsyncs(),
+                        OUTCOME),
+                fault(PlantedFault.READ_IGNORES_LOCK, () -> new TwoPhaseRulesTest().aReadWaitsForTheFinish(), OUTCOME),
+                fault(
+                        PlantedFault.WRITE_IGNORES_LOCK,
+                        () -> new TwoPhaseRulesTest().aWriteWaitsForTheFinish(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.UNLOCK_BEFORE_FINISH_COMMITS,
+                        () -> new TwoPhaseRulesTest().aReadWaitsUntilTheFinishIsCommitted(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.SERVE_WITHOUT_SLOTS,
+                        () -> new TwoPhaseRulesTest().aLockOutlastsItsLeader(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.LOCK_TIMES_OUT,
+                        () -> new TwoPhaseRulesTest().aLockOutlastsAnUnreachableHomeAndIsReported(),
+                        TOTAL),
+                fault(
+                        PlantedFault.LOCK_NEVER_ASKS_HOME,
+                        () -> new TwoPhaseRulesTest().aLockWithoutADecisionEnds(),
+                        SLOTS),
+                fault(
+                        PlantedFault.RELEASE_LOCKED_KEY,
+                        () -> new TwoPhaseRulesTest().aLockedKeyIsNotReleasedAndHoldsTheWatermark(),
+                        STORED),
+                fault(
+                        PlantedFault.PROMISE_PASSES_LOCK,
+                        () -> new TwoPhaseRulesTest().aLockedKeyIsNotReleasedAndHoldsTheWatermark(),
+                        VERSION),
+                fault(
+                        PlantedFault.LOCK_ABSENT_KEY_WITHOUT_RECORD,
+                        () -> new TwoPhaseRulesTest().aSingleLeaderStoresARecordForAnAbsentKeyThatItLocks(),
+                        STORED),
+                fault(
+                        PlantedFault.REPORT_UNCOMMITTED_LOCK,
+                        () -> new TwoPhaseRulesTest().aLockThatIsNotCommittedIsNotReported(),
+                        TOTAL),
+                fault(
+                        PlantedFault.FINISH_UNCOMMITTED_DECISION,
+                        () -> new TwoPhaseRulesTest().aDecisionThatIsNotCommittedIsNotFinished(),
+                        TOTAL),
+                fault(
+                        PlantedFault.LOAD_UNCOMMITTED_SLOTS,
+                        () -> new TwoPhaseRulesTest().aNewLeaderDoesNotFinishADecisionThatIsNotCommitted(),
+                        TOTAL),
+                fault(
+                        PlantedFault.REPORT_UNCOMMITTED_FINISH,
+                        () -> new TwoPhaseRulesTest().aFinishThatIsNotCommittedIsNotReported(),
+                        TOTAL),
+                fault(
+                        PlantedFault.REPORT_FINISH_WITHOUT_READ_INDEX,
+                        () -> new TwoPhaseRulesTest().anIsolatedLeaderReportsNeitherAnAbortNorAFinish(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.REPORT_ABORT_WITHOUT_READ_INDEX,
+                        () -> new TwoPhaseRulesTest().anIsolatedLeaderReportsNeitherAnAbortNorAFinish(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.RESPOND_BEFORE_FINISH,
+                        () -> new TwoPhaseRulesTest().theResponseFollowsTheLastFinish(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.DROP_DECISION_BEFORE_FINISH,
+                        () -> new TwoPhaseRulesTest().theResponseFollowsTheLastFinish(),
+                        TOTAL),
+                fault(
+                        PlantedFault.REPLAY_BEFORE_FINISH,
+                        () -> new TwoPhaseRulesTest().aReplayFollowsTheLastFinishUnderAnyLeader(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.NEW_LEADER_REPLAYS_BEFORE_FINISH,
+                        () -> new TwoPhaseRulesTest().aReplayFollowsTheLastFinishUnderAnyLeader(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.NEW_LEADER_ABORTS_DECISION,
+                        () -> new TwoPhaseRulesTest().aReplayFollowsTheLastFinishUnderAnyLeader(),
+                        TOTAL),
+                fault(
+                        PlantedFault.DECIDE_IN_ANY_TERM,
+                        () -> new TwoPhaseRulesTest().anAttemptIsNotDecidedInALaterTerm(),
+                        TOTAL),
+                fault(
+                        PlantedFault.ABORT_AFTER_PROPOSAL,
+                        () -> new TwoPhaseRulesTest().aDeadlineAfterTheProposalAbortsNothing(),
+                        TOTAL),
+                fault(
+                        PlantedFault.VERSION_IGNORES_LOCKS,
+                        () -> new TwoPhaseRulesTest().theVersionIsAboveTheLockAndTheSameInAllPartitions(),
+                        VERSION),
+                fault(
+                        PlantedFault.FINISH_USES_OWN_VERSION,
+                        () -> new TwoPhaseRulesTest().theVersionIsAboveTheLockAndTheSameInAllPartitions(),
+                        VERSION),
+                fault(
+                        PlantedFault.FINISH_ANY_LOCK,
+                        () -> new TwoPhaseRulesTest().aRepeatedFinishDoesNotEndAnotherLock(),
+                        TOTAL),
+                fault(
+                        PlantedFault.FINISH_OVERWRITES_LATER_WRITE,
+                        () -> new TwoPhaseRulesTest().aRepeatedLockAndFinishUndoNoLaterWrite(),
+                        STORED),
+                fault(
+                        PlantedFault.WAIT_FOR_LOCKS_IN_ANY_ORDER,
+                        () -> new TwoPhaseRulesTest().transfersInOppositeDirectionsDoNotDeadlock(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.READ_KEYS_IN_ONE_PASS,
+                        () -> new TwoPhaseRulesTest().aReadOfSeveralKeysSeesNoPartOfATransfer(),
+                        TOTAL),
+                fault(
+                        PlantedFault.WAIT_FOR_SLOT,
+                        () -> new TwoPhaseRulesTest().aTransactionWithoutASlotIsRefused(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.FINISH_NEEDS_DISK_SPACE,
+                        () -> new TwoPhaseRulesTest().fullDisksRefuseLocksButNeitherFinishesNorDeletes(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.IGNORE_UNCOMMITTED_RECEIPT,
+                        () -> new ReceiptRulesTest().aRepetitionFindsAReceiptThatIsNotCommittedYet(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.ENTRY_OMITS_RECEIPT,
+                        () -> new ReceiptRulesTest().aNodeResendsARequestWhoseLeaderDiedAfterCommittingIt(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.REFUSAL_SETTLES_UNKNOWN_OUTCOME,
+                        () -> new ReceiptRulesTest().aMissingLeaderDoesNotSettleAnUnknownOutcome(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.FAILURE_GETS_NO_RECEIPT,
+                        () -> new ReceiptRulesTest().aFailureIsReplayedAfterItsCauseIsGone(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.UNREADABLE_RECEIPT_IS_ABSENT,
+                        () -> new ReceiptRulesTest().anUnreadableReceiptIsNotTakenForAbsent(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.UNREADABLE_SLOT_IS_EMPTY,
+                        () -> new ReceiptRulesTest().anUnreadableSlotIsNotTakenForEmpty(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.LIST_INTERNAL_RECORDS,
+                        () -> new ReceiptRulesTest().listingsOmitInternalRecords(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.ENTRY_KEEPS_SEGMENT_FORMAT,
+                        () -> new ReceiptRulesTest().onlyAnInternalRecordEndsDowngrades(),
+                        STORED),
+                fault(
+                        PlantedFault.ARCHIVE_OMITS_ENTRIES,
+                        () -> new TxnCopyRulesTest().everyRestoreDuringTransfersIsWhole(),
+                        TOTAL),
+                fault(
+                        PlantedFault.RESTORE_RECORDS_AFTER_CUT,
+                        () -> new TxnCopyRulesTest().everyRestoreDuringTransfersIsWhole(),
+                        TOTAL),
+                fault(
+                        PlantedFault.MARKER_PASSES_LOCK,
+                        () -> new TxnCopyRulesTest().noTimeIsClosedWhileALockIsOlder(),
+                        TOTAL),
+                fault(
+                        PlantedFault.STATE_TRANSFER_LEAVES_NO_GAP,
+                        () -> new TxnCopyRulesTest().entriesThatAnArchiverMissedLeaveAGap(),
+                        TOTAL),
+                fault(
+                        PlantedFault.MARKER_LEAVES_DURABLE_CLOCK,
+                        () -> new TxnCopyRulesTest().aClosedTimeGetsNoWriteAfterAllClocksAreSetBack(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.DRAIN_IGNORES_SLOTS,
+                        () -> new TxnCopyRulesTest().aPrimaryIsNotDrainedWhileATransactionIsUnfinished(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.SYNCHRONOUS_REPLAY_SKIPS_LINK,
+                        () -> new TxnCopyRulesTest().aSynchronousReplayWaitsForTheLinkedCluster(),
                         OUTCOME));
     }
 
-    private static Arguments fault(PlantedFault fault, Consumer<TxnRulesTest> script, String assertion) {
+    private static Arguments fault(PlantedFault fault, ThrowingCallable script, String assertion) {
         return Arguments.of(fault, script, assertion);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("faults")
-    void theScriptDetectsTheFault(PlantedFault fault, Consumer<TxnRulesTest> script, String assertion) {
-        Throwable failure = fault.apply(() -> catchThrowable(() -> script.accept(new TxnRulesTest())));
+    void theScriptDetectsTheFault(PlantedFault fault, ThrowingCallable script, String assertion) {
+        Throwable failure = fault.apply(() -> catchThrowable(script));
 
         assertThat(failure).isInstanceOf(AssertionError.class).hasMessageContaining("[" + assertion + "]");
     }

@@ -62,7 +62,9 @@ class TxnRulesTest {
         strong.script.await("the increment ends", () -> outcome.get() != null);
 
         assertThat(strong.get(strong.key)).doesNotContain("text");
-        assertThat(outcome.get()).as(OUTCOME).isInstanceOf(Outcome.Committed.class);
+        assertThat(outcome.get())
+                .as(OUTCOME)
+                .matches(ended -> ended instanceof Outcome.NotApplied error && error.reason() == Reason.NO_LEADER);
     }
 
     @Test

@@ -14,7 +14,7 @@ class TxnSimTest {
     private static final SimRuns.Kind KIND = SimRuns.Kind.TXN;
 
     @Test
-    void countersStayLinearizableUnderFaults() {
+    void transactionsStaySerializableUnderFaults() {
         SimRuns runs = SimRuns.of(KIND, SimRuns.FIRST_SEED, SEEDS, seed -> KIND.run(seed, false), _ -> {});
 
         assertThat(runs.failures().stream().map(Simulation.Result::describe)).isEmpty();

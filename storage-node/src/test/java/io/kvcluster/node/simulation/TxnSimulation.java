@@ -1,75 +1,92 @@
 package io.kvcluster.node.simulation;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.kvcluster.node.command.Command;
-import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.backup.BackupEvents;
+import io.kvcluster.node.backup.PointSearch;
+import io.kvcluster.node.backup.RecoveryPoint;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
-import io.kvcluster.node.command.RequestContexts;
 import io.kvcluster.node.command.Transaction;
-import io.kvcluster.ring.Ring;
+import io.kvcluster.node.seams.MemoryArchive;
+import io.kvcluster.node.seams.SimClock;
+import io.kvcluster.node.version.Hlc;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/** Adds clients that increment and read bounded counters to the simulations with Raft groups. They keep starting new counters. */
+/**
+ * Adds transactions to the simulations with Raft groups: bounded counters, {@link Transfers} and a {@link SerialWorkload}.
+ * One in three runs also has an archive, whose restorable states must keep the transfers' total.
+ */
 final class TxnSimulation implements SimExtension {
     private static final long MILLIS = 1_000_000;
-    private static final int CLIENTS = 4;
-    private static final int OPERATIONS = 60;
+    private static final int CLIENTS = 5;
+    private static final int OPERATIONS = 45;
     private static final long COUNTER_MILLIS = 1_500;
-    private static final long MAX = 20;
-    private static final int TIMEOUT_MILLIS = 600;
+    private static final long MAX = 10;
+    private static final int SLOTS_EMPTY_SECONDS = 5;
+    private static final int RESTORES = 8;
+    private static final Key EXPIRING = Key.of("expiring");
 
     private final Map<Key, CounterHistory> counters = new TreeMap<>();
+    private final Optional<MemoryArchive> archive;
     private SimCluster cluster;
-    private Clients clients;
+    private TxnClient client;
+    private SerialWorkload serial;
     private RandomGenerator random;
     private int running;
+    private long lastAckMillis;
 
-    /** The refusals that the service check also accepts after the faults. */
-    private Predicate<Outcome> expectedRefusal = _ -> false;
+    private TxnSimulation(long seed) {
+        archive = seed / 5 % 3 == 0 ? Optional.of(new MemoryArchive()) : Optional.empty();
+    }
 
     static Simulation.Result run(long seed, boolean traced) {
-        TxnSimulation counters = new TxnSimulation();
+        TxnSimulation transactions = new TxnSimulation(seed);
         // The plans derive their own choices from the seed modulo 2, 3 and 4.
         Simulation.Result result = switch ((int) (seed % 5)) {
-            case 0, 1, 2 -> Simulation.run(SimPlan.of(seed).withPolicy(Policy.GROUPS), counters, traced);
-            case 3 -> MovingSimulation.run(MovingSimulation.plan(seed).withPolicy(Policy.GROUPS), counters, traced);
-            default -> MovingSimulation.run(MovingSimulation.plan(seed).withPolicy(Policy.MODES), counters, traced);
+            case 0, 1, 2 -> Simulation.run(SimPlan.of(seed).withPolicy(Policy.GROUPS), transactions, traced);
+            case 3 -> MovingSimulation.run(MovingSimulation.plan(seed).withPolicy(Policy.GROUPS), transactions, traced);
+            default -> MovingSimulation.run(MovingSimulation.plan(seed).withPolicy(Policy.MODES), transactions, traced);
         };
         return result.withReplay("KIND=TXN");
     }
 
     @Override
+    public NodeSetup setup() {
+        return archive.map(target -> NodeSetup.DEFAULT.with(
+                        BackupScript.target(target, Duration.ofSeconds(2), Duration.ofHours(1), new BackupEvents() {})))
+                .orElse(NodeSetup.DEFAULT);
+    }
+
+    @Override
     public void start(SimCluster started, Clients others) {
         cluster = started;
-        clients = others;
-        random = cluster.newRandom("counters");
+        random = cluster.newRandom("transactions");
+        client = new TxnClient(cluster, others, random);
+        serial = new SerialWorkload(cluster, client, random);
         running = CLIENTS;
+        client.givesUp = this::waitsForMissingMember;
         for (int i = 0; i < CLIENTS; i++) {
             cluster.world.at(350 * MILLIS, () -> next(OPERATIONS));
         }
     }
 
-    @Override
-    public void finish(List<SimMachine> serving, Function<List<SimOperation>, Optional<String>> checks) {
-        cluster.await("the counter clients are done", () -> running == 0);
-        running = counters.size();
-        Ring ring = Objects.requireNonNull(serving.getFirst().ring());
-        expectedRefusal = outcome -> ServiceCheck.waitsForMissingMember(serving, ring, outcome);
-        counters.keySet().forEach(key -> incrementUntilServed(serving, key));
-        cluster.await("every counter can be incremented", () -> running == 0);
-        counters.forEach(
-                (key, history) -> history.violation().ifPresent(why -> cluster.reportViolation(key + ": " + why)));
+    /** As the service check accepts for Raft: a member that is gone for good never shows that it supports transactions. */
+    private boolean waitsForMissingMember(Outcome outcome) {
+        return cluster.serving().size() < cluster.machines.size()
+                && !cluster.replacesMembers
+                && outcome instanceof Outcome.NotApplied refused
+                && refused.message().contains("known to support");
     }
 
     private void next(int left) {
@@ -77,71 +94,141 @@ final class TxnSimulation implements SimExtension {
             running--;
             return;
         }
-        long newest = cluster.world.nanos() / (COUNTER_MILLIS * MILLIS);
-        Key key = Key.of("counter-" + (random.nextInt(5) == 0 ? random.nextLong(newest + 1) : newest));
-        Transaction.Operation operation = random.nextInt(4) == 0 ? new Transaction.Get(key) : increment(key);
-        send(
-                cluster.anyMachine(),
-                operation,
-                _ -> cluster.world.at(random.nextLong(150 * MILLIS), () -> next(left - 1)));
+        Runnable then = () -> cluster.world.at(random.nextLong(120 * MILLIS), () -> next(left - 1));
+        switch (random.nextInt(13)) {
+            case 0, 1, 2 -> count(then);
+            case 3, 4, 5 -> transfer(random.nextBoolean(), then);
+            case 6 -> client.send(Transfers.audit(), outcome -> checkAudit(outcome, then));
+            case 7, 8 -> serial.append(then);
+            case 9 -> serial.swap(then);
+            case 10 -> serial.readSome(then);
+            case 11 -> serial.putAtQuorum(then);
+            default -> serial.getAtQuorum(then);
+        }
     }
 
-    private void incrementUntilServed(List<SimMachine> serving, Key key) {
-        send(serving.get(random.nextInt(serving.size())), increment(key), served -> {
-            if (served) {
-                running--;
-            } else {
-                cluster.world.at(100 * MILLIS, () -> incrementUntilServed(serving, key));
+    @Override
+    public void finish(List<SimMachine> serving, Function<List<SimOperation>, Optional<String>> checks) {
+        cluster.await("the transactions are done", () -> running == 0);
+        Replicas replicas = new Replicas(cluster);
+        cluster.await(
+                "all slots are empty",
+                SLOTS_EMPTY_SECONDS,
+                () -> replicas.occupiedSlot().isEmpty(),
+                () -> replicas.occupiedSlot().orElse(""));
+        running = counters.size() + 3;
+        Runnable done = () -> running--;
+        counters.keySet().forEach(key -> count(increment(key), true, done));
+        transfer(true, done);
+        serial.readAll(done);
+        client.sendUntilEvaluated(Transfers.audit(), outcome -> checkAudit(outcome, done));
+        cluster.await("every key is served", () -> running == 0);
+        counters.forEach(
+                (key, history) -> history.violation().ifPresent(why -> cluster.reportViolation(key + ": " + why)));
+        serial.violation().ifPresent(cluster::reportViolation);
+        archive.ifPresent(this::checkRestores);
+    }
+
+    // --- transfers
+
+    private void transfer(boolean keyed, Runnable then) {
+        List<Transaction.Operation> operations =
+                new ArrayList<>(Transfers.random(random).operations());
+        if (random.nextInt(3) == 0) {
+            operations.add(
+                    random.nextInt(operations.size()), new Transaction.Increment(EXPIRING, 1, 0, Long.MAX_VALUE, 200));
+        }
+        Transaction txn = new Transaction(List.of(), operations);
+        Consumer<Outcome> done = outcome -> {
+            if (outcome instanceof Outcome.Committed committed) {
+                lastAckMillis = Math.max(lastAckMillis, Hlc.millis(committed.version()));
+            }
+            then.run();
+        };
+        if (keyed) {
+            client.sendUntilEvaluated(txn, done);
+        } else {
+            client.send(txn, done);
+        }
+    }
+
+    private void checkAudit(Outcome outcome, Runnable then) {
+        if (outcome instanceof Outcome.Committed audit && Transfers.total(audit) != 0) {
+            cluster.reportViolation("the accounts have a total of " + Transfers.total(audit));
+        }
+        then.run();
+    }
+
+    private void checkRestores(MemoryArchive source) {
+        long rpo = BackupScript.RPO.toMillis();
+        PointSearch search = new PointSearch(source, SimOperator.CLUSTER_ID);
+        cluster.await("the last transfer can be restored", () -> {
+            cluster.world.runForMillis(500);
+            try {
+                return search.newest(lastAckMillis).isPresent();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         });
+        try {
+            for (int i = 0;
+                    i < RESTORES && lastAckMillis != 0 && cluster.violation().isEmpty();
+                    i++) {
+                long millis = random.nextLong(SimClock.START_MILLIS, lastAckMillis + rpo);
+                Collection<RecoveryPoint> points =
+                        search.restorableUntil(millis, millis - rpo, rpo).values();
+                if (points.size() == SimCluster.PARTITIONS) {
+                    Map<Key, Long> balances =
+                            Transfers.restored(source, SimOperator.CLUSTER_ID, points, Transfers.ACCOUNTS);
+                    cluster.reachedIf(!balances.isEmpty(), Mark.TXN_RESTORED);
+                    if (Transfers.total(balances) != 0) {
+                        cluster.reportViolation(
+                                "a restore to " + millis + " has the balances " + balances + ": " + points);
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    // --- counters
+
+    private void count(Runnable then) {
+        long newest = cluster.world.nanos() / (COUNTER_MILLIS * MILLIS);
+        Key key = Key.of("counter-" + (random.nextInt(5) == 0 ? random.nextLong(newest + 1) : newest));
+        count(random.nextInt(4) == 0 ? new Transaction.Get(key) : increment(key), random.nextBoolean(), then);
     }
 
     private static Transaction.Operation increment(Key key) {
         return new Transaction.Increment(key, 1, 0, MAX, 0);
     }
 
-    /** @param then receives whether the operation was evaluated, or refused as expected */
-    private void send(SimMachine machine, Transaction.Operation operation, Consumer<Boolean> then) {
+    private void count(Transaction.Operation operation, boolean keyed, Runnable then) {
         CounterHistory history = counters.computeIfAbsent(operation.key(), _ -> new CounterHistory());
         long invoked = cluster.world.nanos();
-        boolean[] ended = new boolean[1];
-        Consumer<Outcome> end = outcome -> {
-            if (!ended[0]) {
-                ended[0] = true;
-                cluster.trace.log("counters", () -> operation + " from " + invoked + ": " + outcome);
-                then.accept(addTo(history, operation instanceof Transaction.Increment, outcome, invoked)
-                        || expectedRefusal.test(outcome));
-            }
+        Transaction txn = new Transaction(List.of(), List.of(operation));
+        Consumer<Outcome> done = outcome -> {
+            addTo(history, txn.writes(), outcome, invoked);
+            then.run();
         };
-        Command txn = new Command.Txn(
-                new Transaction(List.of(), List.of(operation)),
-                RequestContexts.of(ConsistencyLevel.STRONG, machine.clock.nanos() + TIMEOUT_MILLIS * MILLIS));
-        clients.sendFollowingRedirects(machine, txn, end);
-        cluster.world.at(
-                (TIMEOUT_MILLIS + 100) * MILLIS,
-                () -> end.accept(new Outcome.Unknown(Reason.PEER_LOST, "no response")));
+        if (keyed) {
+            client.sendUntilEvaluated(txn, done);
+        } else {
+            client.send(txn, done);
+        }
     }
 
-    private boolean addTo(CounterHistory history, boolean increments, Outcome outcome, long invoked) {
+    private void addTo(CounterHistory history, boolean increments, Outcome outcome, long invoked) {
         long now = cluster.world.nanos();
         if (outcome instanceof Outcome.Committed committed) {
-            String value = new String(committed.results().getFirst().value(), UTF_8);
-            history.add(
-                    increments ? CounterHistory.Kind.INCREMENT : CounterHistory.Kind.READ,
-                    value.isEmpty() ? 0 : Long.parseLong(value),
-                    invoked,
-                    now);
-            return true;
-        }
-        if (outcome instanceof Outcome.NotApplied error && error.reason() == Reason.INTEGER_OUT_OF_RANGE) {
+            long value = Transfers.balance(committed.results().getFirst().value());
+            history.add(increments ? CounterHistory.Kind.INCREMENT : CounterHistory.Kind.READ, value, invoked, now);
+        } else if (outcome instanceof Outcome.NotApplied error && error.reason() == Reason.INTEGER_OUT_OF_RANGE) {
             cluster.reached(Mark.COUNTER_AT_MAXIMUM);
             history.add(CounterHistory.Kind.READ, MAX, invoked, now);
-            return true;
-        }
-        if (increments && outcome instanceof Outcome.Unknown) {
-            cluster.reached(Mark.INCREMENT_ENDED_UNKNOWN);
+        } else if (increments && outcome instanceof Outcome.Unknown) {
             history.add(CounterHistory.Kind.UNKNOWN, 0, invoked, now);
         }
-        return false;
     }
 }

@@ -317,7 +317,7 @@ class NodeMetricsTest {
 
         @Override
         public GroupState groups() {
-            return new GroupState(21, 1, 5, 22, 23, 24, 2, 3, 4_096, 8_192);
+            return new GroupState(21, 1, 5, 22, 23, 24, 2, 3, 4_096, 8_192, 0);
         }
 
         @Override

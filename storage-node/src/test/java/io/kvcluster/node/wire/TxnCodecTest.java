@@ -14,6 +14,8 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.proto.kv.TxnRequest;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,12 +36,16 @@ class TxnCodecTest {
                 operations { key: 'k' increment { by: -2 min: -3 max: 4 ttl_millis: 6 } }
                 operations { key: 'k' expire { ttl_millis: 7 } }
                 operations { key: 'k' expire { persist: true } }
-                request_id: 'id' forward_to_leader: true replication: SYNC
+                idempotency_key: 'once' sequence: 9 request_id: 'id' forward_to_leader: true replication: SYNC
                 """);
 
-        Command forwarded = ForwardCodec.decode(ForwardCodec.toLeader(TxnCodec.decode(request, 0, false), false), 0);
+        Command.Txn sent = TxnCodec.decode(request, 0, false);
+        Command.Txn forwarded = (Command.Txn) ForwardCodec.decode(
+                ForwardCodec.toLeader(new Command.Txn(sent.transaction().ofCaller("user:ada"), sent.request()), false),
+                0);
 
-        assertThat(TxnCodec.encode((Command.Txn) forwarded)).isEqualTo(request);
+        assertThat(TxnCodec.encode(forwarded)).isEqualTo(request);
+        assertThat(forwarded.transaction().idempotency()).isEqualTo(new Transaction.Idempotency("once", 9, "user:ada"));
     }
 
     @Test
@@ -55,7 +61,8 @@ class TxnCodecTest {
         Outcome committed = new Outcome.Committed(
                 5,
                 List.of(new Transaction.Result(true, new byte[] {1}, 4, 3)),
-                new Outcome.ServingInfo("node", ConsistencyLevel.STRONG, 2, 7));
+                new Outcome.ServingInfo("node", ConsistencyLevel.STRONG, 2, 7),
+                true);
 
         for (Outcome outcome : List.of(committed, Outcome.NotApplied.at(0, Reason.CONDITION_FAILED, "no", 4))) {
             assertThat(ForwardCodec.decode(ForwardCodec.encode(outcome)))
@@ -66,9 +73,8 @@ class TxnCodecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            sequence: 1 | INVALID_PARAMETER | idempotency_key
             conditions { key: "k" } | INVALID_BODY | conditions[0].test
-            conditions { key: "other" exists: true } | TXN_TOO_LARGE | conditions[0].key
-            operations { key: "other" get {} } | TXN_TOO_LARGE | operations[1].key
             operations { get {} } | KEY_EMPTY | operations[1].key
             operations { key: "k" } | INVALID_OPERATION | operations[1].operation
             operations { key: "k" expire { persist: false } } | INVALID_TTL | operations[1].ttl_millis
@@ -89,7 +95,13 @@ class TxnCodecTest {
                     .setValue(ByteString.copyFrom(new byte[Limits.VALUE_BYTES]));
         }
 
-        assertRejected(large.build(), Reason.TXN_TOO_LARGE, "transaction");
+        assertRejected(large.build(), Reason.TXN_TOO_LARGE, "transaction up to operations[1]");
+        assertRejected(
+                parse(IntStream.rangeClosed(0, 128)
+                        .mapToObj(i -> "operations { key: '" + i + "' get {} }")
+                        .collect(Collectors.joining())),
+                Reason.TXN_TOO_LARGE,
+                "transaction up to operations[128]");
         assertRejected(parse(GET.repeat(257)), Reason.TXN_TOO_LARGE, "transaction");
         assertRejected(parse(""), Reason.INVALID_BODY, "operations");
         assertThat(TxnCodec.decode(large.clearConditions().build(), 0, false).isRead())

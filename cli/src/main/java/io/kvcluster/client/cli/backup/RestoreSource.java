@@ -41,6 +41,12 @@ final class RestoreSource {
             description = "Restore this named backup. Its KvBackup need not exist.")
     private @Nullable String backup;
 
+    @Option(
+            names = "--allow-partial-transactions",
+            description =
+                    "Restore each partition to its own recovery point, even if the result has only a part of a transaction.")
+    private boolean allowPartial;
+
     void validate() {
         Names.checkCluster("CLUSTER", cluster);
         Names.checkBackup("--backup", backup);
@@ -95,6 +101,9 @@ final class RestoreSource {
                     .map(found -> found.at("/status/clusterId"))
                     .filter(JsonNode::isTextual)
                     .ifPresent(id -> restore.set("clusterId", id));
+        }
+        if (allowPartial) {
+            restore.put("allowPartialTransactions", true);
         }
         if (clusterId != null) {
             restore.put("clusterId", clusterId);

@@ -135,7 +135,7 @@ final class LinkRemoval {
                             + " may have lost data, including acknowledged synchronous writes. Check its Available condition first.");
         } else if (side == Side.SECONDARY) {
             out.println(
-                    "Asynchronous writes that have not arrived are lost. Acknowledged synchronous writes are not, and nothing is");
+                    "Asynchronous writes that have not arrived are lost, which can split transactions. Acknowledged synchronous writes are not, and nothing is");
             out.println(
                     "lost if the primary is read-only and reports Drained. A primary that still accepts writes diverges from "
                             + cluster.name() + ".");

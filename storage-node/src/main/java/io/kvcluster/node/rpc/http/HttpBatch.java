@@ -43,6 +43,7 @@ final class HttpBatch {
                 call, "each operation of a batch has its own " + HttpCondition.JSON_FIELD);
         RequestContext readContext = HttpParameters.context(call, query);
         RequestContext writeContext = HttpParameters.writeContext(call, query);
+        HttpIdempotency.reject(call);
         call.rejectContentRange();
         byte[] body = call.body().read(RpcLimits.BODY_BYTES, HttpBody::tooLarge);
         ArrayNode given = operations(HttpJson.object(call.mediaType().text(body), FIELDS));

@@ -54,6 +54,7 @@ final class HttpCompatEndpoints {
 
     private static Command.Put put(HttpCall call) {
         RequestContext context = HttpParameters.writeContext(call, call.query().read(WRITE_PARAMETERS));
+        HttpIdempotency.reject(call);
         call.rejectContentRange();
         byte[] bytes = call.body().read(RpcLimits.BODY_BYTES, HttpBody::tooLarge);
         ObjectNode body = HttpJson.object(call.mediaType().text(bytes), FIELDS);

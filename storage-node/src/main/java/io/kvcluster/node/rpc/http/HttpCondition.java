@@ -130,6 +130,22 @@ final class HttpCondition {
                 || headers.apply(IF_NONE_MATCH).isPresent();
     }
 
+    /** Rejects the conditions that {@link #write} cannot evaluate with one comparison. */
+    static void requireOneAttempt(HttpCall call, String otherHeader) {
+        for (String name : List.of(IF_MATCH, IF_NONE_MATCH)) {
+            boolean isMatch = name.equals(IF_MATCH);
+            if (tags(call, name)
+                    .filter(tags -> !isMatch || tags.strongVersions().size() > 1)
+                    .isPresent()) {
+                throw HttpParameters.refusal(
+                        Reason.INVALID_IF_VERSION,
+                        name,
+                        call.header(name).orElse(""),
+                        (isMatch ? "* or one ETag" : "*") + " in a request with " + otherHeader);
+            }
+        }
+    }
+
     private static boolean accepts(HttpCall call, long version) {
         return tags(call, IF_MATCH)
                         .filter(tags -> tags.strongVersions().contains(version))

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
+import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.RequestRules;
@@ -77,7 +79,14 @@ final class HttpKv {
         RequestContext context = HttpParameters.writeContext(call, query);
         long ttl = HttpParameters.ttlMillis(HttpParameters.TTL, query.text(HttpParameters.TTL));
         call.rejectContentRange();
+        Transaction.Idempotency idempotency = HttpIdempotency.of(call);
         HttpContent content = HttpContent.of(call);
+        if (idempotency != null) {
+            return writeOnce(
+                    call,
+                    HttpIdempotency.asTransaction(
+                            call, context, new Transaction.Put(key, content.value(), ttl, false), idempotency));
+        }
         return operations
                 .startWrite(
                         call,
@@ -92,11 +101,31 @@ final class HttpKv {
         Key key = key(call, query);
         RequestContext context = HttpParameters.writeContext(call, query);
         byte[] token = HttpParameters.contextToken(HttpCall.CONTEXT, call.header(HttpCall.CONTEXT));
+        Transaction.Idempotency idempotency = HttpIdempotency.of(call);
+        if (idempotency != null) {
+            return writeOnce(
+                    call, HttpIdempotency.asTransaction(call, context, new Transaction.Delete(key), idempotency));
+        }
         return operations
                 .startWrite(call, context, attempt -> new Command.Delete(key, token, attempt))
                 .thenApply(outcome -> outcome instanceof Outcome.Applied done
                         ? applied(deleteWarning.addTo(HttpJson.newObject(), token), key, done)
                         : writeResponse(key, outcome));
+    }
+
+    /** Responds like the same write without an idempotency key. */
+    private CompletableFuture<HttpReply> writeOnce(HttpCall call, Command.Txn write) {
+        return operations.start(write, call).thenApply(outcome -> switch (outcome) {
+            case Outcome.Committed done ->
+                applied(
+                        HttpIdempotency.newResponse(done),
+                        write.key(),
+                        new Outcome.Applied(done.version(), new byte[0], done.servedBy()));
+            case Outcome.NotApplied error
+            when error.reason() == Reason.CONDITION_FAILED ->
+                writeResponse(write.key(), Outcome.NotApplied.mismatch(error.version()));
+            default -> writeResponse(write.key(), outcome);
+        });
     }
 
     /** The key is the whole path after the prefix, including slashes. */

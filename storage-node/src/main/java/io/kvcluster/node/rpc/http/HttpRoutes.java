@@ -104,7 +104,7 @@ final class HttpRoutes {
                     "POST",
                     "/txn",
                     KEYS,
-                    "check conditions and run operations on one key atomically",
+                    "check conditions and run operations atomically",
                     (api, call) -> api.txn().post(call)),
             new Route(
                     "POST",

@@ -6,7 +6,6 @@ import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.rpc.Problem;
@@ -16,11 +15,11 @@ import io.kvcluster.node.wire.ReplicationModes;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Handles /txn and /increment/{key}. */
 final class HttpTxn {
     private static final String INCREMENT_PREFIX = "/increment/";
-    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     private static final List<String> TXN_PARAMETERS = List.of(HttpParameters.TIMEOUT, ReplicationModes.FIELD);
     private static final List<String> INCREMENT_PARAMETERS = List.of(
             "by",
@@ -39,9 +38,10 @@ final class HttpTxn {
 
     HttpReply post(HttpCall call) {
         RequestContext context = context(call, call.query().read(TXN_PARAMETERS));
+        Transaction.Idempotency idempotency = HttpIdempotency.of(call);
         call.rejectContentRange();
         byte[] body = call.body().read(RpcLimits.BODY_BYTES, HttpBody::tooLarge);
-        Transaction txn = HttpTxnBody.parse(call.mediaType().text(body));
+        Transaction txn = HttpTxnBody.parse(call.mediaType().text(body)).with(idempotency);
         call.body().reserveOperations(txn.conditions().size() + txn.operations().size());
         return run(
                 new Command.Txn(txn, context),
@@ -57,26 +57,24 @@ final class HttpTxn {
         call.body().requireAbsent("POST " + INCREMENT_PREFIX + "{key}");
         Key key = HttpParameters.keyInUrl(call.path().substring(INCREMENT_PREFIX.length()), false, query);
         long ttl = HttpParameters.ttlMillis(HttpParameters.TTL, query.text(HttpParameters.TTL));
-        Transaction txn = new Transaction(List.of(), List.of(HttpTxnBody.increment("", key, ttl, query::text)));
+        Transaction txn = new Transaction(
+                List.of(), List.of(HttpTxnBody.increment("", key, ttl, query::text)), HttpIdempotency.of(call));
         boolean raw = call.prefersRawBytes();
         return run(new Command.Txn(txn, context(call, query)), call, committed -> {
             Transaction.Result result = committed.results().getFirst();
             Outcome.Version value =
                     new Outcome.Version(result.version(), result.value(), false, result.expiresAtMillis());
             Outcome.Read read = new Outcome.Read(List.of(value), new byte[0], committed.servedBy());
-            return raw ? HttpKv.raw(read, value) : HttpKv.value(HttpJson.newObject(), key, read, value);
+            if (!raw) {
+                return HttpKv.value(HttpIdempotency.newResponse(committed), key, read, value);
+            }
+            HttpReply bytes = HttpKv.raw(read, value);
+            return committed.replayed() ? bytes.withHeader("X-KV-Replayed", "true") : bytes;
         });
     }
 
     private static RequestContext context(HttpCall call, HttpQuery.Parameters query) {
         HttpCondition.rejectConditionalHeaders(call, "the conditions of a transaction are in the body of POST /txn");
-        call.header(IDEMPOTENCY_KEY).ifPresent(value -> {
-            throw HttpParameters.refusal(
-                    Reason.INVALID_PARAMETER,
-                    IDEMPOTENCY_KEY,
-                    value,
-                    "omitted, because this release would apply a repeated request again");
-        });
         return HttpParameters.writeContext(call, query).withLevel(ConsistencyLevel.STRONG);
     }
 
@@ -91,14 +89,16 @@ final class HttpTxn {
 
     /** Each result repeats the key. */
     private static long jsonBytes(Transaction txn, Outcome.Committed committed) {
-        long keyBytes = HttpResults.jsonBytes(txn.key().bytes(), 0, txn.key().bytes().length);
-        return committed.results().stream()
-                .mapToLong(result -> keyBytes + HttpResults.jsonBytes(result.value(), 0, result.value().length))
+        return Stream.concat(
+                        txn.operations().stream()
+                                .map(operation -> operation.key().bytes()),
+                        committed.results().stream().map(Transaction.Result::value))
+                .mapToLong(bytes -> HttpResults.jsonBytes(bytes, 0, bytes.length))
                 .sum();
     }
 
     private static HttpReply response(Transaction txn, Outcome.Committed committed) {
-        ObjectNode json = HttpJson.newObject();
+        ObjectNode json = HttpIdempotency.newResponse(committed);
         if (committed.version() != 0) {
             json.put("version", HttpResults.version(committed.version()));
         }

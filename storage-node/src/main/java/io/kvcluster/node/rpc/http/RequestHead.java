@@ -138,11 +138,13 @@ record RequestHead(
                 .toException();
     }
 
-    /** A condition may be spread over several header lines, which form one list (RFC 9110, 5.3). */
+    /** A condition may be spread over several header lines, which form one list (RFC 9110, 5.3). Joining makes repeated idempotency keys invalid. */
     Optional<String> header(String name) {
         String first = headers.get(name);
         return Optional.ofNullable(
-                first != null && HttpCondition.isList(name) ? String.join(", ", headers.getAll(name)) : first);
+                first != null && (HttpCondition.isList(name) || name.equals(HttpIdempotency.HEADER))
+                        ? String.join(", ", headers.getAll(name))
+                        : first);
     }
 
     boolean hasBody() {

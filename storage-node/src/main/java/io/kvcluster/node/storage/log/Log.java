@@ -357,6 +357,11 @@ public final class Log {
         return writer.headroomBytes();
     }
 
+    /** The format version of the active segment, which never decreases. Thread-safe. */
+    public int formatVersion() {
+        return writer.segments().version();
+    }
+
     public CompactionReport compactionReport() {
         return compactor().report();
     }

@@ -4,6 +4,9 @@ import java.nio.ByteBuffer;
 
 /** An entry to be appended to the log. */
 public abstract class LogEntry {
+    /** The segment format of internal records, and of Raft entries with several records. */
+    public static final int INTERNAL_RECORDS_FORMAT = 3;
+
     private static final byte[] EMPTY_PAYLOAD = {};
     static final Callback NO_CALLBACK = new Callback() {
         @Override
@@ -112,8 +115,8 @@ public abstract class LogEntry {
         return type;
     }
 
-    /** Like {@link EntryType#minFormatVersion}. For a relocated entry, returns the version that the original needs. */
-    int minFormatVersion() {
+    /** Like {@link EntryType#minFormatVersion}. For a relocated entry, returns the version that the original's type needs. */
+    protected int minFormatVersion() {
         return type.minFormatVersion();
     }
 
@@ -164,7 +167,7 @@ public abstract class LogEntry {
         }
 
         @Override
-        int minFormatVersion() {
+        protected int minFormatVersion() {
             return minFormatVersion;
         }
 

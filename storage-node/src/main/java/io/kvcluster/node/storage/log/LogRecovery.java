@@ -72,7 +72,7 @@ public final class LogRecovery {
             return new RecoveredLog(
                     sealed,
                     last.segment,
-                    formatOf(last),
+                    formatOf(segments),
                     found.end(),
                     found.lastLsn(),
                     found.hlcFloor(),
@@ -81,7 +81,7 @@ public final class LogRecovery {
                     damages,
                     gaps);
         }
-        return recoverUnclean(sealed, last, found);
+        return recoverUnclean(sealed, last, found, formatOf(segments));
     }
 
     private RecoveredLog createFirstSegment() throws IOException {
@@ -103,9 +103,16 @@ public final class LogRecovery {
                 gaps);
     }
 
-    /** Assumes the newest format version if the header is damaged. */
-    private static int formatOf(OpenedSegment segment) {
-        return segment.header == null ? SegmentHeader.FORMAT : segment.header.format();
+    /**
+     * If the last header is damaged, assumes Raft entries but no internal records unless an earlier segment has them. A
+     * store with those rejects the members of earlier releases.
+     */
+    private static int formatOf(TreeMap<Integer, OpenedSegment> segments) {
+        int format = segments.lastEntry().getValue().header == null ? LogEntry.INTERNAL_RECORDS_FORMAT - 1 : 1;
+        for (OpenedSegment segment : segments.values()) {
+            format = Math.max(format, segment.header == null ? 0 : segment.header.format());
+        }
+        return format;
     }
 
     private TreeMap<Integer, OpenedSegment> openAll() throws IOException, StoreException {
@@ -283,7 +290,8 @@ public final class LogRecovery {
                 && found.isIntact();
     }
 
-    private RecoveredLog recoverUnclean(List<SealedSegment> sealed, OpenedSegment last, ActiveSegmentRecovery found)
+    private RecoveredLog recoverUnclean(
+            List<SealedSegment> sealed, OpenedSegment last, ActiveSegmentRecovery found, int format)
             throws IOException {
         int number = last.segment.number();
         if (found.missingDurableEntries() > 0) {
@@ -295,7 +303,7 @@ public final class LogRecovery {
         int previous = empty && last.header != null ? last.header.previous() : number;
         int previousEnd = empty && last.header != null ? last.header.previousEnd() : found.durableEnd();
         SegmentHeader header = new SegmentHeader(
-                formatOf(last),
+                format,
                 storeId,
                 number + 1,
                 previous,

@@ -26,7 +26,7 @@ final class Segments {
     private final LogMeter meter;
     private final List<SealedSegment> sealed;
     private SegmentFile active;
-    private int version;
+    private volatile int version;
     private LogFormat format;
     private int position;
     private long length;
@@ -89,6 +89,7 @@ final class Segments {
 
     /**
      * Returns the format version of the active segment. It accepts entries whose {@link LogEntry#minFormatVersion} is no higher.
+     * Thread-safe.
      */
     int version() {
         return version;

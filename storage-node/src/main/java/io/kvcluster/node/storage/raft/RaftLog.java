@@ -43,8 +43,20 @@ public interface RaftLog {
      * @param compactedIndex entries up to this index are no longer needed
      * @param previousIndex index of the entry that the new entries follow; existing entries after it are truncated
      * @param entries the new entries; neither their contents nor their buffer positions may change
+     * @param hlc timestamps up to this one are not issued after a restart; 0 for none
+     * @param ofTransaction an entry is one that releases without internal records would misread
      */
-    record Write(byte[] state, long compactedIndex, long previousIndex, List<ByteBuffer> entries) {
+    record Write(
+            byte[] state,
+            long compactedIndex,
+            long previousIndex,
+            List<ByteBuffer> entries,
+            long hlc,
+            boolean ofTransaction) {
+        public Write(byte[] state, long compactedIndex, long previousIndex, List<ByteBuffer> entries) {
+            this(state, compactedIndex, previousIndex, entries, 0, false);
+        }
+
         public Write {
             entries = List.copyOf(entries);
         }

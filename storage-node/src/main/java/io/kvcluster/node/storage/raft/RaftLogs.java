@@ -92,6 +92,8 @@ public final class RaftLogs implements RaftLog, LogUser {
                     index,
                     write.compactedIndex(),
                     write.entries().get(i),
+                    write.hlc(),
+                    write.ofTransaction(),
                     new IndexingCallback() {
                         @Override
                         void addToIndex(RaftLogIndex.StoredAt kept) {
@@ -108,9 +110,11 @@ public final class RaftLogs implements RaftLog, LogUser {
             long first,
             long second,
             ByteBuffer bytes,
+            long hlc,
+            boolean ofTransaction,
             IndexingCallback callback) {
         // Rejected only while the store is closing. The callback then never runs, so no dependent message is sent.
-        log.enqueue(new Entry(type, shard.number(), partition, first, second, bytes, callback));
+        log.enqueue(new Entry(type, shard.number(), partition, first, second, bytes, hlc, ofTransaction, callback));
         shard.scheduleLogWakeup();
     }
 
@@ -129,6 +133,8 @@ public final class RaftLogs implements RaftLog, LogUser {
                 start,
                 last,
                 state,
+                0,
+                false,
                 new IndexingCallback() {
                     @Override
                     void addToIndex(RaftLogIndex.StoredAt kept) {
@@ -178,13 +184,28 @@ public final class RaftLogs implements RaftLog, LogUser {
         private final long first;
         private final long second;
         private final ByteBuffer bytes;
+        private final boolean ofTransaction;
 
         private Entry(
-                RaftEntryType type, int owner, int partition, long first, long second, ByteBuffer bytes, Callback end) {
-            super(type, owner, partition, 0, end);
+                RaftEntryType type,
+                int owner,
+                int partition,
+                long first,
+                long second,
+                ByteBuffer bytes,
+                long hlc,
+                boolean ofTransaction,
+                Callback end) {
+            super(type, owner, partition, hlc, end);
+            this.ofTransaction = ofTransaction;
             this.first = first;
             this.second = second;
             this.bytes = bytes;
+        }
+
+        @Override
+        protected int minFormatVersion() {
+            return ofTransaction ? INTERNAL_RECORDS_FORMAT : super.minFormatVersion();
         }
 
         @Override

@@ -91,6 +91,12 @@ class HttpAccessMatrixTest {
                     txn("{\"key\":\"shop/a\",\"exists\":true}", "\"type\":\"DELETE\""),
                     Right.READ_SHOP,
                     Right.WRITE_SHOP),
+            request(
+                    "POST /txn",
+                    "/txn",
+                    txn("{\"key\":\"other\",\"exists\":false}", "\"type\":\"DELETE\""),
+                    Right.READ_ALL,
+                    Right.WRITE_SHOP),
             request("POST /increment/{key}", "/increment/shop/n", "", Right.READ_SHOP, Right.WRITE_SHOP),
             request("GET /keys", "/keys?prefix=shop/", "", Right.READ_SHOP),
             request("GET /keys", "/keys?prefix=shop/&values=true", "", Right.READ_SHOP),

@@ -162,14 +162,50 @@ class HttpBadInputTest {
                 Reason.INVALID_IF_VERSION,
                 "If-Match",
                 "/txn");
+        for (String line : List.of("POST /increment/a", "PUT /kv/a", "DELETE /kv/a")) {
+            bad(
+                    table,
+                    line + " with a bad idempotency key",
+                    line + " HTTP/1.1\r\nIdempotency-Key: a b",
+                    400,
+                    Reason.INVALID_PARAMETER,
+                    "Idempotency-Key",
+                    "without spaces");
+        }
         bad(
                 table,
-                "increment that expects to apply once",
-                "POST /increment/a HTTP/1.1\r\nIdempotency-Key: x",
+                "two idempotency keys",
+                "POST /increment/a HTTP/1.1\r\nIdempotency-Key: a\r\nIdempotency-Key: b",
                 400,
                 Reason.INVALID_PARAMETER,
                 "Idempotency-Key",
-                "again");
+                "a, b");
+        for (String line : List.of("POST /batch", "POST /write", "PUT /kv")) {
+            bad(
+                    table,
+                    line + " that expects to apply once",
+                    line + " HTTP/1.1\r\nIdempotency-Key: x",
+                    400,
+                    Reason.INVALID_PARAMETER,
+                    "Idempotency-Key",
+                    "omitted");
+        }
+        bad(
+                table,
+                "several ETags with an idempotency key",
+                "DELETE /kv/a HTTP/1.1\r\nIdempotency-Key: x\r\nIf-Match: \"1\", \"2\"",
+                400,
+                Reason.INVALID_IF_VERSION,
+                "If-Match",
+                "one ETag");
+        bad(
+                table,
+                "the key of an internal record",
+                "GET /kv/_4wdV6PpQgu21PB8GV4qY3M?keyEncoding=base64url HTTP/1.1",
+                400,
+                Reason.INVALID_PARAMETER,
+                "key",
+                "reserved");
     }
 
     /** @param operation the members besides the key, with single quotes */

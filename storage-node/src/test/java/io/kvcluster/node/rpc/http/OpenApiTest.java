@@ -320,6 +320,13 @@ class OpenApiTest {
                 document.assertDescribes(operation, request(requestLineWithQuery(operation), body(operation)));
             }
         }
+        node.store.respondWith(new Outcome.NotApplied(Reason.IDEMPOTENCY_KEY_REUSED, false, "no"));
+        for (String operation : List.of("POST /txn", "POST /increment/{key}", "PUT /kv/{key}", "DELETE /kv/{key}")) {
+            document.assertDescribes(
+                    operation,
+                    requestWithHeader(requestLineWithQuery(operation), "Idempotency-Key: a", body(operation)));
+        }
+        node.store.respondWith(new Outcome.Unknown(Reason.INTERNAL, "who knows"));
         node.store.values.put(Key.of(new byte[] {'a'}), NOTHING);
         document.assertDescribes("GET /keys", request("GET /keys?values=true", ""));
         for (Reason reason : List.of(Reason.HISTORY_GONE, Reason.NOT_BUILT, Reason.NO_RING)) {

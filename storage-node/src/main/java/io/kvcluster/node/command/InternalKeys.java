@@ -1,0 +1,73 @@
+package io.kvcluster.node.command;
+
+import com.google.common.hash.Hashing;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+
+/**
+ * The keys of the records in which Raft groups keep the state of transactions (ADR 47). A key has a fixed random prefix,
+ * a kind, its partition and a name. It is never routed by its hash.
+ *
+ * <p><b>Must</b>: every API rejects the prefix, and listings and feeds omit it.
+ */
+public final class InternalKeys {
+    /** Starts with a byte that no UTF-8 text has. */
+    private static final byte[] PREFIX = HexFormat.of().parseHex("ff8c1d57a3e9420bb6d4f07c195e2a63");
+
+    private static final byte RECEIPT = 'r';
+    private static final byte SLOT = 's';
+    private static final int RECEIPT_NAME_BYTES = 16;
+
+    /** Per partition. */
+    public static final int SLOTS = 256;
+
+    public static final KeyRange ALL_SLOTS = KeyRange.withPrefix(start(SLOT, 0).array());
+
+    /** Sorts after all internal keys, and before all later keys of clients. */
+    public static final Key END = Key.of(start(Byte.MAX_VALUE, 0).array());
+
+    private InternalKeys() {}
+
+    public static boolean includes(Key key) {
+        return includes(key.bytes());
+    }
+
+    public static boolean includes(byte[] key) {
+        return key.length >= PREFIX.length
+                && key[0] == PREFIX[0]
+                && Arrays.equals(key, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
+    }
+
+    /** For error messages. */
+    public static String prefixInHex() {
+        return HexFormat.of().formatHex(PREFIX);
+    }
+
+    public static Key slot(int partition, int number) {
+        return Key.of(start(SLOT, Short.BYTES + 1)
+                .putShort((short) partition)
+                .put((byte) number)
+                .array());
+    }
+
+    public static int slotNumber(Key slot) {
+        return Byte.toUnsignedInt(slot.bytes()[slot.bytes().length - 1]);
+    }
+
+    /** The name includes the caller, so that nobody can read or displace the receipt of another. */
+    public static Key receipt(int partition, Transaction.Idempotency request) {
+        byte[] name = Hashing.sha256()
+                .hashString(request.key() + " " + request.caller(), StandardCharsets.UTF_8)
+                .asBytes();
+        return Key.of(start(RECEIPT, Short.BYTES + RECEIPT_NAME_BYTES)
+                .putShort((short) partition)
+                .put(name, 0, RECEIPT_NAME_BYTES)
+                .array());
+    }
+
+    private static ByteBuffer start(byte kind, int moreBytes) {
+        return ByteBuffer.allocate(PREFIX.length + 1 + moreBytes).put(PREFIX).put(kind);
+    }
+}

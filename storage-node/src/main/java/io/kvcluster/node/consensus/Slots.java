@@ -1,0 +1,184 @@
+package io.kvcluster.node.consensus;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.kvcluster.node.command.InternalKeys;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
+import io.kvcluster.node.coordinator.GroupLeaders.Requester;
+import io.kvcluster.node.version.Dot;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.RecordMeta;
+import io.kvcluster.node.version.Sibling;
+import io.kvcluster.proto.txn.TxnSlot;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The slots of a partition, as its leader uses them. A slot is an internal record that is empty, or holds a lock or a
+ * decision. Slots are reused and never deleted, so transactions leave no tombstones. Confined to the partition's loop.
+ *
+ * <p><b>Must</b>: a new leader serves no key before it has loaded the slots that are in use. An unreadable slot never
+ * counts as empty.
+ */
+final class Slots {
+    private static final Logger LOG = LoggerFactory.getLogger(Slots.class);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private record Waiter(Requester requester, Runnable retry) {}
+
+    private final LeaderTerm term;
+    private final BitSet used = new BitSet();
+    private boolean loaded;
+    private @Nullable Load load;
+
+    Slots(LeaderTerm term) {
+        this.term = term;
+    }
+
+    // --- loading
+
+    /** Returns true if the slots are loaded. Otherwise starts loading them, unless the index is unavailable. */
+    boolean load() {
+        if (!loaded && load == null) {
+            Set<Key> inUse = term.replica.stateMachine().slotsInUse();
+            loaded = inUse != null && inUse.isEmpty();
+            if (inUse != null && !loaded) {
+                Load started = new Load(inUse);
+                load = started;
+                term.begin(started);
+                // Must: no lock, decision or finish of an earlier leader is acted on before it is committed.
+                term.replica.whenCommitted(term.replica.lastIndex(), () -> false, () -> term.run(started::readNext));
+            }
+        }
+        return loaded;
+    }
+
+    /** Why an operation should not wait for the load; null if it should. */
+    @Nullable LeaderRefusal obstacle() {
+        return load == null || load.failing ? LeaderRefusal.CANNOT_SAY : term.replica.readObstacle();
+    }
+
+    /** Call only if there is no {@link #obstacle}. */
+    void whenLoadEnds(Requester requester, Runnable retry) {
+        List<Waiter> waiting = Objects.requireNonNull(load).waiting;
+        waiting.removeIf(waiter -> waiter.requester().isAbandoned());
+        waiting.add(new Waiter(requester, retry));
+    }
+
+    /** Reads one slot at a time, because a decision can be large. */
+    private final class Load implements LeaderTerm.Work, Requester {
+        private final Queue<Key> remaining;
+        private final List<Waiter> waiting = new ArrayList<>();
+        private boolean failing;
+
+        Load(Set<Key> slots) {
+            this.remaining = new ArrayDeque<>(slots);
+        }
+
+        void readNext() {
+            Key key = remaining.peek();
+            if (key == null) {
+                loaded = true;
+                load = null;
+                term.end(this);
+                waiting.forEach(waiter -> term.replica.run(waiter.retry()));
+                return;
+            }
+            term.readLatest(key, this, record -> {
+                TxnSlot slot = decode(record);
+                if (slot == null) {
+                    refused(LeaderRefusal.CANNOT_SAY);
+                    return;
+                }
+                failing = false;
+                inherit(InternalKeys.slotNumber(remaining.remove()), slot, record);
+                term.run(this::readNext);
+            });
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return !term.isOpen();
+        }
+
+        @Override
+        public long deadlineNanos() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public void refused(LeaderRefusal why) {
+            failing = true;
+            refuseWaiting(why);
+            term.context.loop().schedule(RETRY_NANOS, () -> term.run(this::readNext));
+        }
+
+        @Override
+        public void onTermEnded() {
+            refuseWaiting(LeaderRefusal.NOT_THE_LEADER);
+        }
+
+        private void refuseWaiting(LeaderRefusal why) {
+            List<Waiter> refused = List.copyOf(waiting);
+            waiting.clear();
+            refused.forEach(waiter -> waiter.requester().refused(why));
+        }
+    }
+
+    private void inherit(int number, TxnSlot slot, KeyRecord record) {
+        if (slot.hasAttempt()) {
+            used.set(number);
+            if (slot.getParticipantsCount() > 0) {
+                term.decisions.inherit(number, slot, record.valueBytes());
+            } else {
+                term.participant.inherit(number, slot, record.greatestHlc());
+            }
+        }
+    }
+
+    /** Returns null if the value is malformed. */
+    @Nullable TxnSlot decode(KeyRecord record) {
+        try {
+            return record.siblings().isEmpty()
+                    ? TxnSlot.getDefaultInstance()
+                    : TxnSlot.parseFrom(record.siblings().getFirst().value());
+        } catch (InvalidProtocolBufferException malformed) {
+            LOG.error("Partition {}: a transaction slot is unreadable: {}", term.partition, malformed.getMessage());
+            return null;
+        }
+    }
+
+    // --- use
+
+    Key key(int number) {
+        return InternalKeys.slot(term.partition, number);
+    }
+
+    /** Returns -1 if all slots are in use. <b>Must</b>: nothing waits for a slot, which could deadlock. */
+    int findFree() {
+        int number = used.nextClearBit(0);
+        return number < InternalKeys.SLOTS ? number : -1;
+    }
+
+    void take(int number) {
+        used.set(number);
+    }
+
+    /** Call once the entry that empties the slot is in the log. */
+    void free(int number) {
+        used.clear(number);
+    }
+
+    static KeyRecord record(RecordMeta current, Dot dot, TxnSlot value) {
+        return LeaderTerm.record(current, Sibling.value(dot, value.toByteArray()));
+    }
+}

@@ -1,0 +1,158 @@
+package io.kvcluster.node.consensus;
+
+import io.kvcluster.node.peer.NodeContext;
+import io.kvcluster.node.peer.PeerFailure;
+import io.kvcluster.node.peer.PeerRequest;
+import io.kvcluster.node.peer.PeerResponseListener;
+import io.kvcluster.node.seams.Loop;
+import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.proto.txn.TxnStep;
+import io.kvcluster.proto.txn.TxnStepResult;
+import io.kvcluster.proto.txn.TxnStepResult.Status;
+import io.kvcluster.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Delivers the steps of transactions to the leaders of partitions, on this node or others. Thread-safe. */
+final class TxnRouter {
+    /** For a step that is repeated until it succeeds, or that nothing waits for. */
+    private static final long STEP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Serves steps on this node. */
+    interface LocalGroups {
+        /** Called on the partition's loop. */
+        void serve(
+                int partition,
+                TxnStep step,
+                String from,
+                long deadlineNanos,
+                Consumer<TxnStepResult.Builder> responder);
+    }
+
+    private final NodeContext node;
+    private final GroupStats stats;
+    private final LocalGroups local;
+
+    /** By partition: the store that last served a step, or that another named as the leader. */
+    private final AtomicReferenceArray<@Nullable String> hints;
+
+    TxnRouter(NodeContext node, int partitions, GroupStats stats, LocalGroups local) {
+        this.node = node;
+        this.stats = stats;
+        this.local = local;
+        this.hints = new AtomicReferenceArray<>(partitions);
+    }
+
+    void serve(PeerRequest request) {
+        local.serve(
+                request.partition(),
+                request.message().getTxnStep(),
+                request.storeId(),
+                node.clock().nanos() + request.timeoutNanos(),
+                result -> request.respond(PeerMessage.newBuilder().setTxnStepResponse(result)));
+    }
+
+    /** As {@link #send(int, TxnStep, Loop, long, Consumer)}, with a short timeout. */
+    void send(int partition, TxnStep step, Loop caller, Consumer<TxnStepResult> done) {
+        send(partition, step, caller, node.clock().nanos() + STEP_TIMEOUT_NANOS, done);
+    }
+
+    /**
+     * Tries each replica at most once. A step with any result but DONE may still take effect.
+     *
+     * @param done runs once on the calling loop, after this method has returned
+     */
+    void send(int partition, TxnStep step, Loop caller, long deadlineNanos, Consumer<TxnStepResult> done) {
+        new Call(partition, step, caller, deadlineNanos, done).tryNext(stats.leader(partition));
+    }
+
+    private final class Call implements PeerResponseListener {
+        private final int partition;
+        private final TxnStep step;
+        private final Loop caller;
+        private final long deadlineNanos;
+        private final Consumer<TxnStepResult> done;
+        private final List<String> tried = new ArrayList<>(1);
+
+        Call(int partition, TxnStep step, Loop caller, long deadlineNanos, Consumer<TxnStepResult> done) {
+            this.partition = partition;
+            this.step = step;
+            this.caller = caller;
+            this.deadlineNanos = deadlineNanos;
+            this.done = done;
+        }
+
+        void tryNext(@Nullable String leader) {
+            Ring ring = node.rings().get();
+            String target = ring == null
+                    ? null
+                    : choose(ring.holders(partition), leader == null ? hints.get(partition) : leader);
+            if (ring == null || target == null) {
+                caller.post(() -> fail(Status.NOT_THE_LEADER));
+                return;
+            }
+            tried.add(target);
+            if (target.equals(node.storeId())) {
+                node.loops()
+                        .get(partition % node.loops().size())
+                        .post(() -> local.serve(
+                                partition,
+                                step,
+                                target,
+                                deadlineNanos,
+                                result -> caller.post(() -> onResult(result.build()))));
+            } else {
+                PeerMessage.Builder message = PeerMessage.newBuilder()
+                        .setEpoch(ring.epoch())
+                        .setPartition(partition)
+                        .setTxnStep(step);
+                node.peers().sendRequest(target, message, caller, deadlineNanos, this);
+            }
+        }
+
+        /** A request to a replica of a dormant group starts an election. */
+        private @Nullable String choose(List<Member> holders, @Nullable String preferred) {
+            String first = null;
+            for (Member holder : holders) {
+                String store = holder.getStoreId();
+                if (!tried.contains(store) && node.peers().isUp(store)) {
+                    first = first == null || store.equals(preferred) ? store : first;
+                }
+            }
+            return first;
+        }
+
+        @Override
+        public void onResponse(PeerMessage response) {
+            onResult(response.getTxnStepResponse());
+        }
+
+        private void onResult(TxnStepResult result) {
+            if (result.getStatus() == Status.NOT_THE_LEADER) {
+                tryNext(result.getLeader().isEmpty() ? null : result.getLeader());
+            } else {
+                hints.set(partition, tried.getLast());
+                done.accept(result);
+            }
+        }
+
+        @Override
+        public void onFailure(PeerFailure why) {
+            switch (why) {
+                case NOT_SENT -> tryNext(null);
+                case OVERLOADED -> fail(Status.OVERLOADED);
+                default -> fail(Status.NOT_THE_LEADER);
+            }
+        }
+
+        private void fail(Status status) {
+            hints.set(partition, null);
+            done.accept(TxnStepResult.newBuilder().setStatus(status).build());
+        }
+    }
+}
