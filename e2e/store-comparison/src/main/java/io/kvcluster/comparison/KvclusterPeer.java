@@ -1,5 +1,10 @@
 package io.kvcluster.comparison;
 
+import java.util.Map;
+
+import io.kvcluster.client.Increment;
+import io.kvcluster.client.TxnOutcome;
+import io.kvcluster.client.Txn;
 import io.kvcluster.client.ValuePage;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -19,7 +24,7 @@ final class KvclusterPeer implements Peer {
     KvclusterPeer(String level, String[] nodes) {
         options = RequestOptions.DEFAULT
                 .at(Level.valueOf(level.toUpperCase(Locale.ROOT)))
-                .within(Duration.ofSeconds(10));
+                .within(Duration.ofSeconds(60));
         client = KvClient.connect(ClusterAccess.config(List.of(nodes)));
         if (!client.awaitConnected(Duration.ofSeconds(10))) {
             throw new IllegalStateException("failed to connect to " + client.unconnected());
@@ -40,6 +45,20 @@ final class KvclusterPeer implements Peer {
             }
 
             @Override
+            public void putAll(List<String> keys, byte[] value) {
+                Txn.Builder txn = Txn.builder();
+                keys.forEach(key -> txn.put(ByteString.copyFromUtf8(key), UnsafeByteOperations.unsafeWrap(value)));
+                commit(txn);
+            }
+
+            @Override
+            public void add(Map<String, Long> amounts) {
+                Txn.Builder txn = Txn.builder();
+                amounts.forEach((key, amount) -> txn.increment(ByteString.copyFromUtf8(key), Increment.by(amount)));
+                commit(txn);
+            }
+
+            @Override
             public boolean get(String key) {
                 GetOutcome outcome = client.get(ByteString.copyFromUtf8(key), options);
                 if (outcome instanceof GetOutcome.Failed) {
@@ -57,6 +76,13 @@ final class KvclusterPeer implements Peer {
                 }
             }
         };
+    }
+
+    private void commit(Txn.Builder txn) {
+        TxnOutcome outcome = client.txn(txn.build(), options);
+        if (!(outcome instanceof TxnOutcome.Applied)) {
+            throw new IllegalStateException(outcome.toString());
+        }
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.kvcluster.comparison;
 
+import java.util.Map;
+import java.util.stream.Stream;
+
+import com.google.common.collect.ImmutableMap;
 import io.kvcluster.client.bench.KeyDistribution;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +18,7 @@ final class Load {
     private static final int CALLERS = 50;
     private static final int LOAD_KEYS = 100;
     private static final int MAX_SCAN_KEYS = 100;
+    private static final int WIDE_KEYS = 128;
     private static final int LATEST_KEYS = 400;
 
     private final Workload workload;
@@ -30,10 +35,11 @@ final class Load {
     Load(Peer peer, String store, Workload workload) {
         this.workload = workload;
         this.prefix = workload.prefix(store);
-        this.keys = (workload.isSized() ? KeyDistribution.UNIFORM : KeyDistribution.ZIPFIAN)
+        this.keys = (workload.isUniform() ? KeyDistribution.UNIFORM : KeyDistribution.ZIPFIAN)
                 .over(Math.max(1, workload.keys()));
-        this.value = new byte[workload.valueBytes()];
-        new SplittableRandom(1).nextBytes(value);
+        byte[] randomBytes = new byte[workload.valueBytes()];
+        new SplittableRandom(1).nextBytes(randomBytes);
+        this.value = workload.hasCounters() ? new byte[] {'0'} : randomBytes;
         for (int i = 0; i < CALLERS; i++) {
             callers.add(peer.caller(workload));
         }
@@ -48,7 +54,7 @@ final class Load {
         each(
                 (caller, number) -> {
                     SplittableRandom random = new SplittableRandom(round * CALLERS + number);
-                    while (System.nanoTime() < end && failed.get() == null) {
+                    while (System.nanoTime() < end && failed.get() == null && (number == 0 || !workload.hasOneCaller())) {
                         long began = System.nanoTime();
                         execute(caller, number, random);
                         micros.recordValue(Math.min(60_000_000L, (System.nanoTime() - began) / 1_000));
@@ -67,6 +73,13 @@ final class Load {
             case SCAN -> caller.scan(prefix, loadedKey(random), 1 + random.nextInt(MAX_SCAN_KEYS));
             case UPDATE -> caller.put(loadedKey(random), value);
             case INSERT -> caller.put(insertedKey(number, inserted[number]++), value);
+            case INCREMENT -> caller.add(Map.of(loadedKey(random), 1L));
+            case TRANSFER -> {
+                List<String> pair = loadedKeys(random, 2);
+                caller.add(ImmutableMap.of(pair.getFirst(), -1L, pair.getLast(), 1L));
+            }
+            case UPDATE_PAIR -> caller.putAll(loadedKeys(random, 2), value);
+            case UPDATE_WIDE -> caller.putAll(loadedKeys(random, WIDE_KEYS), value);
             case READ_THEN_UPDATE -> {
                 String key = loadedKey(random);
                 read(caller, key);
@@ -77,6 +90,10 @@ final class Load {
 
     private String loadedKey(SplittableRandom random) {
         return workload.key(prefix, keys.next(random));
+    }
+
+    private List<String> loadedKeys(SplittableRandom random, int count) {
+        return Stream.generate(() -> loadedKey(random)).distinct().limit(count).toList();
     }
 
     private String insertedKey(int caller, long number) {

@@ -1,5 +1,7 @@
 package io.kvcluster.comparison;
 
+import java.util.Map;
+
 import java.util.List;
 
 /**
@@ -24,6 +26,16 @@ interface Peer extends AutoCloseable {
 
         /** @return whether there is a value */
         boolean get(String key) throws Exception;
+
+        /** Writes the keys atomically. */
+        default void putAll(List<String> keys, byte[] value) throws Exception {
+            throw new UnsupportedOperationException("this client has no transactions");
+        }
+
+        /** Adds the amounts to the counters atomically. */
+        default void add(Map<String, Long> amounts) throws Exception {
+            throw new UnsupportedOperationException("this client has no transactions");
+        }
 
         /** Reads up to {@code count} keys of the prefix that follow {@code after}, with their values. */
         default void scan(String prefix, String after, int count) throws Exception {

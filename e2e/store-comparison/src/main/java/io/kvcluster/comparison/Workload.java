@@ -25,7 +25,14 @@ record Workload(String name, int keys, int valueBytes, Operation first, double s
         SCAN,
         UPDATE,
         INSERT,
-        READ_THEN_UPDATE
+        READ_THEN_UPDATE,
+        INCREMENT,
+        /** Moves 1 between two counters. */
+        TRANSFER,
+        /** Updates two keys in a transaction. */
+        UPDATE_PAIR,
+        /** Updates 128 keys in a transaction. */
+        UPDATE_WIDE
     }
 
     static Workload of(String name) {
@@ -39,6 +46,12 @@ record Workload(String name, int keys, int valueBytes, Operation first, double s
             case "hot" -> new Workload(name, 1, BYTES, Operation.READ, 0.5, Operation.UPDATE);
             case "new" -> new Workload(name, 0, BYTES, Operation.INSERT, 1, Operation.INSERT);
             case "sessions" -> new Workload(name, 0, BYTES, Operation.READ_LATEST, 0.5, Operation.INSERT);
+            case "puts", "one-puts" -> only(name, KEYS, Operation.UPDATE);
+            case "pairs", "one-pairs" -> only(name, KEYS, Operation.UPDATE_PAIR);
+            case "wide" -> only(name, KEYS, Operation.UPDATE_WIDE);
+            case "counters" -> only(name, KEYS, Operation.INCREMENT);
+            case "counter" -> only(name, 1, Operation.INCREMENT);
+            case "transfers" -> only(name, 10, Operation.TRANSFER);
             default -> {
                 String[] sizes = name.split("x");
                 int bytes = sizes.length == 1 ? SMALL_BYTES : Integer.parseInt(sizes[1]);
@@ -47,7 +60,24 @@ record Workload(String name, int keys, int valueBytes, Operation first, double s
         };
     }
 
-    /** Whether the name is KEYS or KEYSxBYTES. Such keys are chosen uniformly, and all others with a Zipfian distribution. */
+    private static Workload only(String name, int keys, Operation operation) {
+        return new Workload(name, keys, SMALL_BYTES, operation, 1, operation);
+    }
+
+    boolean hasOneCaller() {
+        return name.startsWith("one-");
+    }
+
+    boolean hasCounters() {
+        return first == Operation.INCREMENT || first == Operation.TRANSFER;
+    }
+
+    /** Otherwise, keys are chosen with a Zipfian distribution. */
+    boolean isUniform() {
+        return isSized() || valueBytes == SMALL_BYTES;
+    }
+
+    /** Whether the name is KEYS or KEYSxBYTES. */
     boolean isSized() {
         return !name.isEmpty() && Character.isDigit(name.charAt(0));
     }
@@ -62,10 +92,10 @@ record Workload(String name, int keys, int valueBytes, Operation first, double s
      * stores do. Level strong has keys of its own, because they stay Raft-owned.
      */
     String prefix(String store) {
-        if (second == Operation.INSERT) {
+        if (second == Operation.INSERT || hasCounters()) {
             return store + "-" + name + "/";
         }
-        return (store.endsWith(":strong") ? "strong" : "shared") + (keys == 1 ? "-hot/" : "/");
+        return (store.endsWith(":strong") ? "strong" : "shared") + (keys == 1 ? "-hot/" : valueBytes == SMALL_BYTES ? "-small/" : "/");
     }
 
     /** Inserted keys are random, so that they do not arrive in key order. */
