@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
  * of a partition. An operation counts if it overlaps such a window, unless it overlaps a time at which two windows are open.
  */
 final class Availability {
-    private static final Map<String, Double> GOALS = Map.of("strong", 0.999, "eventual", 0.9999);
+    private static final Map<String, Double> GOALS =
+            Map.of("strong", 0.999, "eventual", 0.9999, "strong with retries", 0.9999, "eventual with retries", 0.9999);
     private static final String NO_FAULT = "no faulty node";
 
     private final List<Window> windows = new ArrayList<>();

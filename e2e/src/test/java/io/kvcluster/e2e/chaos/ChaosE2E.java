@@ -16,6 +16,7 @@ import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.e2e.traffic.Acknowledged;
 import io.kvcluster.e2e.traffic.Traffic;
+import io.kvcluster.e2e.traffic.TxnTraffic;
 import io.kvcluster.e2e.watch.WatchRun;
 import io.kvcluster.e2e.watch.WatchWorkload;
 import io.kvcluster.history.History;
@@ -116,6 +117,7 @@ final class ChaosE2E {
                 Probes probes = new Probes(client);
                 WatchWorkload watchers = WATCH ? new WatchWorkload(cluster, "") : null;
                 Populations clients = new Populations(cluster);
+                TxnTraffic transactions = new TxnTraffic(cluster.connect(), Duration.ofMillis(150));
                 ProgressLine progress = new ProgressLine(clients, LENGTH)) {
             ChaosState state = new ChaosState(target, cluster, health, progress, kinds, LENGTH);
             List<String> flaws = new ArrayList<>();
@@ -133,6 +135,8 @@ final class ChaosE2E {
             }
             List<Population> populations = new ArrayList<>(clients.stop());
             populations.add(probes.stop());
+            List<String> anomalies = transactions.finish();
+            progress.print(transactions.toString());
             Optional<WatchWorkload> workload = Optional.ofNullable(watchers);
             workload.ifPresent(WatchWorkload::stopWriting);
             progress.print("all clients have stopped; waiting until the replicas are equal");
@@ -143,8 +147,9 @@ final class ChaosE2E {
             Digests.Comparison digests = new Digests(client, storeIds).awaitEqual(storeIds.size(), CONVERGENCE);
             progress.print(digests.toString());
             flaws.addAll(health.flaws(ChangeLane.INITIAL_SHAPE));
-            List<History> histories =
-                    populations.stream().map(Population::history).toList();
+            List<History> histories = Stream.concat(
+                            populations.stream().map(Population::history), Stream.of(transactions.writes()))
+                    .toList();
             Optional<WatchRun> watches = workload.map(running -> {
                 progress.print("comparing the watchers' caches with the store");
                 WatchRun finished = running.finish(client, histories, CONVERGENCE);
@@ -156,6 +161,7 @@ final class ChaosE2E {
             Map<Guarantee, List<String>> findings = new EnumMap<>(checkCopies.get());
             progress.print("reading and writing every key at every level");
             RecoveryCheck.Result recovery = RecoveryCheck.run(cluster, client, ledger(settled), DataLoss.NONE);
+            findings.put(Guarantee.TRANSACTIONS, anomalies);
             findings.put(Guarantee.NO_CRASH, crashes.crashes());
             return new ChaosRun(
                     lasted,

@@ -61,6 +61,13 @@ final class ChaosPage {
             does not hold is a success. A write with an unknown outcome is a failure. Each client has one operation in flight, so a client that waits for a
             timeout counts one failure, and sends the operations that it missed afterwards. A missed goal is reported but does not fail the run.
 
+            The levels "with retries" resend unknown writes: at `strong` with an idempotency key, and at `eventual` at least once. Their load is not scaled down.
+
+            ### Transactions
+
+            Four clients run transfers, appends to lists, increments and reads of several keys. Each write is repeated with its idempotency key until its outcome
+            is known. The history must have no dependency cycle, every read of all accounts must have the same total, and each increment must count once.
+
             ### Watches
 
             Three Java clients list and watch all keys throughout the main run, and each builds a cache only from its events. Two watches stay open and reconnect

@@ -9,6 +9,8 @@ record Violation(Guarantee guarantee, String message) {
         NOTHING_LOST("no acknowledged write is lost"),
         NOTHING_RESURRECTED("no deleted key reappears"),
         NOTHING_INVENTED("every value read was written by a client"),
+        TRANSACTIONS(
+                "transactions are strictly serializable, keep the accounts' total, count each increment once and leave no key locked"),
         REPLICAS_EQUAL("all replicas converge"),
         NO_CRASH("no node runs out of memory, or restarts unless the suite killed it"),
         BACKUP_EQUAL("a cluster restored from the backup equals the store"),

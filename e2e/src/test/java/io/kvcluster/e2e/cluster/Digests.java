@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -24,6 +25,7 @@ import org.awaitility.core.ConditionTimeoutException;
  */
 public final class Digests {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+    private static final int POLLS_PER_REPAIR = 60;
 
     private final Repairs repairs;
     private final List<String> storeIds;
@@ -52,18 +54,28 @@ public final class Digests {
     }
 
     /**
-     * Starts a repair on every node and waits until the replicas are equal or the limit expires. All writes must have
+     * Repairs on every node every 30 s, and waits until the replicas are equal or the limit expires. All writes must have
      * stopped.
      *
      * @param replicas the replication factor
      */
     public Comparison awaitEqual(int replicas, Duration limit) {
-        requestFromAll(storeId -> repairs.start(storeId, RepairRequest.getDefaultInstance()));
+        AtomicInteger polls = new AtomicInteger();
         try {
             return await("roots equal")
                     .atMost(limit)
                     .pollInterval(Duration.ofMillis(500))
-                    .until(() -> compare(replicas), Comparison::isEqual);
+                    .until(
+                            () -> {
+                                // Replicas can collect an expired record at different times, until a repair aligns
+                                // their watermarks.
+                                if (polls.getAndIncrement() % POLLS_PER_REPAIR == 0) {
+                                    requestFromAll(
+                                            storeId -> repairs.start(storeId, RepairRequest.getDefaultInstance()));
+                                }
+                                return compare(replicas);
+                            },
+                            Comparison::isEqual);
         } catch (ConditionTimeoutException notEqual) {
             return compare(replicas);
         }

@@ -192,7 +192,7 @@ public final class Traffic implements AutoCloseable {
                     ? 0
                     : random.nextInt(plan.otherLevels().size() + 1);
             Level level = which == 0 ? plan.level() : plan.otherLevels().get(which - 1);
-            RequestOptions options = RequestOptions.DEFAULT.at(level).within(plan.timeout());
+            RequestOptions options = plan.options(level);
             if (die < plan.deletePercent()) {
                 var operation = recorder.invoke(name, key, Action.delete());
                 WriteOutcome outcome = client.delete(bytes, options);

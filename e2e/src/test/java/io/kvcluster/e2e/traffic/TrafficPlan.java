@@ -1,6 +1,7 @@
 package io.kvcluster.e2e.traffic;
 
 import io.kvcluster.client.Level;
+import io.kvcluster.client.RequestOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -19,6 +20,7 @@ import java.util.stream.IntStream;
  * @param otherLevels further levels, each used as often as {@code level}
  * @param ttl the TTL of every put, or zero for none; the history checkers do not model expiry
  * @param allSizes whether values range from 0 bytes to 1 MiB, instead of a few bytes
+ * @param retries whether writes are resent: with an idempotency key at strong, and otherwise at least once
  */
 public record TrafficPlan(
         String prefix,
@@ -32,7 +34,8 @@ public record TrafficPlan(
         int replacePercent,
         List<Level> otherLevels,
         Duration ttl,
-        boolean allSizes) {
+        boolean allSizes,
+        boolean retries) {
     public TrafficPlan {
         otherLevels = List.copyOf(otherLevels);
     }
@@ -58,6 +61,7 @@ public record TrafficPlan(
                 0,
                 List.of(),
                 Duration.ZERO,
+                false,
                 false);
     }
 
@@ -85,7 +89,8 @@ public record TrafficPlan(
                 percent,
                 otherLevels,
                 ttl,
-                allSizes);
+                allSizes,
+                retries);
     }
 
     /** Returns a plan that also uses these levels on the same keys. */
@@ -102,7 +107,8 @@ public record TrafficPlan(
                 replacePercent,
                 List.of(levels),
                 ttl,
-                allSizes);
+                allSizes,
+                retries);
     }
 
     /** Returns a plan whose values expire. */
@@ -119,7 +125,8 @@ public record TrafficPlan(
                 replacePercent,
                 otherLevels,
                 newTtl,
-                allSizes);
+                allSizes,
+                retries);
     }
 
     public TrafficPlan withAllSizes() {
@@ -135,7 +142,34 @@ public record TrafficPlan(
                 replacePercent,
                 otherLevels,
                 ttl,
+                true,
+                retries);
+    }
+
+    public TrafficPlan withRetries() {
+        return new TrafficPlan(
+                prefix,
+                clients,
+                keys,
+                pace,
+                level,
+                timeout,
+                writePercent,
+                deletePercent,
+                replacePercent,
+                otherLevels,
+                ttl,
+                allSizes,
                 true);
+    }
+
+    /** The options of an operation at this level. */
+    RequestOptions options(Level chosen) {
+        RequestOptions options = RequestOptions.DEFAULT.at(chosen).within(timeout);
+        if (!retries) {
+            return options;
+        }
+        return chosen == Level.STRONG ? options.idempotent() : options.atLeastOnce();
     }
 
     public List<String> allKeys() {
