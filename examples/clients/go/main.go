@@ -1,4 +1,4 @@
-// A gRPC client that retries writes only when that is safe, increments a counter atomically, and reads and watches a prefix.
+// A gRPC client that retries writes only when that is safe, runs transactions, and reads and watches a prefix.
 //
 //	make -C ../../.. examples-check   # generates the package kvpb from kv.proto
 //	go run . localhost:50051
@@ -9,11 +9,11 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log"
 	"os"
-	"strconv"
 	"time"
 
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
@@ -61,35 +61,35 @@ func put(ctx context.Context, kv kvpb.KvServiceClient, key, value []byte, onlyWr
 	}
 }
 
-// add increments a counter that other clients may also update, and returns the new value. The write is conditional on the
-// version that was read (compare-and-set), and add starts over if the key has changed.
-func add(ctx context.Context, kv kvpb.KvServiceClient, key []byte, amount int) (int, error) {
-	for {
-		version, total := uint64(0), amount // version 0 requires the key to be absent
-		found, err := kv.Get(ctx, &kvpb.GetRequest{Key: key, Consistency: kvpb.Consistency_STRONG})
-		if err == nil {
-			number, err := strconv.Atoi(string(found.Value))
-			if err != nil {
-				return 0, err
-			}
-			version, total = found.Version, number+amount
-		} else if info := errorInfo(err); info == nil || info.Reason != "NOT_FOUND" {
-			return 0, err
+// txn runs a transaction at most once, and returns its results. Every attempt has the same idempotency key.
+func txn(ctx context.Context, kv kvpb.KvServiceClient, operations ...*kvpb.TxnOperation) ([]*kvpb.TxnResult, error) {
+	request := &kvpb.TxnRequest{Operations: operations, IdempotencyKey: rand.Text()}
+	unknown := false
+	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
+		try, cancel := context.WithTimeout(ctx, 5*time.Second)
+		response, err := kv.Txn(try, request)
+		cancel()
+		details := errorInfo(err).GetMetadata()
+		if err == nil || details["index"] != "" { // an index means that a condition or an operation failed
+			return response.GetResults(), err
 		}
-		_, err = kv.Put(ctx, &kvpb.PutRequest{
-			Key: key, Value: []byte(strconv.Itoa(total)), Consistency: kvpb.Consistency_STRONG, IfVersion: &version,
-		})
-		if err == nil {
-			return total, nil
+		notApplied := details["mayHaveBeenApplied"] == "false"
+		if unknown = unknown || !notApplied; unknown { // a later refusal does not undo an earlier attempt
+			err = fmt.Errorf("%w: %w", errOutcomeUnknown, err)
 		}
-		info := errorInfo(err)
-		if info == nil || info.Metadata["mayHaveBeenApplied"] != "false" {
-			return 0, fmt.Errorf("%w: %w", errOutcomeUnknown, err)
+		if notApplied && details["retryable"] != "true" {
+			return nil, err
 		}
-		if info.Reason != "VERSION_MISMATCH" {
-			return 0, err
+		select {
+		case <-ctx.Done():
+			return nil, err
+		case <-time.After(pause):
 		}
 	}
+}
+
+func increment(key string, amount int64) *kvpb.TxnOperation {
+	return &kvpb.TxnOperation{Key: []byte(key), Operation: &kvpb.TxnOperation_Increment{Increment: &kvpb.TxnIncrement{By: &amount}}}
 }
 
 func main() {
@@ -126,11 +126,16 @@ func main() {
 		log.Fatal(err)
 	}
 	fmt.Println(string(read.Value))
-	visits, err := add(ctx, kv, []byte("visits"), 1)
+	visits, err := txn(ctx, kv, increment("visits", 1))
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println("visits", visits)
+	fmt.Printf("visits %s\n", visits[0].Value)
+	moved, err := txn(ctx, kv, increment("account/a", -5), increment("account/b", 5))
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Printf("balances %s %s\n", moved[0].Value, moved[1].Value)
 	if err := showPrefix(ctx, kv); err != nil {
 		log.Fatal(err)
 	}

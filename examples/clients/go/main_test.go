@@ -21,33 +21,25 @@ type node struct {
 	kvpb.UnimplementedKvServiceServer
 	failures []string
 	written  uint64
-	value    []byte
-	between  []string // what another client writes after each read
+	receipts map[string]bool
 }
 
-func (n *node) Get(context.Context, *kvpb.GetRequest) (*kvpb.GetResponse, error) {
-	if n.written == 0 {
-		return nil, refusal("NOT_FOUND")
+func (n *node) Txn(ctx context.Context, request *kvpb.TxnRequest) (*kvpb.TxnResponse, error) {
+	before := n.written
+	_, err := n.Put(ctx, nil)
+	if n.written > before {
+		n.receipts[request.IdempotencyKey] = true
 	}
-	response := &kvpb.GetResponse{Value: n.value, Version: n.written}
-	if len(n.between) > 0 {
-		n.value, n.between = []byte(n.between[0]), n.between[1:]
-		n.written++
-	}
-	return response, nil
+	return &kvpb.TxnResponse{}, err
 }
 
-func (n *node) Put(_ context.Context, request *kvpb.PutRequest) (*kvpb.WriteResponse, error) {
+func (n *node) Put(context.Context, *kvpb.PutRequest) (*kvpb.WriteResponse, error) {
 	failure := ""
 	if len(n.failures) > 0 {
 		failure, n.failures = n.failures[0], n.failures[1:]
 	}
-	if request.IfVersion != nil && *request.IfVersion != n.written {
-		failure = "VERSION_MISMATCH"
-	}
 	switch failure {
 	case "":
-		n.value = request.Value
 		n.written++
 		return &kvpb.WriteResponse{Version: n.written}, nil
 	case "broken":
@@ -89,21 +81,17 @@ func serve(t *testing.T, fake kvpb.KvServiceServer) kvpb.KvServiceClient {
 	return kvpb.NewKvServiceClient(connection)
 }
 
-func TestAdd(t *testing.T) {
+func TestTxn(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	fake := &node{}
+	fake := &node{failures: []string{"broken", "OVERLOADED"}, receipts: map[string]bool{}}
 	kv := serve(t, fake)
-	if sum, err := add(ctx, kv, []byte("k"), 1); sum != 1 || err != nil {
-		t.Errorf("the first step: %d, %v", sum, err)
+	if _, err := txn(ctx, kv, increment("k", 1)); len(fake.receipts) != 1 || err != nil {
+		t.Errorf("a repeated transaction: %v, %v", fake.receipts, err)
 	}
-	fake.between = []string{"10", "20"}
-	if sum, err := add(ctx, kv, []byte("k"), 1); sum != 21 || err != nil {
-		t.Errorf("a step beside those of another client: %d, %v", sum, err)
-	}
-	fake.failures = []string{"broken"}
-	if _, err := add(ctx, kv, []byte("k"), 1); !errors.Is(err, errOutcomeUnknown) {
-		t.Errorf("a step that may have been counted: %v", err)
+	fake.failures = []string{"broken", "NOT_BUILT"}
+	if _, err := txn(ctx, kv, increment("k", 1)); len(fake.receipts) != 2 || !errors.Is(err, errOutcomeUnknown) {
+		t.Errorf("a refusal after an unknown outcome: %v, %v", fake.receipts, err)
 	}
 }
 

@@ -1,4 +1,4 @@
-"""A gRPC client that retries writes only when that is safe, increments a counter atomically, and reads and watches a prefix.
+"""A gRPC client that retries writes only when that is safe, runs transactions, and reads and watches a prefix.
 
     pip install grpcio grpcio-tools grpcio-status
     python -m grpc_tools.protoc -I proto --python_out=. --grpc_python_out=. kvcluster/v1/kv.proto kvcluster/v1/ring.proto
@@ -15,6 +15,7 @@ import random
 import sys
 import threading
 import time
+import uuid
 
 import grpc
 from google.rpc import error_details_pb2
@@ -81,32 +82,31 @@ def put(kv, key, value, only_writer=False, patience=10.0):
         pause = min(2 * pause, 1)
 
 
-def add(kv, key, amount, patience=10.0):
-    """Increments a counter that other clients may also update, and returns the new value.
-
-    The write is conditional on the version that was read (compare-and-set). Starts over if the key has changed.
-    """
+def txn(kv, operations, conditions=(), patience=10.0):
+    """Runs a transaction at most once, and returns its results. Every attempt has the same idempotency key."""
+    request = kv_pb2.TxnRequest(conditions=conditions, operations=operations, idempotency_key=str(uuid.uuid4()))
     end = time.monotonic() + patience
+    pause = 0.05
+    unknown = False
     while True:
-        left = max(0.001, end - time.monotonic())
         try:
-            found = kv.Get(kv_pb2.GetRequest(key=key, consistency=kv_pb2.STRONG), timeout=left)
-            version, total = found.version, int(found.value) + amount
+            return kv.Txn(request, timeout=max(0.001, min(end - time.monotonic(), 5))).results
         except grpc.RpcError as error:
             info = error_info(error)
-            if info is None or info.reason != "NOT_FOUND":
+            if info is not None and "index" in info.metadata:  # a condition or an operation failed
                 raise
-            version, total = 0, amount  # version 0 requires the key to be absent
-        write = kv_pb2.PutRequest(key=key, value=str(total).encode(), consistency=kv_pb2.STRONG, if_version=version)
-        try:
-            kv.Put(write, timeout=left)
-            return total
-        except grpc.RpcError as error:
-            info = error_info(error)
-            if info is None or info.metadata["mayHaveBeenApplied"] != "false":
-                raise OutcomeUnknown(error.details()) from error
-            if info.reason != "VERSION_MISMATCH" or time.monotonic() >= end:
+            not_applied = info is not None and info.metadata["mayHaveBeenApplied"] == "false"
+            unknown = unknown or not not_applied  # a later refusal does not undo an earlier attempt
+            if (not_applied and info.metadata["retryable"] != "true") or time.monotonic() + pause >= end:
+                if unknown:
+                    raise OutcomeUnknown(error.details()) from error
                 raise
+        time.sleep(pause)
+        pause = min(2 * pause, 1)
+
+
+def increment(key, amount):
+    return kv_pb2.TxnOperation(key=key, increment=kv_pb2.TxnIncrement(by=amount))
 
 
 def read_prefix(kv, prefix):
@@ -187,7 +187,9 @@ def main(server):
         version = put(kv, b"greeting", "héllo from Python".encode())
         print("version", version)
         print(kv.Get(kv_pb2.GetRequest(key=b"greeting"), timeout=5).value.decode())
-        print("visits", add(kv, b"visits", 1))
+        print("visits", int(txn(kv, [increment(b"visits", 1)])[0].value))
+        moved = txn(kv, [increment(b"account/a", -5), increment(b"account/b", 5)])
+        print("balances", [int(result.value) for result in moved])
 
         put(kv, b"config/python", b"old", only_writer=True)
         for item in read_prefix(kv, b"config/"):

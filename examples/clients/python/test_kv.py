@@ -1,4 +1,4 @@
-"""put() against a node that refuses, and one whose connection breaks after it has written; add() beside another client;
+"""put() against a node that refuses, and one whose connection breaks after it has written; txn() likewise;
 read_prefix() and watch() against scripted pages and streams."""
 
 import concurrent.futures
@@ -17,8 +17,7 @@ class Node(kv_pb2_grpc.KvServiceServicer):
     def __init__(self):
         self.failures = []
         self.written = 0
-        self.value = b""
-        self.between = []  # what another client writes after each read
+        self.receipts = set()
         self.pages = {}  # by `after`
         self.streams = []  # the events of each Watch call, and then its failure
         self.resumed = []
@@ -40,21 +39,18 @@ class Node(kv_pb2_grpc.KvServiceServicer):
         else:
             self.refuse(failure, context)
 
-    def Get(self, request, context):
-        if self.written == 0:
-            self.refuse("NOT_FOUND", context)
-        response = kv_pb2.GetResponse(value=self.value, version=self.written)
-        if self.between:
-            self.value = self.between.pop(0)
-            self.written += 1
-        return response
+    def Txn(self, request, context):
+        failure = self.failures.pop(0) if self.failures else None
+        if failure not in (None, "broken"):
+            self.refuse(failure, context)
+        self.receipts.add(request.idempotency_key)
+        if failure:
+            context.abort(grpc.StatusCode.UNAVAILABLE, "Connection reset by peer")
+        return kv_pb2.TxnResponse(results=[{"value": str(len(self.receipts)).encode()}])
 
     def Put(self, request, context):
         failure = self.failures.pop(0) if self.failures else None
-        if request.HasField("if_version") and request.if_version != self.written:
-            failure = "VERSION_MISMATCH"
         if failure is None:
-            self.value = request.value
             self.written += 1
             return kv_pb2.WriteResponse(version=self.written)
         if failure == "broken":
@@ -108,15 +104,15 @@ class KvTest(unittest.TestCase):
         self.node.failures = ["broken"]
         self.assertEqual(kv.put(self.kv, b"k", b"v", only_writer=True), 2)
 
-    def test_no_step_of_another_client_is_lost(self):
-        self.assertEqual(kv.add(self.kv, b"k", 1), 1)
-        self.node.between = [b"10", b"20"]
-        self.assertEqual(kv.add(self.kv, b"k", 1), 21)
+    def test_a_repeated_transaction_counts_once(self):
+        self.node.failures = ["broken", "OVERLOADED"]
+        self.assertEqual(kv.txn(self.kv, [kv.increment(b"k", 1)])[0].value, b"1")
+        self.assertEqual(kv.txn(self.kv, [kv.increment(b"k", 1)])[0].value, b"2")
 
-    def test_a_step_that_may_have_been_counted_is_not_counted_again(self):
-        self.node.failures = ["broken"]
+    def test_a_later_refusal_leaves_a_transaction_unknown(self):
+        self.node.failures = ["broken", "NOT_BUILT"]
         with self.assertRaises(kv.OutcomeUnknown):
-            kv.add(self.kv, b"k", 1)
+            kv.txn(self.kv, [kv.increment(b"k", 1)])
 
     def test_a_prefix_read_continues_after_an_empty_page(self):
         self.node.pages = {
