@@ -25,7 +25,9 @@ public record ArchiveReport(Duration lag, long bufferedBytes, Optional<ArchiveSt
             long uploaded = assignment.uploaded.beginMillis();
             long complete = uploaded - assignment.uploaded.linkLagMillis();
             oldest = Math.min(oldest, complete == 0 ? assignment.assignedMillis : complete);
-            if (now - complete <= rpo) {
+            if (assignment.hasOnlyNewCuts(now, rpo)) {
+                status.addSnapshotPending(each.getKey());
+            } else if (now - complete <= rpo) {
                 status.addCurrent(each.getKey());
             } else if (uploaded != 0 && assignment.chain != null) {
                 status.addBehind(each.getKey()).setWaitsForLink(status.getWaitsForLink() || now - uploaded <= rpo);

@@ -26,10 +26,14 @@ final class Assignment {
     private final List<ArchiveGap> gaps = new ArrayList<>(0);
     private long lastCutMillis;
 
+    /** The last cut that followed no recent recovery point. */
+    private long firstCutMillis;
+
     Assignment(long assignedMillis) {
         this.assignedMillis = assignedMillis;
     }
 
+    /** Call before {@link #uploaded} includes the cut. */
     void onCutUploaded(long millis, BackupSettings settings) {
         if (lastCutMillis != 0
                 && millis - lastCutMillis > settings.roundInterval().toMillis()) {
@@ -39,7 +43,15 @@ final class Assignment {
                     .setBeforeMillis(millis)
                     .build());
         }
+        if (uploaded.beginMillis() < millis - settings.rpo().toMillis()) {
+            firstCutMillis = millis;
+        }
         lastCutMillis = millis;
+    }
+
+    /** Whether other nodes may not have uploaded any of its cuts yet. A restore needs a cut of all partitions. */
+    boolean hasOnlyNewCuts(long nowMillis, long rpoMillis) {
+        return nowMillis - firstCutMillis < rpoMillis * 2 / 3;
     }
 
     /** The known gaps between cuts within the objective. A cut that is overdue starts one without an end. */

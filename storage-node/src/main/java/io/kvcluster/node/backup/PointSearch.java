@@ -155,8 +155,14 @@ public final class PointSearch {
         if (!needsCut(rounds)) {
             return rounds;
         }
-        Map<Integer, RecoveryPoint> cut = lastCutUntil(millis, notBeforeMillis, rpoMillis);
-        return cut.isEmpty() ? lastUntil(millis, notBeforeMillis, rpoMillis, point -> !point.mayBePartial()) : cut;
+        // A cluster that has lost all volumes starts without Raft, so its rounds can be newer than the last cut.
+        long end = latestEnd(rounds.values());
+        long recentMillis = Math.max(notBeforeMillis, end - rpoNear(end));
+        Predicate<RecoveryPoint> whole = point -> !point.mayBePartial();
+        Map<Integer, RecoveryPoint> recent = lastUntil(millis, recentMillis, rpoMillis, whole);
+        Map<Integer, RecoveryPoint> cut =
+                lastCutUntil(millis, isComplete(recent) ? earliestBegin(recent) : notBeforeMillis, rpoMillis);
+        return cut.isEmpty() ? lastUntil(millis, notBeforeMillis, rpoMillis, whole) : cut;
     }
 
     /** The last time that is a cut of every partition; empty if there is none. */
