@@ -56,7 +56,7 @@ public final class InternalKeys {
         return Byte.toUnsignedInt(slot.bytes()[slot.bytes().length - 1]);
     }
 
-    /** The name includes the caller, so that nobody can read or displace the receipt of another. */
+    /** The name includes the caller, so that one client cannot read or replace the receipt of another. */
     public static Key receipt(int partition, Transaction.Idempotency request) {
         byte[] name = Hashing.sha256()
                 .hashString(request.key() + " " + request.caller(), StandardCharsets.UTF_8)
