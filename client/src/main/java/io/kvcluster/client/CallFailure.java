@@ -50,6 +50,10 @@ record CallFailure(
                 .orElseGet(() -> fromStatus(status, reachedTransport, node));
     }
 
+    static CallFailure ofTimeout(boolean sent, String node) {
+        return fromStatus(Status.DEADLINE_EXCEEDED.withDescription("the request timed out"), sent, node);
+    }
+
     /** Converts the failure of one operation in a batch. */
     static CallFailure of(Failure failure) {
         return of(failure, false);

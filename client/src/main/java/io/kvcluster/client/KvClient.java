@@ -26,8 +26,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -68,8 +67,9 @@ public final class KvClient implements AutoCloseable {
             AutoCloseable network,
             CredentialChanges credentials,
             LongSupplier nanoTime) {
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
-                Thread.ofPlatform().daemon().name("kv-client-timer").factory());
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().daemon().name("kv-client-timer").factory());
+        timer.setRemoveOnCancelPolicy(true);
         NodePool nodes = new NodePool(config, connector, credentials, nanoTime);
         Discovery discovery = new Discovery(nodes, nanoTime);
         this.engine = new ClientContext(nodes, discovery, timer, nanoTime, new Random());

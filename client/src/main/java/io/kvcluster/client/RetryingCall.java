@@ -8,8 +8,10 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A write is retried only after an attempt that is known to have had no effect, unless its {@link Kind} allows more. A
  * read is retried after any retryable error. If other nodes are available, an attempt that can be repeated gets half of
- * the remaining time, so that a silent node does not use up the timeout.
+ * the remaining time, so that a silent node does not use up the timeout. A write continues
+ * beyond its share, and its late success still counts. On a slow cluster, the ever shorter attempts would otherwise all fail.
  */
 final class RetryingCall<Q, R, O> {
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(10);
@@ -129,6 +132,9 @@ final class RetryingCall<Q, R, O> {
     }
 
     private void attempt() {
+        if (outcome.isDone()) {
+            return;
+        }
         attempts++;
         long remainingNanos = Math.max(1, deadlineNanos - engine.nanoTime());
         long attemptTimeoutNanos =
@@ -136,7 +142,38 @@ final class RetryingCall<Q, R, O> {
                         ? remainingNanos / 2
                         : remainingNanos;
         Q message = request.apply(engine.nodes().topology().epoch());
-        target.send(tried, method, message, attemptTimeoutNanos, traceparent, this::onResult);
+        if (kind == Kind.READ || attemptTimeoutNanos == remainingNanos) {
+            target.send(tried, method, message, attemptTimeoutNanos, traceparent, this::onResult);
+        } else {
+            sendOverlapping(message, attemptTimeoutNanos, remainingNanos);
+        }
+    }
+
+    /** Treats the attempt as unanswered after its share of the time, but does not cancel it. */
+    private void sendOverlapping(Q message, long shareNanos, long remainingNanos) {
+        Node node = target.choose(tried);
+        AtomicBoolean current = new AtomicBoolean(true);
+        Future<?> overdue;
+        try {
+            overdue = engine.timer()
+                    .schedule(
+                            () -> {
+                                if (current.getAndSet(false)) {
+                                    onFailure(CallFailure.ofTimeout(true, node.toString()), node);
+                                }
+                            },
+                            shareNanos,
+                            TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException unused) {
+            onClientClosed();
+            return;
+        }
+        node.send(method, message, remainingNanos, traceparent, answer -> {
+            overdue.cancel(false);
+            if (current.getAndSet(false) || answer instanceof UnaryCall.CallResult.Success) {
+                onResult(answer);
+            }
+        });
     }
 
     private void onResult(UnaryCall.CallResult<R> answer) {
@@ -185,7 +222,7 @@ final class RetryingCall<Q, R, O> {
         }
         boolean immediately =
                 redirected ? redirects <= MAX_IMMEDIATE_REDIRECTS : canTryAnotherNode && attempts <= 2 && !overloaded;
-        scheduleRetry(immediately ? 0 : backoffNanos, failure);
+        scheduleRetry(immediately ? 0 : backoffNanos);
     }
 
     private boolean isRetryable(CallFailure failure, Node node) {
@@ -232,20 +269,20 @@ final class RetryingCall<Q, R, O> {
     }
 
     /** Schedules the next attempt. Every eighth attempt makes all nodes eligible again. */
-    private void scheduleRetry(long pauseNanos, CallFailure last) {
+    private void scheduleRetry(long pauseNanos) {
         if (attempts % 8 == 0) {
             tried = Set.of();
         }
         try {
             engine.timer().schedule(this::attempt, pauseNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException unused) {
-            outcome.complete(mapFailure.apply(new CallFailure(
-                    ClientReason.CLIENT_CLOSED.name(),
-                    "the client was closed",
-                    last.nothingApplied() && unsettled == null,
-                    false,
-                    false)));
+            onClientClosed();
         }
+    }
+
+    private void onClientClosed() {
+        outcome.complete(mapFailure.apply(new CallFailure(
+                ClientReason.CLIENT_CLOSED.name(), "the client was closed", unsettled == null, false, false)));
     }
 
     private Set<Node> triedPlus(Node node) {

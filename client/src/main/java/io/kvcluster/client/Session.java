@@ -247,11 +247,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     }
 
     private CallFailure timeoutFailure(boolean sent) {
-        return CallFailure.of(
-                Status.DEADLINE_EXCEEDED.withDescription("the request timed out"),
-                new Metadata(),
-                sent,
-                node.toString());
+        return CallFailure.ofTimeout(sent, node.toString());
     }
 
     // Receiving, on the event loop.

@@ -56,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -83,6 +84,9 @@ public final class FakeNode {
 
         /** Never responds. The request is still applied if {@code apply} is true. */
         record Hang(boolean apply) implements Behaviour {}
+
+        /** Serves a single request when the future completes. */
+        record ServeAfter(CompletableFuture<?> signal) implements Behaviour {}
     }
 
     public record Stored(ByteString value, long version) {}
@@ -316,6 +320,9 @@ public final class FakeNode {
                 observer.onError(error(code, reason));
             }
             case Behaviour.FailWithPlainStatus(Status status) -> observer.onError(status.asException());
+            case Behaviour.ServeAfter(CompletableFuture<?> signal) -> {
+                var _ = signal.thenRun(() -> respond(observer, work.get()));
+            }
             case Behaviour.Hang(boolean apply) -> {
                 if (apply) {
                     var _ = work.get();
@@ -636,7 +643,7 @@ public final class FakeNode {
                     applyOperation(operation, request);
                     yield result.setFailure(failure(reason, false)).build();
                 }
-                case Behaviour.Serve _, Behaviour.FailWithPlainStatus _, Behaviour.Hang _ ->
+                case Behaviour.Serve _, Behaviour.FailWithPlainStatus _, Behaviour.Hang _, Behaviour.ServeAfter _ ->
                     applyOperation(operation, request);
             };
         }

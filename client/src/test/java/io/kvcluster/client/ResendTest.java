@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -108,6 +109,29 @@ class ResendTest {
                                     .atLeastOnce()))
                     .isInstanceOf(WriteOutcome.Applied.class);
             assertThat(three.nodes()).extracting(FakeNode::puts).containsExactlyInAnyOrder(0, 1, 1);
+        }
+    }
+
+    @Test
+    void aSuccessCountsAfterTheNextAttemptHasStarted() {
+        try (FakeCluster three = FakeCluster.onLoopback(3);
+                KvClient other = KvClient.connect(KvClientConfig.of(three.seed(0)))) {
+            assertThat(other.awaitConnected(OPTIONS.timeout())).isTrue();
+            AtomicInteger attempts = new AtomicInteger();
+            CompletableFuture<Boolean> resent = new CompletableFuture<>();
+            for (FakeNode each : three.nodes()) {
+                each.recordTransactions();
+                each.setBehaviour(() -> {
+                    if (attempts.incrementAndGet() == 1) {
+                        return new Behaviour.ServeAfter(resent);
+                    }
+                    resent.complete(true);
+                    return new Behaviour.Hang(false);
+                });
+            }
+
+            assertThat(other.increment(KEY, 1, OPTIONS.within(Duration.ofSeconds(4))))
+                    .isInstanceOf(TxnOutcome.Applied.class);
         }
     }
 
