@@ -152,11 +152,16 @@ final class Outcomes {
             case WriteOutcome.NotApplied(String reason, String message, boolean retryable) ->
                 output.error(operation + " '" + name + "' was not applied: " + message + " [" + reason + "]"
                         + Remedies.of(reason, retryable));
-            case WriteOutcome.Unknown(String reason, String message) ->
-                output.error(operation + " '" + name
-                        + "' has an unknown outcome: it may have been applied, or may still be. " + message + " ["
-                        + reason + "]\nCheck with: kv get -c quorum " + KeyText.of(key));
+            case WriteOutcome.Unknown unknown ->
+                printUnknown(output, operation, key, unknown, "Check with: kv get -c quorum " + KeyText.of(key));
         }
+    }
+
+    static void printUnknown(
+            Output output, String operation, ByteString key, WriteOutcome.Unknown unknown, String advice) {
+        output.error(operation + " '" + KeyText.abbreviated(key)
+                + "' has an unknown outcome: it may have been applied, or may still be. " + unknown.message() + " ["
+                + unknown.reason() + "]\n" + advice);
     }
 
     static byte[] bytes(String text, boolean base64) {

@@ -7,7 +7,6 @@ import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.Txn;
 import io.kvcluster.client.TxnOutcome;
 import io.kvcluster.client.WriteOutcome;
-import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.proto.kv.Reason;
@@ -56,16 +55,16 @@ record TxnOutput(
                 yield reason.equals(Reason.INTEGER_OUT_OF_RANGE.name()) ? exitCodes.negative() : ExitCode.FAILED;
             }
             case TxnOutcome.Unknown(String reason, String message) -> {
-                output.result(
-                        Outcomes.json(key, new WriteOutcome.Unknown(reason, message))
-                                .put("idempotencyKey", idempotency.ofTransaction()),
-                        _ -> {});
+                WriteOutcome.Unknown unknown = new WriteOutcome.Unknown(reason, message);
+                output.result(Outcomes.json(key, unknown).put("idempotencyKey", idempotency.ofTransaction()), _ -> {});
                 if (output.isHumanReadable()) {
-                    output.error(operation + " '" + KeyText.of(key)
-                            + "' has an unknown outcome: it may have been applied, or may still be. " + message + " ["
-                            + reason
-                            + "]\nTo apply it exactly once, repeat the command within 10 minutes with --idempotency-key="
-                            + idempotency.ofTransaction());
+                    Outcomes.printUnknown(
+                            output,
+                            operation,
+                            key,
+                            unknown,
+                            "To apply it exactly once, repeat the command within 10 minutes with --idempotency-key="
+                                    + idempotency.ofTransaction());
                 }
                 yield ExitCode.UNKNOWN;
             }

@@ -92,7 +92,7 @@ final class RecordFields {
         try {
             return Long.parseLong(member.text());
         } catch (NumberFormatException _) {
-            throw error("\"" + name + "\" is " + abbreviate(member) + ", but must be an integer");
+            throw error("\"" + name + "\" is " + abbreviate(member) + ", but must be an integer from -2^63 to 2^63-1");
         }
     }
 
