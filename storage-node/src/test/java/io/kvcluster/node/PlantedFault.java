@@ -111,6 +111,8 @@ public enum PlantedFault {
     LOCK_TIMES_OUT(patch(
             "consensus.Participant", "result.getStatus() == Status.ABORTED", "result.getStatus() != Status.PENDING")),
     LOCK_NEVER_ASKS_HOME(patch("consensus.Participant", "askHome();", "")),
+    RESERVATION_NEVER_ENDS(
+            patch("consensus.Participant", "reserved && result.getStatus() != Status.PENDING", "result == null")),
     RELEASE_LOCKED_KEY(patch("consensus.LeaderExecutor", "&& term.isFree(key)", "")),
     PROMISE_PASSES_LOCK(patch("replica.RaftStateMachine", "{oldestOccupiedSlot()}", "{Long.MAX_VALUE}")),
     LOCK_ABSENT_KEY_WITHOUT_RECORD(
@@ -133,7 +135,7 @@ public enum PlantedFault {
     DROP_DECISION_BEFORE_FINISH(patch(
             "consensus.Decisions",
             "unfinished = value.getParticipantsCount();",
-            "unfinished = value.getParticipantsCount(); emptySlot();")),
+            "unfinished = value.getParticipantsCount(); drop();")),
     REPLAY_BEFORE_FINISH(patch("consensus.LeaderTransaction", "end(decision == null);", "end(true);")),
     NEW_LEADER_REPLAYS_BEFORE_FINISH(
             patch("consensus.LeaderTransaction", "decision.addLocked(KeyLocks.hash(receipt.key));", "")),

@@ -2,9 +2,6 @@ package io.kvcluster.node.consensus;
 
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
-import io.kvcluster.node.version.Dot;
-import io.kvcluster.node.version.KeyRecord;
-import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.proto.txn.TxnAttempt;
 import io.kvcluster.proto.txn.TxnFinish;
 import io.kvcluster.proto.txn.TxnParticipant;
@@ -15,14 +12,12 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts of which a leader is the home, from their first lock until their slots are empty. Confined to the
+ * The attempts of which a leader is the home, from their first lock until their last finish. Confined to the
  * partition's loop.
  *
  * <p><b>Must</b>: a decision stays in its slot until every participant has finished. Without it, a lock counts as
@@ -34,7 +29,7 @@ final class Decisions {
     private final LeaderTerm term;
     private final Set<TxnAttempt> pending = new HashSet<>();
 
-    /** The decisions that wait to be read from their slots, or for those to be emptied. */
+    /** The decisions that wait to be read from their slots. */
     private final Set<Decision> deferred = new LinkedHashSet<>();
 
     private long attempts;
@@ -101,7 +96,7 @@ final class Decisions {
         /** <b>Must</b>: held until all participants have finished, so that a replay does not respond earlier. */
         private final KeyLocks.@Nullable Ticket receipt;
 
-        private int unfinished = -1;
+        private int unfinished;
         private boolean inherited;
 
         /** Dropped after its deadline, because it keeps the request in memory. */
@@ -115,9 +110,7 @@ final class Decisions {
         }
 
         void resume() {
-            if (unfinished == 0) {
-                emptySlot();
-            } else if (inheritedInMemory == 0 || term.context.memory().admitsLoad(bytes)) {
+            if (inheritedInMemory == 0 || term.context.memory().admitsLoad(bytes)) {
                 deferred.remove(this);
                 inheritedInMemory++;
                 term.readLatest(term.slots.key(slot), this, record -> {
@@ -167,27 +160,15 @@ final class Decisions {
             if (client != null) {
                 client.respond().run();
             }
-            term.run(this::emptySlot);
+            term.run(this::drop);
         }
 
-        /** <b>Must</b>: it is never refused for lack of disk space. A failure is repeated with the next tick. */
-        private void emptySlot() {
+        private void drop() {
             if (receipt != null) {
                 receipt.release();
             }
-            deferred.add(this);
-            RecordMeta current = term.latestMeta(term.slots.key(slot));
-            Optional<Dot> dot = current == null
-                    ? Optional.empty()
-                    : term.replica.stateMachine().nextDot(current.greatestHlc());
-            if (current != null && dot.isPresent()) {
-                KeyRecord empty = Slots.record(current, dot.get(), TxnSlot.getDefaultInstance());
-                if (term.propose(Map.of(term.slots.key(slot), empty), 0, true, new Proposal() {}) == null) {
-                    deferred.remove(this);
-                    pending.remove(attempt);
-                    term.slots.free(slot);
-                }
-            }
+            pending.remove(attempt);
+            term.slots.onDecisionFinished(slot);
         }
 
         @Override

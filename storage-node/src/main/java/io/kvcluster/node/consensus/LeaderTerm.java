@@ -121,12 +121,15 @@ final class LeaderTerm {
 
     /** @param markerMillis the distance between markers; 0 if no archive needs them */
     void tick(long markerMillis) {
-        boolean wanted = markerMillis != 0 || context.support().haveTransactionsStarted();
+        // A reservation can precede the node's first transaction entry.
+        boolean wanted =
+                markerMillis != 0 || !running.isEmpty() || context.support().haveTransactionsStarted();
         if (wanted && !replica.isRecovering()) {
             run(() -> {
                 if (slots.load()) {
                     participant.tick();
                     decisions.tick();
+                    slots.tick();
                     proposeMarker(markerMillis);
                 }
             });

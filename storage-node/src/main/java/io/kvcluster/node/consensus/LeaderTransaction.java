@@ -50,6 +50,12 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     /** Limits the memory of the responses while all partitions are asked at once. */
     private static final int PARALLEL_VALUE_BYTES = 32 << 10;
 
+    /**
+     * With this many partitions, an attempt reserves all keys in memory before it locks any. A conflict then wastes no
+     * entries, and an ordered attempt need not wait for a commit in each partition.
+     */
+    private static final int MIN_PARTITIONS_TO_RESERVE = 4;
+
     private final LeaderTerm term;
     private final Transaction txn;
     private final TxnCallback callback;
@@ -69,8 +75,13 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     private KeyLocks.@Nullable Ticket homeTicket;
     private KeyLocks.@Nullable Ticket receiptTicket;
 
-    /** The partitions are locked one at a time, in ascending order. */
+    /** The partitions are asked one at a time, in ascending order. */
     private boolean ordered;
+
+    /** The other partitions are asked to reserve their keys, and not yet to lock them. */
+    private boolean reserving;
+
+    private int reserved;
 
     private int locked;
     private long valueBytes;
@@ -101,7 +112,9 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     /** Call from a task of the group. */
     static void start(LeaderTerm term, Transaction txn, TxnCallback callback) {
-        new LeaderTransaction(term, txn, callback).lockHome();
+        LeaderTransaction first = new LeaderTransaction(term, txn, callback);
+        first.reserving = first.keys.size() >= MIN_PARTITIONS_TO_RESERVE;
+        first.lockHome();
     }
 
     private Map<Key, Boolean> keysOf(int partition) {
@@ -172,17 +185,21 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     private void onHomeLoaded() {
         if (!ordered) {
-            keys.keySet().stream()
-                    .filter(partition -> partition != term.partition)
-                    .forEach(this::requestLock);
+            requestAllLocks();
         }
         onLocked(term.partition, home.greatestHlc(), home.states());
     }
 
+    private void requestAllLocks() {
+        keys.keySet().stream().filter(partition -> partition != term.partition).forEach(this::requestLock);
+    }
+
+    /** An attempt that fails after its reservations is followed by one without, which waits for each lock. */
     private void restartInOrder() {
         abort();
         LeaderTransaction next = new LeaderTransaction(term, txn, callback);
         next.ordered = true;
+        next.reserving = reserving;
         next.lock(keys.firstKey());
     }
 
@@ -202,6 +219,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         Map<Key, Boolean> wanted = keysOf(partition);
         TxnLock.Builder lock = TxnLock.newBuilder()
                 .setWait(ordered)
+                .setReserve(reserving)
                 .setMaxValueBytes(ordered ? remainingBytes() : PARALLEL_VALUE_BYTES)
                 .setWrites(txn.writes())
                 .setStoresValues(!txn.onlyDeletes());
@@ -221,7 +239,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         term.context.router().send(partition, step, term.context.loop(), callback.deadlineNanos(), result -> {
             if (!ended) {
                 term.run(() -> onLockResult(partition, result));
-            } else if (result.getStatus() == Status.DONE) {
+            } else if (result.getStatus() == Status.DONE || result.getStatus() == Status.RESERVED) {
                 term.decisions.abort(
                         step.getAttempt(), List.of(partition)); // The first abort may have overtaken the request.
             }
@@ -236,6 +254,8 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
                 && result.getKeysCount() == keysOf(partition).size()) {
             charge(result.getSerializedSize());
             onLocked(partition, result.getTimestamp(), result.getKeysList());
+        } else if (result.getStatus() == Status.RESERVED) {
+            onReserved(partition);
         } else if (result.getStatus() == Status.CONTENDED) {
             restartInOrder();
         } else {
@@ -254,6 +274,18 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         floor = Math.max(floor, timestamp);
         if (++locked == keys.size()) {
             decide();
+        } else if (reserving) {
+            onReserved(partition);
+        } else if (ordered) {
+            lock(Objects.requireNonNull(keys.higherKey(partition)));
+        }
+    }
+
+    private void onReserved(int partition) {
+        if (++reserved == keys.size()) {
+            reserving = false;
+            ordered = false;
+            requestAllLocks();
         } else if (ordered) {
             lock(Objects.requireNonNull(keys.higherKey(partition)));
         }

@@ -64,7 +64,10 @@ final class Participant {
     void lock(StepRequest request, Map<Key, Boolean> keys) {
         TxnLock wanted = request.step.getLock();
         List<Long> hashes = KeyLocks.hashes(keys.keySet());
-        if (locks.containsKey(request.step.getAttempt()) || (!wanted.getWait() && !term.locks.areFree(hashes))) {
+        Lock held = locks.get(request.step.getAttempt());
+        if (held != null && held.reserved && !wanted.getReserve()) {
+            new Acquisition(request, keys, hashes).takeOver(held);
+        } else if (held != null || (!wanted.getWait() && !term.locks.areFree(hashes))) {
             request.respond(Status.CONTENDED);
         } else {
             new Acquisition(request, keys, hashes).enqueue();
@@ -96,8 +99,24 @@ final class Participant {
         }
 
         void enqueue() {
-            lock = new Lock(request.step.getAttempt(), hashes, () -> load.promote(this::readValues));
+            lock = new Lock(request.step.getAttempt(), hashes, this::onGranted);
             lock.acquisition = this;
+        }
+
+        void takeOver(Lock reservation) {
+            lock = reservation;
+            lock.acquisition = this;
+            lock.reserved = false;
+            onGranted();
+        }
+
+        private void onGranted() {
+            if (wanted.getReserve()) {
+                Objects.requireNonNull(lock).reserve();
+                request.respond(Status.RESERVED);
+            } else {
+                load.promote(this::readValues);
+            }
         }
 
         private void readValues() {
@@ -231,6 +250,9 @@ final class Participant {
         private boolean warned;
         private boolean finishing;
 
+        /** It holds its keys only in memory, and waits for the request to lock them. It may end at any time. */
+        private boolean reserved;
+
         Lock(TxnAttempt attempt, List<Long> hashes, Runnable granted) {
             this.attempt = attempt;
             this.ticket = term.locks.enqueue(hashes, granted);
@@ -242,22 +264,25 @@ final class Participant {
             return slot >= 0;
         }
 
-        void enterLog(int number, long hlc, long reserved) {
+        void reserve() {
+            reserved = true;
+            askNanos = term.context.clock().nanos() + ASK_AFTER_NANOS;
+        }
+
+        void enterLog(int number, long hlc, long bytes) {
             slot = number;
             timestamp = hlc;
-            reservedBytes = reserved;
+            reservedBytes = bytes;
             askNanos = term.context.clock().nanos() + ASK_AFTER_NANOS;
-            term.context.memory().chargeUnstored(reserved);
+            term.context.memory().chargeUnstored(bytes);
         }
 
         void tick() {
             waiting.removeIf(StepRequest::isAbandoned);
-            if (!isInLog() && Objects.requireNonNull(acquisition).isUnwanted()) {
+            boolean reported = isInLog() || reserved;
+            if (!reported && Objects.requireNonNull(acquisition).isUnwanted()) {
                 cancel(LeaderRefusal.LOCK_TIMEOUT);
-            } else if (isInLog()
-                    && !finishing
-                    && !asking
-                    && term.context.clock().nanos() - askNanos >= 0) {
+            } else if (reported && !finishing && !asking && term.context.clock().nanos() - askNanos >= 0) {
                 askHome();
             }
         }
@@ -282,7 +307,9 @@ final class Participant {
                             result -> term.run(() -> {
                                 asking = false;
                                 askNanos = term.context.clock().nanos() + ASK_EVERY_NANOS;
-                                if (result.getStatus() == Status.ABORTED) {
+                                if (reserved && result.getStatus() != Status.PENDING) {
+                                    cancel(LeaderRefusal.LOCK_TIMEOUT);
+                                } else if (isInLog() && result.getStatus() == Status.ABORTED) {
                                     finish(0, Map.of());
                                 }
                             }));

@@ -14,7 +14,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -33,10 +35,19 @@ final class Slots {
     private static final Logger LOG = LoggerFactory.getLogger(Slots.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** Under load, a lock or a decision overwrites a finished decision within this time, which saves an entry. */
+    private static final long REUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private record Waiter(Requester requester, Runnable retry) {}
+
+    private record Finished(int number, long emptyAtNanos) {}
 
     private final LeaderTerm term;
     private final BitSet used = new BitSet();
+
+    /** The used slots whose decisions all participants have finished, oldest first. */
+    private final Queue<Finished> finished = new ArrayDeque<>();
+
     private boolean loaded;
     private @Nullable Load load;
 
@@ -165,12 +176,42 @@ final class Slots {
 
     /** Returns -1 if all slots are in use. <b>Must</b>: nothing waits for a slot, which could deadlock. */
     int findFree() {
-        int number = used.nextClearBit(0);
+        int number =
+                finished.isEmpty() ? used.nextClearBit(0) : finished.element().number();
         return number < InternalKeys.SLOTS ? number : -1;
     }
 
+    /** Call once an entry has filled the slot that {@link #findFree} returned. */
     void take(int number) {
         used.set(number);
+        finished.removeIf(slot -> slot.number() == number);
+    }
+
+    /** Lets the slot be overwritten, and empties it otherwise. */
+    void onDecisionFinished(int number) {
+        finished.add(new Finished(number, term.context.clock().nanos() + REUSE_NANOS));
+    }
+
+    void tick() {
+        finished.removeIf(slot -> term.context.clock().nanos() - slot.emptyAtNanos() >= 0 && tryEmpty(slot.number()));
+    }
+
+    /** <b>Must</b>: it is never refused for lack of disk space. */
+    private boolean tryEmpty(int number) {
+        RecordMeta current = term.latestMeta(key(number));
+        if (current == null) {
+            return false;
+        }
+        Optional<Dot> dot = term.replica.stateMachine().nextDot(current.greatestHlc());
+        if (dot.isEmpty()) {
+            return false;
+        }
+        KeyRecord empty = record(current, dot.get(), TxnSlot.getDefaultInstance());
+        if (term.propose(Map.of(key(number), empty), 0, true, new Proposal() {}) != null) {
+            return false;
+        }
+        free(number);
+        return true;
     }
 
     /** Call once the entry that empties the slot is in the log. */

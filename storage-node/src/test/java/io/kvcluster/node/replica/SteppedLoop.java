@@ -4,10 +4,10 @@ import io.kvcluster.node.seams.Loop;
 import java.util.ArrayDeque;
 
 /** Runs tasks only on demand, so that the time between posting and running a task can represent an fsync. */
-final class SteppedLoop implements Loop {
+public final class SteppedLoop implements Loop {
     final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
 
-    void runAll() {
+    public void runAll() {
         while (!tasks.isEmpty()) {
             tasks.poll().run();
         }

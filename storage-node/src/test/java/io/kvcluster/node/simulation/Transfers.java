@@ -32,11 +32,11 @@ final class Transfers {
 
     private Transfers() {}
 
-    /** From one account to one or two others. It fails if the first would fall below -20. */
+    /** From one account to one, two or all others. It fails if the first would fall below -20. */
     static Transaction random(RandomGenerator random) {
         List<Key> keys = new ArrayList<>(ACCOUNTS);
         Collections.shuffle(keys, random);
-        int receivers = 1 + random.nextInt(2);
+        int receivers = random.nextInt(4) == 0 ? keys.size() - 1 : 1 + random.nextInt(2);
         long amount = 1 + random.nextInt(9);
         List<Transaction.Operation> operations = new ArrayList<>();
         keys.subList(1, 1 + receivers)

@@ -5,6 +5,7 @@ import static io.kvcluster.node.simulation.StrongScript.refused;
 import static io.kvcluster.node.simulation.TwoPhaseScript.FINISH;
 import static io.kvcluster.node.simulation.TwoPhaseScript.LOCK;
 import static io.kvcluster.node.simulation.TwoPhaseScript.LOCKED;
+import static io.kvcluster.node.simulation.TwoPhaseScript.RESERVED;
 import static io.kvcluster.node.simulation.TwoPhaseScript.STEP;
 import static io.kvcluster.node.simulation.TwoPhaseScript.add;
 import static io.kvcluster.node.simulation.TwoPhaseScript.put;
@@ -20,16 +21,20 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Transaction;
+import io.kvcluster.node.simulation.MessageGate.Sent;
 import io.kvcluster.node.simulation.TwoPhaseScript.Side;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.proto.txn.TxnFinish;
 import io.kvcluster.proto.txn.TxnStep;
 import io.kvcluster.proto.txn.TxnStepResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Scripts for the rules of transactions in several partitions. {@link TxnFaultsTest} removes each rule. */
@@ -350,6 +355,74 @@ class TwoPhaseRulesTest {
 
         assertThat(committed(two.await(wide)).results()).hasSize(128);
         assertThat(two.recover()).isGreaterThan(4);
+    }
+
+    @Test
+    void conflictingWideTransactionsCommitTheirLocksInParallel() {
+        TwoPhaseScript two = new TwoPhaseScript();
+        committed(two.run(two.inAllPartitions()));
+        two.script.cluster.machines.forEach(machine -> machine.timed.forceNanos(50_000_000));
+        long before = two.script.cluster.world.nanos();
+
+        Stream.generate(() -> two.submit(two.inAllPartitions()))
+                .limit(10)
+                .toList()
+                .forEach(outcome -> committed(two.await(outcome)));
+
+        long commitsEach = (two.script.cluster.world.nanos() - before) / 50_000_000 / 10;
+        assertThat(commitsEach).as("successive fsyncs").isLessThan(SimCluster.PARTITIONS);
+        assertThat(two.recover()).isEqualTo(11);
+    }
+
+    @Test
+    void aReservationEndsIfItsAbortIsLost() {
+        TwoPhaseScript two = new TwoPhaseScript();
+        two.gate.hold(RESERVED.or(sent -> sent.message().getTxnStep().hasFinish()));
+        var outcome = two.submit(two.inAllPartitions(), 300);
+        two.gate.awaitHeld(RESERVED);
+        assertThat(two.await(outcome)).isInstanceOf(Outcome.NotApplied.class);
+        two.runForMillis(2_000);
+
+        assertThat(two.script.read(two.participant.leader(), two.participant.key(), ConsistencyLevel.STRONG))
+                .as(OUTCOME)
+                .isNotInstanceOf(Outcome.NotApplied.class);
+        assertThat(two.recover()).isZero();
+    }
+
+    @Test
+    void aLockIncludesAWriteThatFollowedTheLossOfItsReservation() {
+        TwoPhaseScript two = new TwoPhaseScript();
+        Predicate<Sent> lock = LOCK.and(sent -> sent.message().getPartition() == two.participant.partition()
+                && !sent.message().getTxnStep().getLock().getReserve());
+        two.gate.hold(lock);
+        var outcome = two.submit(two.inAllPartitions());
+        TxnStep held = two.gate.awaitHeld(lock).getTxnStep();
+        two.repeat(PeerMessage.newBuilder()
+                .setTxnStep(held.toBuilder().setFinish(TxnFinish.getDefaultInstance()))
+                .build());
+        applied(two.script.put(two.participant.leader(), two.participant.key(), "100", ConsistencyLevel.STRONG));
+        two.gate.release();
+
+        committed(two.await(outcome));
+        assertThat(two.participant.balance()).isEqualTo(101);
+    }
+
+    @Test
+    void aWideTransactionReadsValuesThatAreTooLargeForParallelLocks() {
+        TwoPhaseScript two = new TwoPhaseScript();
+        List<Transaction.Operation> operations =
+                new ArrayList<>(two.inAllPartitions().operations());
+        for (Key large : two.participant.otherKeys(2)) {
+            committed(two.run(txn(put(large, "x".repeat(20_000)))));
+            operations.add(new Transaction.Get(large));
+        }
+
+        assertThat(committed(two.run(new Transaction(List.of(), operations)))
+                        .results()
+                        .getLast()
+                        .value())
+                .hasSize(20_000);
+        assertThat(two.recover()).isOne();
     }
 
     private static void repeatUntil(SimMachine machine, Transaction txn, AtomicReference<Outcome> ended) {

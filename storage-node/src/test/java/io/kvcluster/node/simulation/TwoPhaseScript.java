@@ -18,6 +18,7 @@ import io.kvcluster.node.simulation.MessageGate.Sent;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.txn.TxnStep;
 import io.kvcluster.proto.txn.TxnStepResult;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -33,6 +34,8 @@ final class TwoPhaseScript {
             sent -> sent.message().getTxnStepResponse().getTimestamp() != 0;
     static final Predicate<Sent> FINISH =
             sent -> sent.message().getTxnStep().getFinish().getVersion() != 0;
+    static final Predicate<Sent> RESERVED =
+            sent -> sent.message().getTxnStepResponse().getStatus() == TxnStepResult.Status.RESERVED;
     static final Predicate<Sent> STEP = sent -> sent.message().hasTxnStep();
     private static final long MILLIS = 1_000_000;
 
@@ -146,6 +149,13 @@ final class TwoPhaseScript {
     /** Moves 1 from the home to the participant. */
     Transaction transfer() {
         return txn(add(home.key(), -1), add(participant.key(), 1));
+    }
+
+    /** A transfer that also has a key in every other partition. */
+    Transaction inAllPartitions() {
+        List<Transaction.Operation> operations = new ArrayList<>(transfer().operations());
+        IntStream.range(0, SimCluster.PARTITIONS).forEach(partition -> operations.add(add(script.keyOf(partition), 0)));
+        return new Transaction(List.of(), operations);
     }
 
     static Command command(SimMachine machine, Transaction txn, long timeoutMillis) {

@@ -63,6 +63,10 @@ class TxnFaultsTest {
                         () -> new TwoPhaseRulesTest().aLockWithoutADecisionEnds(),
                         SLOTS),
                 fault(
+                        PlantedFault.RESERVATION_NEVER_ENDS,
+                        () -> new TwoPhaseRulesTest().aReservationEndsIfItsAbortIsLost(),
+                        OUTCOME),
+                fault(
                         PlantedFault.RELEASE_LOCKED_KEY,
                         () -> new TwoPhaseRulesTest().aLockedKeyIsNotReleasedAndHoldsTheWatermark(),
                         STORED),
