@@ -23,11 +23,12 @@ final class Populations implements AutoCloseable {
             new TrafficPlan("one", 2, 200, pace(80), Level.ONE, TIMEOUT, 50, 10),
             new TrafficPlan("strong", 16, 64, pace(64), Level.STRONG, TIMEOUT, 50, 5).withCompareAndSet(30),
             new TrafficPlan("mixed", 4, 64, pace(40), Level.STRONG, TIMEOUT, 50, 5).mixedWith(Level.QUORUM),
-            // At any load, these reach 100,000 operations with a faulty minority. A delete that applies late would look
+            // These ignore the load setting, to reach 100,000 operations with a faulty minority. A delete that applies
+            // late would look
             // like a lost put.
-            new TrafficPlan("retried-eventual", 6, 200, Duration.ofMillis(36), Level.EVENTUAL, TIMEOUT, 50, 0)
+            new TrafficPlan("retried-eventual", 8, 200, Duration.ofMillis(36), Level.EVENTUAL, TIMEOUT, 50, 0)
                     .withRetries(),
-            new TrafficPlan("retried-strong", 6, 200, Duration.ofMillis(36), Level.STRONG, TIMEOUT, 50, 5)
+            new TrafficPlan("retried-strong", 8, 200, Duration.ofMillis(36), Level.STRONG, TIMEOUT, 50, 5)
                     .withRetries(),
             // The TTL outlasts the run, so that a backup and a link have expiry times to preserve.
             new TrafficPlan("sized", 2, 200, pace(400), Level.QUORUM, TIMEOUT, 50, 5)

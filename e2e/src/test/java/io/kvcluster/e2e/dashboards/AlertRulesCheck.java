@@ -49,6 +49,8 @@ final class AlertRulesCheck {
             kvstore_groups_stalled{cluster="well"} 0
             kvstore_groups_incomplete{cluster="failing"} 2
             kvstore_groups_incomplete{cluster="well"} 0
+            kvstore_transaction_oldest_lock_seconds{cluster="failing"} 31
+            kvstore_transaction_oldest_lock_seconds{cluster="well"} 2
             kvstore_raft_memory_bytes{cluster="failing"} 95
             kvstore_raft_memory_bytes{cluster="well"} 50
             kvstore_raft_memory_limit_bytes{cluster="failing"} 100
@@ -77,7 +79,8 @@ final class AlertRulesCheck {
                             "KvGroupsStalled failing",
                             "KvGroupsWithoutLeader failing",
                             "KvOperatorMemberLost short",
-                            "KvRaftMemoryHigh failing");
+                            "KvRaftMemoryHigh failing",
+                            "KvTransactionStuck failing");
         }
     }
 

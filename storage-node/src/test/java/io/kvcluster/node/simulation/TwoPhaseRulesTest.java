@@ -31,6 +31,7 @@ import io.kvcluster.proto.txn.TxnStep;
 import io.kvcluster.proto.txn.TxnStepResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -316,6 +317,52 @@ class TwoPhaseRulesTest {
         two.repeat(finish);
 
         assertThat(two.participant.balance()).as(STORED).isEqualTo(100);
+    }
+
+    @Test
+    void aForcedRecoveryThatLosesTheDecisionEndsTheLock() {
+        TwoPhaseScript two = new TwoPhaseScript();
+
+        loseTransferAt(two, two.home);
+
+        assertThat(two.home.balance()).isEqualTo(10);
+        assertThat(two.participant.balance()).isEqualTo(10);
+        committed(two.run(two.transfer()));
+    }
+
+    @Test
+    void aForcedRecoveryThatLosesTheLockSplitsTheTransferButEndsIt() {
+        TwoPhaseScript two = new TwoPhaseScript();
+
+        loseTransferAt(two, two.participant);
+
+        assertThat(two.home.balance()).isEqualTo(9);
+        assertThat(two.participant.balance()).isEqualTo(10);
+        committed(two.run(two.transfer()));
+    }
+
+    /** Recovers the side from a replica that has missed the entries of a decided transfer. */
+    private static void loseTransferAt(TwoPhaseScript two, Side side) {
+        SimMachine survivor = side.followers().getFirst();
+        List<SimMachine> lost = new ArrayList<>(side.replicas());
+        lost.remove(survivor);
+        two.gate.hold(FINISH.or(side.entries().and(sent -> sent.to().equals(survivor.name))));
+        two.submit(two.transfer());
+        two.gate.awaitHeld(FINISH);
+        for (SimMachine machine : lost) {
+            machine.takeOffline();
+            machine.lostData = true;
+        }
+        two.runForMillis(10);
+        two.gate.hold(_ -> false);
+
+        two.script.operator.forceRecovery(Set.copyOf(lost));
+
+        two.runForMillis(5_000);
+        lost.forEach(SimMachine::bringOnline);
+        two.script.awaitSettled();
+        two.runForMillis(5_000);
+        assertThat(new Replicas(two.script.cluster).occupiedSlot()).isEmpty();
     }
 
     // --- contention
