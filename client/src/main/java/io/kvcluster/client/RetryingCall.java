@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A write is retried only after an attempt that is known to have had no effect, unless its {@link Kind} allows more. A
  * read is retried after any retryable error. If other nodes are available, an attempt that can be repeated gets half of
- * the remaining time, so that a silent node does not use up the timeout. A write continues
- * beyond its share, and its late success still counts. On a slow cluster, the ever shorter attempts would otherwise all fail.
+ * the remaining time, so that a silent node does not use up the timeout. A write continues beyond its share, and its
+ * late success still counts. On a slow cluster, the ever shorter attempts would otherwise all fail.
  */
 final class RetryingCall<Q, R, O> {
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(10);

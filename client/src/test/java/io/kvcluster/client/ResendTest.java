@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +90,18 @@ class ResendTest {
 
         assertThat(outcome).isInstanceOf(TxnOutcome.Unknown.class);
         assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void transactValidatesItsReadsIfTheFunctionWritesNothingOrThrows() {
+        Collection<TxnRequest> sent = node.recordTransactions();
+
+        client.transact(scope -> scope.get(KEY).ifPresent(value -> scope.put(KEY, value)), OPTIONS);
+        assertThatThrownBy(() ->
+                        client.transact(scope -> scope.put(KEY, scope.get(KEY).orElseThrow()), OPTIONS))
+                .isInstanceOf(NoSuchElementException.class);
+
+        assertThat(sent).extracting(TxnRequest::getConditionsCount).containsExactly(1, 1);
     }
 
     @Test
