@@ -264,6 +264,7 @@ final class ChaosE2E {
                         "loops",
                         "storage.size",
                         "chaos.load",
+                        "chaos.retriedLoad",
                         "chaos.without",
                         "chaos.convergence",
                         "chaos.recovery",

@@ -16,6 +16,8 @@ final class Populations implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final long LOAD_PERCENT = Settings.number("chaos.load", 100);
+    private static final Duration RETRIED_PACE =
+            Duration.ofMillis(100 * 36).dividedBy(Settings.number("chaos.retriedLoad", 100));
     static final List<TrafficPlan> PLANS = List.of(
             new TrafficPlan("hot", 12, 96, pace(32), Level.QUORUM, TIMEOUT, 50, 5),
             new TrafficPlan("many", 4, 4_000, pace(40), Level.QUORUM, TIMEOUT, 70, 20),
@@ -23,13 +25,10 @@ final class Populations implements AutoCloseable {
             new TrafficPlan("one", 2, 200, pace(80), Level.ONE, TIMEOUT, 50, 10),
             new TrafficPlan("strong", 16, 64, pace(64), Level.STRONG, TIMEOUT, 50, 5).withCompareAndSet(30),
             new TrafficPlan("mixed", 4, 64, pace(40), Level.STRONG, TIMEOUT, 50, 5).mixedWith(Level.QUORUM),
-            // These ignore the load setting, to reach 100,000 operations with a faulty minority. A delete that applies
-            // late would look
-            // like a lost put.
-            new TrafficPlan("retried-eventual", 8, 200, Duration.ofMillis(36), Level.EVENTUAL, TIMEOUT, 50, 0)
-                    .withRetries(),
-            new TrafficPlan("retried-strong", 8, 200, Duration.ofMillis(36), Level.STRONG, TIMEOUT, 50, 5)
-                    .withRetries(),
+            // These have their own pace, to reach 100,000 operations with a faulty minority. A delete that applies late
+            // would look like a lost put.
+            new TrafficPlan("retried-eventual", 8, 200, RETRIED_PACE, Level.EVENTUAL, TIMEOUT, 50, 0).withRetries(),
+            new TrafficPlan("retried-strong", 8, 200, RETRIED_PACE, Level.STRONG, TIMEOUT, 50, 5).withRetries(),
             // The TTL outlasts the run, so that a backup and a link have expiry times to preserve.
             new TrafficPlan("sized", 2, 200, pace(400), Level.QUORUM, TIMEOUT, 50, 5)
                     .withAllSizes()
