@@ -151,8 +151,8 @@ public enum PlantedFault {
     FINISH_USES_OWN_VERSION(patch("consensus.Participant", "new Dot(version, dot.actor())", "dot")),
     FINISH_ANY_LOCK(patch(
             "consensus.Participant",
-            "locks.get(request.step.getAttempt());",
-            "locks.values().stream().findFirst().orElse(null);")),
+            "Lock lock = locks.get(request.step.getAttempt());",
+            "Lock lock = locks.values().stream().findFirst().orElse(null);")),
     FINISH_OVERWRITES_LATER_WRITE(patch("consensus.Participant", "meta.greatestHlc() < version", "version > 0")),
     WAIT_FOR_LOCKS_IN_ANY_ORDER(patch("consensus.LeaderTransaction", ".setWait(ordered)", ".setWait(true)")),
     READ_KEYS_IN_ONE_PASS(patch("coordinator.ReadOnlyTransaction", "keys.size() == 1 ||", "passes > 0 ||")),

@@ -44,7 +44,9 @@ class ReplicationCommandsTest {
                 IntStream.range(0, RECORDS)
                         .mapToObj(i -> prefix + "\"key\": \"k" + i + "\", \"value\": \"v\"}")
                         .toList());
-        List<String> arguments = new ArrayList<>(List.of(command, "--server=" + cluster.seed(0), option));
+        // On a busy machine, the first connection of a JVM can outlast the default timeout.
+        List<String> arguments =
+                new ArrayList<>(List.of(command, "--server=" + cluster.seed(0), "--timeout=30s", option));
         arguments.addAll(
                 switch (command) {
                     case "put" -> List.of("k", "v");

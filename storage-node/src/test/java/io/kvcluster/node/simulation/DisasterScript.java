@@ -65,7 +65,8 @@ final class DisasterScript {
             switch (random.nextInt(6)) {
                 case 0, 1 -> delete(key, level);
                 case 2 -> put(key, level, Timeline.SHORT_TTL_MILLIS);
-                case 3 -> put(key, level, Duration.ofDays(1).toMillis());
+                // The timeline knows no long TTL, so this one outlasts the scripts that move the clocks.
+                case 3 -> put(key, level, Duration.ofDays(30).toMillis());
                 default -> put(key, level, 0);
             }
             if (i % 4 == 0) {
