@@ -130,12 +130,12 @@ class ResendTest {
         try (FakeCluster three = FakeCluster.onLoopback(3);
                 KvClient other = KvClient.connect(KvClientConfig.of(three.seed(0)))) {
             assertThat(other.awaitConnected(OPTIONS.timeout())).isTrue();
-            AtomicInteger attempts = new AtomicInteger();
+            List<Collection<TxnRequest>> sent =
+                    three.nodes().stream().map(FakeNode::recordTransactions).toList();
             CompletableFuture<Boolean> resent = new CompletableFuture<>();
             for (FakeNode each : three.nodes()) {
-                each.recordTransactions();
                 each.setBehaviour(() -> {
-                    if (attempts.incrementAndGet() == 1) {
+                    if (sent.stream().mapToInt(Collection::size).sum() < 2) {
                         return new Behaviour.ServeAfter(resent);
                     }
                     resent.complete(true);
