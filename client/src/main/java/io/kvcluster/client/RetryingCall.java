@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A write is retried only after an attempt that is known to have had no effect, unless its {@link Kind} allows more. A
  * read is retried after any retryable error. If other nodes are available, an attempt that can be repeated gets half of
- * the remaining time, so that a silent node does not use up the timeout. A write continues beyond its share, and its
+ * the remaining time, so that a silent node does not use up the timeout. It continues beyond its share, and its
  * late success still counts. On a slow cluster, the ever shorter attempts would otherwise all fail.
  */
 final class RetryingCall<Q, R, O> {
@@ -142,7 +142,8 @@ final class RetryingCall<Q, R, O> {
                         ? remainingNanos / 2
                         : remainingNanos;
         Q message = request.apply(engine.nodes().topology().epoch());
-        if (kind == Kind.READ || attemptTimeoutNanos == remainingNanos) {
+        // The first attempt of a read is cancelled instead, which saves a timer on the most frequent path.
+        if ((kind == Kind.READ && attempts == 1) || attemptTimeoutNanos == remainingNanos) {
             target.send(tried, method, message, attemptTimeoutNanos, traceparent, this::onResult);
         } else {
             sendOverlapping(message, attemptTimeoutNanos, remainingNanos);

@@ -149,6 +149,33 @@ class ResendTest {
     }
 
     @Test
+    void aRepeatedReadSucceedsAfterTheNextAttemptHasStarted() {
+        try (FakeCluster three = FakeCluster.onLoopback(3);
+                KvClient other = KvClient.connect(KvClientConfig.of(three.seed(0)))) {
+            assertThat(other.awaitConnected(OPTIONS.timeout())).isTrue();
+            List<Collection<TxnRequest>> sent =
+                    three.nodes().stream().map(FakeNode::recordTransactions).toList();
+            CompletableFuture<Boolean> thirdAttempt = new CompletableFuture<>();
+            for (FakeNode each : three.nodes()) {
+                each.setBehaviour(() -> {
+                    int attempt = sent.stream().mapToInt(Collection::size).sum();
+                    if (attempt > 2) {
+                        thirdAttempt.complete(true);
+                    }
+                    return switch (attempt) {
+                        case 1 -> new Behaviour.Refuse(Status.Code.UNAVAILABLE, Reason.NO_LEADER);
+                        case 2 -> new Behaviour.ServeAfter(thirdAttempt);
+                        default -> new Behaviour.Hang(false);
+                    };
+                });
+            }
+
+            assertThat(other.txn(Txn.builder().get(KEY).build(), OPTIONS.within(Duration.ofSeconds(4))))
+                    .isInstanceOf(TxnOutcome.Applied.class);
+        }
+    }
+
+    @Test
     void optionsThatCannotKeepTheirPromiseAreRejected() {
         assertThatThrownBy(() -> client.putUntilAsync(KEY, KEY, Instant.now(), OPTIONS.idempotent()))
                 .hasMessageContaining("TTL");
