@@ -16,8 +16,7 @@ final class Populations implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final long LOAD_PERCENT = Settings.number("chaos.load", 100);
-    private static final Duration RETRIED_PACE =
-            Duration.ofMillis(100 * 36).dividedBy(Settings.number("chaos.retriedLoad", 100));
+    private static final Duration RETRIED_PACE = pace(36, Settings.number("chaos.retriedLoad", 100));
     static final List<TrafficPlan> PLANS = List.of(
             new TrafficPlan("hot", 12, 96, pace(32), Level.QUORUM, TIMEOUT, 50, 5),
             new TrafficPlan("many", 4, 4_000, pace(40), Level.QUORUM, TIMEOUT, 70, 20),
@@ -40,7 +39,11 @@ final class Populations implements AutoCloseable {
     private static final TrafficPlan HOT = PLANS.getFirst();
 
     private static Duration pace(long millis) {
-        return Duration.ofMillis(100 * millis).dividedBy(LOAD_PERCENT);
+        return pace(millis, LOAD_PERCENT);
+    }
+
+    private static Duration pace(long millis, long loadPercent) {
+        return Duration.ofMillis(100 * millis).dividedBy(loadPercent);
     }
 
     static List<String> hotKeys() {

@@ -51,10 +51,16 @@ public final class TxnEvaluator {
 
     /**
      * @param stored the keys that have a value; its bytes matter only as {@link Transaction#keys} says
+     * @param valueBytes the size of each stored value; values that are too large together need not be in {@code stored}
      * @param version the version of all writes
      * @param nowMillis the time from which TTLs count
      */
-    public static Evaluation evaluate(Transaction txn, Map<Key, Value> stored, long version, long nowMillis) {
+    public static Evaluation evaluate(
+            Transaction txn, Map<Key, Value> stored, ToLongFunction<Key> valueBytes, long version, long nowMillis) {
+        Outcome.NotApplied tooLarge = checkStoredBytes(txn, valueBytes);
+        if (tooLarge != null) {
+            return new Failed(tooLarge);
+        }
         for (int i = 0; i < txn.conditions().size(); i++) {
             Transaction.Condition condition = txn.conditions().get(i);
             if (!holds(condition, stored.get(condition.key()))) {
@@ -71,11 +77,7 @@ public final class TxnEvaluator {
         return new Succeeded(state.writes, state.results);
     }
 
-    /**
-     * Returns the error if the stored values that the transaction needs are too large together, and otherwise null. Call
-     * this first: such values are not loaded.
-     */
-    public static Outcome.@Nullable NotApplied checkStoredBytes(Transaction txn, ToLongFunction<Key> valueBytes) {
+    private static Outcome.@Nullable NotApplied checkStoredBytes(Transaction txn, ToLongFunction<Key> valueBytes) {
         Set<Key> counted = new HashSet<>();
         long bytes = 0;
         for (int i = 0; i < txn.conditions().size(); i++) {

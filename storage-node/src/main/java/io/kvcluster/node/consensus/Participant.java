@@ -133,27 +133,27 @@ final class Participant {
                 return;
             }
             // An operation can copy a value, to change its expiry.
-            long reserved = wanted.getStoresValues()
+            long diskBytes = wanted.getStoresValues()
                     ? wanted.getPutBytes() + Math.min(load.valueBytes(), wanted.getMaxValueBytes())
                     : 0;
             int slot = term.slots.findFree();
             RecordMeta current = slot < 0 ? null : term.latestMeta(term.slots.key(slot));
             if (current == null) {
                 refused(slot < 0 ? LeaderRefusal.OVERLOADED : LeaderRefusal.CANNOT_SAY);
-            } else if (!LeaderExecutor.isRefused(this, obstacle(reserved))) {
+            } else if (!LeaderExecutor.isRefused(this, obstacle(diskBytes))) {
                 term.nextDot(Math.max(load.greatestHlc(), current.greatestHlc()), this::propose)
-                        .ifPresent(dot -> propose(slot, current, dot, reserved));
+                        .ifPresent(dot -> propose(slot, current, dot, diskBytes));
             }
         }
 
         /** <b>Must</b>: a node that has drained its writes for a switchover takes no lock that leads to another. */
-        private @Nullable LeaderRefusal obstacle(long reserved) {
+        private @Nullable LeaderRefusal obstacle(long diskBytes) {
             return wanted.getWrites() && term.ring().isReadOnly()
                     ? LeaderRefusal.READ_ONLY
-                    : term.replica.writeObstacle(wanted.getStoresValues(), reserved);
+                    : term.replica.writeObstacle(wanted.getStoresValues(), diskBytes);
         }
 
-        private void propose(int slot, RecordMeta current, Dot dot, long reserved) {
+        private void propose(int slot, RecordMeta current, Dot dot, long diskBytes) {
             Map<Key, KeyRecord> records = new LinkedHashMap<>();
             for (Key key : keys.keySet()) {
                 // Must: a single leader serves absent keys without a record. After a mode change, quorums could write
@@ -165,7 +165,7 @@ final class Participant {
             TxnSlot value = TxnSlot.newBuilder()
                     .setAttempt(request.step.getAttempt())
                     .addAllLocked(hashes)
-                    .setReservedBytes(reserved)
+                    .setReservedBytes(diskBytes)
                     .build();
             records.put(term.slots.key(slot), Slots.record(current, dot, value));
             TxnStepResult.Builder locked = TxnStepResult.newBuilder()
@@ -181,7 +181,7 @@ final class Participant {
             });
             if (!LeaderExecutor.isRefused(this, why)) {
                 term.slots.take(slot);
-                Objects.requireNonNull(lock).enterLog(slot, dot.hlc(), reserved);
+                Objects.requireNonNull(lock).enterLog(slot, dot.hlc(), diskBytes);
             }
         }
 
@@ -244,7 +244,7 @@ final class Participant {
 
         private int slot = -1;
         private long timestamp = Long.MAX_VALUE;
-        private long reservedBytes;
+        private long diskBytes;
         private long askNanos;
         private boolean asking;
         private boolean warned;
@@ -272,7 +272,7 @@ final class Participant {
         void enterLog(int number, long hlc, long bytes) {
             slot = number;
             timestamp = hlc;
-            reservedBytes = bytes;
+            diskBytes = bytes;
             askNanos = term.context.clock().nanos() + ASK_AFTER_NANOS;
             term.context.memory().chargeUnstored(bytes);
         }
@@ -377,7 +377,7 @@ final class Participant {
             if (term.end(this)) {
                 locks.remove(attempt);
                 ticket.release();
-                term.context.memory().chargeUnstored(-reservedBytes);
+                term.context.memory().chargeUnstored(-diskBytes);
             }
         }
 

@@ -49,11 +49,8 @@ record TxnEffects(
                         new TxnEvaluator.Value(PeerValueDecoder.bytes(state.getValue()), state.getVersion(), expiry));
             }
         });
-        Outcome.NotApplied tooLarge = TxnEvaluator.checkStoredBytes(
-                txn, key -> Objects.requireNonNull(states.get(key)).getValueBytes());
-        return switch (tooLarge == null
-                ? TxnEvaluator.evaluate(txn, stored, version, nowMillis)
-                : new TxnEvaluator.Failed(tooLarge)) {
+        return switch (TxnEvaluator.evaluate(
+                txn, stored, key -> Objects.requireNonNull(states.get(key)).getValueBytes(), version, nowMillis)) {
             case TxnEvaluator.Failed(Outcome.NotApplied error) -> new TxnEffects(error, 0, List.of(), writes);
             case TxnEvaluator.Succeeded(var changes, var results) -> {
                 changes.forEach((key, value) -> writes.put(key, write(key, value)));

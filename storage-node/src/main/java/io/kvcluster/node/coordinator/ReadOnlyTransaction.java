@@ -8,7 +8,6 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
-import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.command.TxnEvaluator;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryLease;
@@ -120,11 +119,7 @@ final class ReadOnlyTransaction {
     }
 
     private Outcome evaluate(Outcome.ServingInfo servedBy) {
-        Transaction txn = command.transaction();
-        Outcome.NotApplied tooLarge = TxnEvaluator.checkStoredBytes(txn, key -> sizes.getOrDefault(key, 0));
-        return switch (tooLarge == null
-                ? TxnEvaluator.evaluate(txn, values, 0, 0)
-                : new TxnEvaluator.Failed(tooLarge)) {
+        return switch (TxnEvaluator.evaluate(command.transaction(), values, key -> sizes.getOrDefault(key, 0), 0, 0)) {
             case TxnEvaluator.Failed(Outcome.NotApplied error) -> error;
             case TxnEvaluator.Succeeded succeeded -> new Outcome.Committed(0, succeeded.results(), servedBy, false);
         };

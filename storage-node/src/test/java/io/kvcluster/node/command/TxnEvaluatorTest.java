@@ -143,11 +143,13 @@ class TxnEvaluatorTest {
                         .toList());
         Value large = stored("x".repeat(Limits.VALUE_BYTES));
 
-        assertThat(TxnEvaluator.checkStoredBytes(txn, _ -> Limits.VALUE_BYTES / 2))
-                .isNull();
-        assertThat(TxnEvaluator.checkStoredBytes(txn, _ -> Limits.VALUE_BYTES).index())
+        assertThat(TxnEvaluator.evaluate(txn, Map.of(), _ -> Limits.VALUE_BYTES / 2, NEW, NOW))
+                .isInstanceOf(TxnEvaluator.Succeeded.class);
+        assertThat(((TxnEvaluator.Failed) TxnEvaluator.evaluate(txn, Map.of(), _ -> Limits.VALUE_BYTES, NEW, NOW))
+                        .error()
+                        .index())
                 .hasValue(2);
-        assertThat(((TxnEvaluator.Failed) TxnEvaluator.evaluate(txn, Maps.toMap(keys, _ -> large), NEW, NOW))
+        assertThat(((TxnEvaluator.Failed) TxnEvaluator.evaluate(txn, Maps.toMap(keys, _ -> large), _ -> 0, NEW, NOW))
                         .error()
                         .message())
                 .startsWith("operations[2]: the values written");
@@ -183,6 +185,7 @@ class TxnEvaluatorTest {
         return TxnEvaluator.evaluate(
                 new Transaction(conditions, List.of(operations)),
                 before == null ? Map.of() : Map.of(KEY, before),
+                _ -> 0,
                 NEW,
                 NOW);
     }

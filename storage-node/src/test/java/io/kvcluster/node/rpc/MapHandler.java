@@ -132,7 +132,7 @@ public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
         long version = versions.incrementAndGet();
         Map<Key, TxnEvaluator.Value> stored =
                 Maps.transformValues(values, bytes -> new TxnEvaluator.Value(bytes, 1L << 60, 0));
-        return switch (TxnEvaluator.evaluate(txn, stored, version, 0)) {
+        return switch (TxnEvaluator.evaluate(txn, stored, _ -> 0, version, 0)) {
             case TxnEvaluator.Failed failed -> failed.error();
             case TxnEvaluator.Succeeded(var writes, var results) -> {
                 writes.forEach((key, after) -> values.compute(
