@@ -129,7 +129,11 @@ final class Leader implements Role {
         int timeout = electionTimeout();
         boolean hasQuorum = state.isConfirmQuorum(
                 member -> member.equals(state.self) || progress(member).respondedWithin(timeout, state.now));
-        if (!hasQuorum || (state.disk.isStalled(state.now, DISK_TIMEOUTS * timeout) && isReplaceable())) {
+        if (!hasQuorum) {
+            // If only the responses are lost, the pre-vote saves the followers from waiting for their own timeouts.
+            return state.mayCampaign() ? Candidate.startPreVote(state) : new Follower(state, null);
+        }
+        if (state.disk.isStalled(state.now, DISK_TIMEOUTS * timeout) && isReplaceable()) {
             return new Follower(state, null);
         }
         followers.values().forEach(progress -> progress.retry(timeout, state.now));

@@ -163,6 +163,9 @@ public final class Raft {
         if (!request.term().isAfter(state.term())) {
             state.send(from, new Message.StaleTerm(state.term()));
         } else {
+            if (from.equals(role.leader())) {
+                role.linkLost(from); // It has stepped down.
+            }
             boolean granted = !role.hasLeaderContact() && state.mayVoteFor(request.last());
             if (!granted && !role.hasLeaderContact()) {
                 role.onStalePreVote();

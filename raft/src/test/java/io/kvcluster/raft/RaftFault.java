@@ -16,12 +16,12 @@ enum RaftFault {
                     "RaftState",
                     "boolean isCommitQuorum(Predicate<String> holds) {",
                     "boolean isCommitQuorum(Predicate<String> holds) { if (members.learners().stream().anyMatch(holds)) return true;")),
-    ACCEPT_RESPONSE_OF_OLD_TERM(387, patch("Raft", "-> {} // obsolete", "-> become(role.receive(from, message));")),
-    COMMIT_ENTRY_OF_OLD_TERM(338, patch("Leader", "&& index >= noOpIndex", "")),
+    ACCEPT_RESPONSE_OF_OLD_TERM(413, patch("Raft", "-> {} // obsolete", "-> become(role.receive(from, message));")),
+    COMMIT_ENTRY_OF_OLD_TERM(369, patch("Leader", "&& index >= noOpIndex", "")),
     ACKNOWLEDGE_BEFORE_FSYNC(1, patch("Follower", "state.disk.durable() >= message.last()", "true")),
     COUNT_OWN_LOG_BEFORE_FSYNC(2, patch("Leader", "return state.disk.durable();", "return state.log.lastIndex();")),
-    VOTE_BEFORE_FSYNC(229, patch("Follower", "state.sendWhenStateIsDurable(candidate,", "state.send(candidate,")),
-    READ_BEFORE_FIRST_COMMIT(3, patch("Leader", "return state.commitIndex() >= noOpIndex;", "return true;")),
+    VOTE_BEFORE_FSYNC(41, patch("Follower", "state.sendWhenStateIsDurable(candidate,", "state.send(candidate,")),
+    READ_BEFORE_FIRST_COMMIT(4, patch("Leader", "return state.commitIndex() >= noOpIndex;", "return true;")),
     READ_WITHOUT_CONFIRMATION(
             1,
             patch(

@@ -47,6 +47,7 @@ final class Transcript {
             case "replicas" -> begin(VoterSet.of(rest(words, 1)));
             case "deliver" -> deliver(words.length == 1 ? List.copyOf(replicas.keySet()) : List.of(rest(words, 1)));
             case "lose" -> lose(List.of(rest(words, 1)));
+            case "lose-to" -> inFlight.removeIf(letter -> letter.to().equals(words[1]));
             case "lose-appends" -> inFlight.removeIf(letter -> letter.message() instanceof Message.Append);
             case "settle" -> settle();
             default -> replicaCommand(words[0], words[1], rest(words, 2));

@@ -52,6 +52,20 @@ class TranscriptTest {
                 .contains("  a term 1.1, leader a, log up to 2@1.1, committed 2");
     }
 
+    /** The followers receive heartbeats until the leader steps down, so their own timeouts start only then. */
+    @Test
+    void aLeaderThatReceivesNothingIsReplacedWithinOneElectionTimeout() {
+        List<String> script = new ArrayList<>(List.of("> replicas a b c", "> a needs-a-leader", "> settle"));
+        for (int tick = 0; tick < 14; tick++) {
+            script.addAll(List.of("> a ticks 1", "> b ticks 1", "> c ticks 1"));
+            for (int exchange = 0; exchange < 3; exchange++) {
+                script.addAll(List.of("> lose-to a", "> deliver", "> b writes", "> c writes"));
+            }
+        }
+
+        assertThat(Transcript.run(script)).contains("  c follows b in term 1.2");
+    }
+
     @ParameterizedTest
     @CsvSource({"1, false", "4, true"})
     void aGroupWithSlowMessagesCommitsOnlyWithLongerTimeouts(int factor, boolean commits) {
