@@ -98,7 +98,9 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
                 .findFirst()
                 .orElse(ring.primary(partition));
         boolean leads = node.storeId().equals(leader);
-        boolean leaderless = leader == null || !node.peers().isLinked(leader);
+        boolean leaderless = leader == null
+                || !node.peers().isLinked(leader)
+                || !node.peers().isUp(leader);
         if (ring.isHolder(partition, node.storeId()) && (leads || leaderless)) {
             serveLocally();
             return;
@@ -108,11 +110,14 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
                 node.name(), new Outcome.Leader(named.getName(), reached.isEmpty() ? named.getAddress() : reached)));
     }
 
-    /** The leader, or each replica in turn if none is known. A request to a replica triggers an election. */
+    /**
+     * The leader, or each replica in turn if none is known. A request to a replica triggers an election. A write that is
+     * sent to a silent leader would have an unknown outcome.
+     */
     private Member target(Ring ring, @Nullable String leader) {
         List<Member> members = ring.holders(execution.partition());
         for (Member member : members) {
-            if (member.getStoreId().equals(leader)) {
+            if (member.getStoreId().equals(leader) && node.peers().isUp(member.getStoreId())) {
                 return member;
             }
         }
