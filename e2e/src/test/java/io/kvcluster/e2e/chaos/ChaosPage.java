@@ -61,7 +61,8 @@ final class ChaosPage {
             does not hold is a success. A write with an unknown outcome is a failure. Each client has one operation in flight, so a client that waits for a
             timeout counts one failure, and sends the operations that it missed afterwards. A missed goal is reported but does not fail the run.
 
-            The levels "with retries" resend unknown writes: at `strong` with an idempotency key, and at `eventual` at least once. Their load is not scaled down.
+            The levels "with retries" resend unknown writes: at `strong` with an idempotency key, and at `eventual` at least once. `-De2e.chaos.load` does not scale
+            their load; `-De2e.chaos.retriedLoad` does, as a percentage. At full load, they saturate a machine with two cores that also runs Kubernetes.
 
             ### Transactions
 
