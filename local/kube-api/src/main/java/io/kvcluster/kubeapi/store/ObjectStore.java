@@ -42,6 +42,7 @@ public final class ObjectStore implements AutoCloseable {
     private long historyStart;
     private volatile boolean stopping;
     private volatile boolean closed;
+    private volatile String stopMessage = "the API server is stopped";
 
     private record Work<R>(Function<Transaction, R> task, CompletableFuture<R> future, List<Runnable> done) {
         void run(Transaction transaction) {
@@ -76,9 +77,7 @@ public final class ObjectStore implements AutoCloseable {
         CompletableFuture<R> future = new CompletableFuture<>();
         if (stopping || closed || !queue.offer(new Work<>(task, future, new ArrayList<>(1)))) {
             throw ApiError.unavailable(
-                    stopping || closed
-                            ? "the API server is stopped"
-                            : "the API server is overloaded: too many queued requests");
+                    stopping || closed ? stopMessage : "the API server is overloaded: too many queued requests");
         }
         if (closed) {
             queue.forEach(this::reject);
@@ -153,6 +152,8 @@ public final class ObjectStore implements AutoCloseable {
             LOG.debug("object store stopped");
         } catch (IOException | RuntimeException e) {
             LOG.error("stopping the object store after a write failure", e);
+            stopMessage = "the API server stopped because it failed to write its state (" + e.getMessage()
+                    + "); free disk space or correct that error, then restart it";
         } finally {
             closed = true;
             batch.forEach(this::reject);
@@ -174,7 +175,7 @@ public final class ObjectStore implements AutoCloseable {
     }
 
     private void reject(Work<?> work) {
-        work.future().completeExceptionally(ApiError.unavailable("the API server is stopped"));
+        work.future().completeExceptionally(ApiError.unavailable(stopMessage));
     }
 
     /** Stops the store thread. All acknowledged writes are durable. */

@@ -59,6 +59,18 @@ class ObjectStoreTest {
     }
 
     @Test
+    void requestsAfterAWriteFailureNameItsCause() throws Exception {
+        try (ObjectStore store = ObjectStore.open(file())) {
+            Files.createDirectory(folder.resolve("objects.journal.new")); // The next compaction fails.
+
+            assertThatThrownBy(() -> store.call(tx -> tx.put(KEY, object("x".repeat(17 << 20)))))
+                    .isInstanceOf(ApiError.class);
+
+            assertThatThrownBy(() -> found(store)).hasMessageContainingAll("objects.journal.new", "restart");
+        }
+    }
+
+    @Test
     void anUnfinishedLastLineIsDropped() throws Exception {
         try (ObjectStore store = ObjectStore.open(file())) {
             store.call(tx -> tx.put(KEY, object("1")));
