@@ -22,7 +22,7 @@ final class Input extends FilterInputStream {
         }
         Path path = Path.of(file);
         if (Files.isDirectory(path)) {
-            throw new IOException(file + " is a directory, but must be a file with records");
+            throw new IOException(file + " is a directory, but must be a file");
         }
         return new Input(Files.newInputStream(path), Files.size(path));
     }

@@ -25,7 +25,7 @@ public record TxnFile(Txn txn, List<Operation> operations) {
     public static TxnFile read(InputStream in) throws IOException {
         try (JsonObjects objects = new JsonObjects(InputText.decode(new BufferedInputStream(in), Optional.empty()))) {
             RecordFields body = objects.next()
-                    .orElseThrow(() -> new IOException("the input has no JSON object, but must be a transaction"));
+                    .orElseThrow(() -> new IOException("the input contains no transaction; it must be a JSON object"));
             List<RecordFields> conditions = list(body, "conditions");
             List<RecordFields> operations = list(body, "operations");
             body.rejectUnknownFields(false);

@@ -447,7 +447,7 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
                         Reason.DISK_FULL,
                         true,
                         "partition " + partition
-                                + " has too few replicas with free disk space; reads and deletes still work; delete data or increase spec.storage.size");
+                                + " has too few replicas with free disk space; increase spec.storage.size or delete data; reads still work, and so do deletes that do not return the previous value");
             case NEEDS_LAST_WRITER_WINS ->
                 new Outcome.NotApplied(
                         Reason.NEEDS_LAST_WRITER_WINS,

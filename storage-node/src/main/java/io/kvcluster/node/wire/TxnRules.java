@@ -47,11 +47,11 @@ public final class TxnRules {
 
     private static void checkTotals(String list, int index, int keys, long bytes) {
         if (keys > Limits.TXN_KEYS || bytes > Limits.TXN_BYTES) {
-            String field = "transaction up to " + list + "[" + index + "]";
-            throw keys > Limits.TXN_KEYS
-                    ? RequestRules.limitExceeded(Reason.TXN_TOO_LARGE, field, keys, "keys", Limits.TXN_KEYS)
-                    : RequestRules.limitExceeded(
-                            Reason.TXN_TOO_LARGE, field, bytes, "bytes of values", Limits.TXN_BYTES);
+            String field = list + "[" + index + "]";
+            String given = keys > Limits.TXN_KEYS ? keys + " keys" : bytes + " bytes of values";
+            String limit = keys > Limits.TXN_KEYS ? Limits.TXN_KEYS + " keys" : Limits.TXN_BYTES + " bytes of values";
+            String message = "up to " + field + ", the transaction has " + given + ", more than the limit of " + limit;
+            throw new InvalidRequest(Reason.TXN_TOO_LARGE, field, given, limit, message).toException();
         }
     }
 
@@ -61,7 +61,7 @@ public final class TxnRules {
             throw invalid(
                     Reason.INVALID_PARAMETER,
                     field,
-                    "'" + key + "'",
+                    key.isEmpty() ? "empty" : key,
                     "1 to " + Limits.REQUEST_ID_CHARACTERS
                             + " printable ASCII characters without spaces, such as a UUID");
         }

@@ -95,13 +95,13 @@ class TxnCodecTest {
                     .setValue(ByteString.copyFrom(new byte[Limits.VALUE_BYTES]));
         }
 
-        assertRejected(large.build(), Reason.TXN_TOO_LARGE, "transaction up to operations[1]");
+        assertRejected(large.build(), Reason.TXN_TOO_LARGE, "operations[1]");
         assertRejected(
                 parse(IntStream.rangeClosed(0, 128)
                         .mapToObj(i -> "operations { key: '" + i + "' get {} }")
                         .collect(Collectors.joining())),
                 Reason.TXN_TOO_LARGE,
-                "transaction up to operations[128]");
+                "operations[128]");
         assertRejected(parse(GET.repeat(257)), Reason.TXN_TOO_LARGE, "transaction");
         assertRejected(parse(""), Reason.INVALID_BODY, "operations");
         assertThat(TxnCodec.decode(large.clearConditions().build(), 0, false).isRead())
