@@ -175,6 +175,7 @@ final class FailoverE2E {
     private void switchOverDuringTransfers(Regions regions, Runbooks runbooks) throws Exception {
         RequestOptions options = RequestOptions.DEFAULT.within(target.patience());
         AtomicLong transfers = new AtomicLong();
+        TxnOutcome.Applied drained;
         try (KvClient west = regions.west().connect();
                 ScheduledExecutorService threads = Executors.newScheduledThreadPool(TRANSFER_CLIENTS)) {
             for (int i = 0; i < TRANSFER_CLIENTS; i++) {
@@ -190,13 +191,14 @@ final class FailoverE2E {
                         TimeUnit.MILLISECONDS);
             }
             await().atMost(target.patience()).until(() -> transfers.get() > WRITES_PER_PHASE);
-            runbooks.runExchanged(SWITCHOVER, 1, 2, 3);
+            runbooks.runExchanged(SWITCHOVER, 1, 2);
+            drained = (TxnOutcome.Applied) west.txn(Accounts.audit(), options); // Refused after the promotion.
+            runbooks.runExchanged(SWITCHOVER, 3);
         }
-        try (KvClient west = regions.west().connect();
-                KvClient east = regions.east().connect()) {
+        try (KvClient east = regions.east().connect()) {
             TxnOutcome.Applied audit = (TxnOutcome.Applied) east.txn(Accounts.audit(), options);
             assertThat(Accounts.total(audit)).isZero();
-            assertThat(audit.results()).isEqualTo(((TxnOutcome.Applied) west.txn(Accounts.audit(), options)).results());
+            assertThat(audit.results()).isEqualTo(drained.results());
         }
     }
 
