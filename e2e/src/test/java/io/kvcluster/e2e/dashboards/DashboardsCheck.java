@@ -70,6 +70,8 @@ final class DashboardsCheck {
             String all = "sum(kvstore_operations_total)";
             String strong = "sum(kvstore_operations_total{consistency_level='strong',operation='put',outcome='ok'})";
             String failed = "sum(kvstore_operations_total{outcome='condition_failed'})";
+            String byLabel = "kvstore_operations_total > 0";
+            JsonNode before = prometheus.query(byLabel);
             double allBefore = prometheus.number(all);
             double strongBefore = prometheus.number(strong);
             double failedBefore = prometheus.number(failed);
@@ -82,7 +84,9 @@ final class DashboardsCheck {
             }
             awaitScrape(prometheus, nodes.size());
             assertThat(prometheus.number(strong) - strongBefore).isEqualTo(30);
-            assertThat(prometheus.number(all) - allBefore).isEqualTo(30);
+            assertThat(prometheus.number(all) - allBefore)
+                    .as("the change from %s to %s", before, prometheus.query(byLabel))
+                    .isEqualTo(30);
 
             // Every node gets a failed condition and a quorum read and write of a key that a Raft group owns.
             for (NodeClient node : nodes) {
