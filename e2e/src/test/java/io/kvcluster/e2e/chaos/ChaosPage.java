@@ -46,6 +46,8 @@ final class ChaosPage {
             A pod may restart once for each time that the suite killed its process or its machine. Any further restart is a violation, and so is an OOM kill or
             an `OutOfMemoryError` in a node's log.
 
+            On two cores, omit the faults that need six members. The machine saturates while several nodes start, and a write can then time out without a fault.
+
             ### Backup and link
 
             After the clients have stopped and the archive has caught up, its latest recovery point is restored into a new cluster with one 512Mi member. That
@@ -62,7 +64,7 @@ final class ChaosPage {
             timeout counts one failure, and sends the operations that it missed afterwards. A missed goal is reported but does not fail the run.
 
             The levels "with retries" resend unknown writes: at `strong` with an idempotency key, and at `eventual` at least once. `-De2e.chaos.load` does not scale
-            their load; `-De2e.chaos.retriedLoad` does, as a percentage. At full load, they saturate a machine with two cores that also runs Kubernetes.
+            their load; `-De2e.chaos.retriedLoad` does, as a percentage.
 
             ### Transactions
 
