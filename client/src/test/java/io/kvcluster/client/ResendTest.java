@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -130,18 +131,14 @@ class ResendTest {
         try (FakeCluster three = FakeCluster.onLoopback(3);
                 KvClient other = KvClient.connect(KvClientConfig.of(three.seed(0)))) {
             assertThat(other.awaitConnected(OPTIONS.timeout())).isTrue();
-            List<Collection<TxnRequest>> sent =
-                    three.nodes().stream().map(FakeNode::recordTransactions).toList();
             CompletableFuture<Boolean> resent = new CompletableFuture<>();
-            for (FakeNode each : three.nodes()) {
-                each.setBehaviour(() -> {
-                    if (sent.stream().mapToInt(Collection::size).sum() < 2) {
-                        return new Behaviour.ServeAfter(resent);
-                    }
-                    resent.complete(true);
-                    return new Behaviour.Hang(false);
-                });
-            }
+            behaveByAttempt(three, attempt -> {
+                if (attempt < 2) {
+                    return new Behaviour.ServeAfter(resent);
+                }
+                resent.complete(true);
+                return new Behaviour.Hang(false);
+            });
 
             assertThat(other.increment(KEY, 1, OPTIONS.within(Duration.ofSeconds(4))))
                     .isInstanceOf(TxnOutcome.Applied.class);
@@ -153,25 +150,30 @@ class ResendTest {
         try (FakeCluster three = FakeCluster.onLoopback(3);
                 KvClient other = KvClient.connect(KvClientConfig.of(three.seed(0)))) {
             assertThat(other.awaitConnected(OPTIONS.timeout())).isTrue();
-            List<Collection<TxnRequest>> sent =
-                    three.nodes().stream().map(FakeNode::recordTransactions).toList();
             CompletableFuture<Boolean> thirdAttempt = new CompletableFuture<>();
-            for (FakeNode each : three.nodes()) {
-                each.setBehaviour(() -> {
-                    int attempt = sent.stream().mapToInt(Collection::size).sum();
-                    if (attempt > 2) {
-                        thirdAttempt.complete(true);
-                    }
-                    return switch (attempt) {
-                        case 1 -> new Behaviour.Refuse(Status.Code.UNAVAILABLE, Reason.NO_LEADER);
-                        case 2 -> new Behaviour.ServeAfter(thirdAttempt);
-                        default -> new Behaviour.Hang(false);
-                    };
-                });
-            }
+            behaveByAttempt(three, attempt -> {
+                if (attempt > 2) {
+                    thirdAttempt.complete(true);
+                }
+                return switch (attempt) {
+                    case 1 -> new Behaviour.Refuse(Status.Code.UNAVAILABLE, Reason.NO_LEADER);
+                    case 2 -> new Behaviour.ServeAfter(thirdAttempt);
+                    default -> new Behaviour.Hang(false);
+                };
+            });
 
             assertThat(other.txn(Txn.builder().get(KEY).build(), OPTIONS.within(Duration.ofSeconds(4))))
                     .isInstanceOf(TxnOutcome.Applied.class);
+        }
+    }
+
+    /** The attempt is the number of transactions that all nodes have received, so probes do not count. */
+    private static void behaveByAttempt(FakeCluster nodes, IntFunction<Behaviour> behaviour) {
+        List<Collection<TxnRequest>> sent =
+                nodes.nodes().stream().map(FakeNode::recordTransactions).toList();
+        for (FakeNode each : nodes.nodes()) {
+            each.setBehaviour(() ->
+                    behaviour.apply(sent.stream().mapToInt(Collection::size).sum()));
         }
     }
 
