@@ -111,8 +111,8 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
     }
 
     /**
-     * The leader, or each replica in turn if none is known. A request to a replica triggers an election. A write that is
-     * sent to a silent leader would have an unknown outcome.
+     * The leader, or each replica in turn if the leader is unknown or down. A request to a replica triggers an election,
+     * whereas a write to a leader that is down would have an unknown outcome.
      */
     private Member target(Ring ring, @Nullable String leader) {
         List<Member> members = ring.holders(execution.partition());

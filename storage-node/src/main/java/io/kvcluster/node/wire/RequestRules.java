@@ -177,8 +177,7 @@ public final class RequestRules {
                 field + " has " + given + " " + unit + ", more than the limit of " + limit);
     }
 
-    private static InvalidRequestException refusal(
-            Reason reason, String field, String value, String limit, String message) {
+    static InvalidRequestException refusal(Reason reason, String field, String value, String limit, String message) {
         return new InvalidRequest(reason, field, value, limit, message).toException();
     }
 }

@@ -51,7 +51,7 @@ public final class TxnRules {
             String given = keys > Limits.TXN_KEYS ? keys + " keys" : bytes + " bytes of values";
             String limit = keys > Limits.TXN_KEYS ? Limits.TXN_KEYS + " keys" : Limits.TXN_BYTES + " bytes of values";
             String message = "up to " + field + ", the transaction has " + given + ", more than the limit of " + limit;
-            throw new InvalidRequest(Reason.TXN_TOO_LARGE, field, given, limit, message).toException();
+            throw RequestRules.refusal(Reason.TXN_TOO_LARGE, field, given, limit, message);
         }
     }
 
@@ -87,12 +87,7 @@ public final class TxnRules {
 
     /** Creates the error "FIELD is VALUE, but must be RULE". */
     public static InvalidRequestException invalid(Reason reason, String field, String value, String rule) {
-        return new InvalidRequest(
-                        reason,
-                        field,
-                        value,
-                        rule,
-                        field + " is " + InvalidRequest.shorten(value) + ", but must be " + rule)
-                .toException();
+        return RequestRules.refusal(
+                reason, field, value, rule, field + " is " + InvalidRequest.shorten(value) + ", but must be " + rule);
     }
 }
