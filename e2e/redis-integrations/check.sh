@@ -14,12 +14,15 @@ needs() { # command, Debian packages
     command -v "$1" > /dev/null || { echo "the Redis integrations need $1: run apt-get install $2" >&2; exit 1; }
 }
 
+needs python3 python3-venv
+# Each client's retry settings are checked through a proxy that loses a reply.
+[ -n "${REDIS_LOSSY_URL:-}" ] || exec python3 "$here/lossy.py" "$REDIS_HOST" "$REDIS_PORT" "$0" "$REDIS_HOST:$REDIS_PORT" "$@"
+
 for language in "$@"; do
     echo "== $language"
     cd "$here/$language"
     case $language in
         python)
-            needs python3 python3-venv
             [ -x "$work/python/bin/python" ] || python3 -m venv "$work/python"
             "$work/python/bin/pip" install --quiet --disable-pip-version-check -r requirements.txt
             "$work/python/bin/python" -B check.py

@@ -2,9 +2,12 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"log"
 	"os"
+	"strings"
+	"time"
 
 	"github.com/go-redsync/redsync/v4"
 	"github.com/go-redsync/redsync/v4/redis/goredis/v9"
@@ -30,7 +33,21 @@ func main() {
 	check("lock again", err == nil, err)
 	ok, err = second.Unlock()
 	check("unlock again", ok, err)
+	lostReply()
 	fmt.Println("ok")
+}
+
+// After a lost reply, go-redis resends a command unless MaxRetries is -1.
+func lostReply() {
+	ctx := context.Background()
+	address := strings.TrimPrefix(os.Getenv("REDIS_LOSSY_URL"), "redis://")
+	key := fmt.Sprint("lost/", time.Now().UnixNano())
+	sum, err := redis.NewClient(&redis.Options{Addr: address}).IncrBy(ctx, key+"/resent", 1_000_000).Result()
+	check("resend", sum == 2_000_000, err)
+	careful := redis.NewClient(&redis.Options{Addr: address, ReadTimeout: 6 * time.Second, MaxRetries: -1})
+	check("report the lost reply", careful.IncrBy(ctx, key, 1_000_000).Err() != nil, nil)
+	sum, err = careful.Get(ctx, key).Int64()
+	check("count once", sum == 1_000_000, err)
 }
 
 func check(step string, succeeded bool, err error) {

@@ -13,6 +13,7 @@ import { RateLimiterRedis } from 'rate-limiter-flexible';
 import { createClient } from 'redis';
 
 const url = process.env.REDIS_URL;
+const lossyUrl = process.env.REDIS_LOSSY_URL;
 
 test('connect-redis', async (t) => {
   const client = await createClient({ url: `${url}/3` }).connect();
@@ -53,4 +54,22 @@ test('rate-limiter-flexible', async (t) => {
   const results = await Promise.allSettled(Array.from({ length: 50 }, () => limiter.consume(user)));
   assert.equal(results.filter((result) => result.status === 'fulfilled').length, 20);
   assert.equal((await limiter.get(user)).consumedPoints, 50);
+});
+
+test('ioredis after a lost reply', async (t) => {
+  const resending = new Redis(lossyUrl);
+  const careful = new Redis(lossyUrl, { autoResendUnfulfilledCommands: false });
+  t.after(() => Promise.all([resending.quit(), careful.quit()]));
+  assert.equal(await resending.incrby(randomUUID(), 1_000_000), 2_000_000);
+  const key = randomUUID();
+  await assert.rejects(careful.incrby(key, 1_000_000));
+  assert.equal(await careful.get(key), '1000000');
+});
+
+test('node-redis after a lost reply', async (t) => {
+  const client = await createClient({ url: lossyUrl, commandOptions: { timeout: 6000 } }).on('error', () => {}).connect();
+  t.after(() => client.close());
+  const key = randomUUID();
+  await assert.rejects(client.incrBy(key, 1_000_000));
+  assert.equal(await client.get(key), '1000000');
 });

@@ -8,6 +8,8 @@ import flask
 import flask_limiter
 import flask_session
 import redis
+import redis.backoff
+import redis.retry
 from django.conf import settings
 
 URL = os.environ["REDIS_URL"]
@@ -75,6 +77,16 @@ class Integrations(unittest.TestCase):
                 self.assertTrue(lock.extend(30))
                 self.assertGreater(client.ttl("job"), 45)
             self.assertEqual(client.exists("job"), 0)
+
+    def test_lost_reply(self) -> None:
+        def lossy(retries: int) -> redis.Redis:
+            retry = redis.retry.Retry(redis.backoff.NoBackoff(), retries)
+            return redis.from_url(os.environ["REDIS_LOSSY_URL"], socket_timeout=6, retry=retry)
+
+        self.assertEqual(lossy(1).incrby(uuid.uuid4().hex, 1_000_000), 2_000_000)
+        key = uuid.uuid4().hex
+        self.assertRaises(redis.ConnectionError, lossy(0).incrby, key, 1_000_000)
+        self.assertEqual(redis.from_url(URL).get(key), b"1000000")
 
 
 unittest.main()

@@ -2,6 +2,7 @@
 require "active_support"
 require "active_support/cache"
 require "active_support/cache/redis_cache_store"
+require "securerandom"
 
 def expect(expected, actual)
   raise "expected #{expected.inspect}, but got #{actual.inspect}" unless expected == actual
@@ -21,4 +22,15 @@ cache.delete_matched("b*")
 expect [true, false], [cache.exist?("a"), cache.exist?("b")]
 cache.clear
 expect nil, cache.read("a")
+
+# After a lost reply, redis-rb resends a command unless reconnect_attempts is 0.
+lossy_url = ENV.fetch("REDIS_LOSSY_URL")
+expect 2_000_000, Redis.new(url: lossy_url).incrby(SecureRandom.hex, 1_000_000)
+careful = Redis.new(url: lossy_url, read_timeout: 6, reconnect_attempts: 0)
+key = SecureRandom.hex
+begin
+  expect "an error", careful.incrby(key, 1_000_000)
+rescue Redis::ConnectionError
+  expect "1000000", careful.get(key)
+end
 puts "ok"

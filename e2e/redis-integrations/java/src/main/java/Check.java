@@ -1,11 +1,15 @@
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.redis.lettuce.Bucket4jLettuce;
+import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -32,6 +36,7 @@ public final class Check {
             sessions(repository(connections));
             lock(connections);
             rateLimit(client);
+            lostReply(client, System.getenv("REDIS_LOSSY_URL"));
         } finally {
             connections.destroy();
         }
@@ -88,6 +93,28 @@ public final class Check {
                 .build()
                 .getProxy(UUID.randomUUID().toString().getBytes(), () -> limit);
         expect(5L, IntStream.range(0, 20).parallel().filter(i -> bucket.tryConsume(1)).count());
+    }
+
+    /** Lettuce resends a command if it reconnects. Jedis never does. */
+    private static void lostReply(RedisClient client, String url) {
+        RedisURI lossy = RedisURI.create(url);
+        expect(2_000_000L, client.connect(lossy).sync().incrby(UUID.randomUUID().toString(), 1_000_000));
+
+        client.setOptions(ClientOptions.builder().autoReconnect(false).build());
+        var careful = client.connect(lossy).sync();
+        expectFailsAndCountsOnce(key -> careful.incrby(key, 1_000_000), key -> client.connect(lossy).sync().get(key));
+        try (var jedis = redis.clients.jedis.RedisClient.create(URI.create(url))) {
+            expectFailsAndCountsOnce(key -> jedis.incrBy(key, 1_000_000), jedis::get);
+        }
+    }
+
+    private static void expectFailsAndCountsOnce(Function<String, Long> increment, Function<String, String> get) {
+        String key = UUID.randomUUID().toString();
+        try {
+            expect("an exception", increment.apply(key));
+        } catch (RuntimeException lost) {
+            expect("1000000", get.apply(key));
+        }
     }
 
     private static void expect(Object expected, Object actual) {
