@@ -34,7 +34,7 @@ final class NodeSettings {
 
     /** The operator relies on the defaults of these variables. A node treats an empty value as unset. */
     private static final List<String> PINNED =
-            List.of("KV_EXPERIMENT_FILE", "KV_CLIENT_PORT", "KV_PEER_PORT", "KV_HTTP_PORT");
+            List.of("KV_EXPERIMENT_FILE", "KV_CLIENT_PORT", "KV_PEER_PORT", "KV_HTTP_PORT", "KV_RESP_PORT");
 
     private NodeSettings() {}
 
@@ -66,7 +66,9 @@ final class NodeSettings {
     static void pin(Container container) {
         if (!container.getEnvFrom().isEmpty()) {
             List<EnvVar> environment = new ArrayList<>(container.getEnv());
-            PINNED.forEach(name -> environment.add(new EnvVar(name, "", null)));
+            PINNED.stream()
+                    .filter(name -> container.getEnv().stream().noneMatch(set -> name.equals(set.getName())))
+                    .forEach(name -> environment.add(new EnvVar(name, "", null)));
             container.setEnv(environment);
         }
     }

@@ -38,7 +38,14 @@ class NodeStatefulSetTest {
                 "{podTemplate: {spec: {containers: [{name: storage-node, envFrom: [{configMapRef: {name: variables}}]}]}}}";
 
         assertThat(container(desired(spec, "")).getEnv())
-                .contains(new EnvVar("KV_EXPERIMENT_FILE", "", null), new EnvVar("KV_HTTP_PORT", "", null));
+                .contains(
+                        new EnvVar("KV_EXPERIMENT_FILE", "", null),
+                        new EnvVar("KV_HTTP_PORT", "", null),
+                        new EnvVar("KV_RESP_PORT", "", null));
+        assertThat(container(desired(spec.replace("{podTemplate", "{resp: {}, podTemplate"), ""))
+                        .getEnv())
+                .filteredOn(variable -> variable.getName().equals("KV_RESP_PORT"))
+                .containsExactly(new EnvVar("KV_RESP_PORT", "6379", null));
     }
 
     @Test
