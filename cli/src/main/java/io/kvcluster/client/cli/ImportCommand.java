@@ -248,7 +248,7 @@ final class ImportCommand implements Callable<Integer> {
                 RecordSource source = input.records(in, inputOptions.options());
                 ProgressLine _ = ProgressLine.start(
                         output.err(),
-                        () -> Units.progress(in.fraction()) + Units.count(survey.records()) + " records validated")) {
+                        () -> Units.progress(in.fraction()) + Units.count(survey.records(), "record") + " validated")) {
             survey.read(source);
             source.warnings().forEach(this::warn);
             return survey;
@@ -346,8 +346,8 @@ final class ImportCommand implements Callable<Integer> {
         problems(json.putArray("problems"), importer.problems());
         output.result(json, out -> {
             out.printf(
-                    "%s records read, %s acknowledged in %s (%s/s, %s)%n",
-                    Units.count(progress.read()),
+                    "%s read, %s acknowledged in %s (%s/s, %s)%n",
+                    Units.count(progress.read(), "record"),
                     Units.count(progress.acknowledged()),
                     Units.duration(elapsed),
                     Units.count(progress.acknowledged() / Math.max(0.001, elapsed.toMillis() / 1e3)),

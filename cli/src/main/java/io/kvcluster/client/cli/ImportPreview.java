@@ -55,7 +55,7 @@ final class ImportPreview {
         }
         output.result(json, out -> {
             table.print(out);
-            out.println(Units.count(records) + " records, read as " + form + ". Nothing was stored.");
+            out.println(Units.count(records, "record") + ", read as " + form + ". Nothing was stored.");
         });
         if (expired > 0) {
             output.error("warning: " + Units.count(expired) + " records have expired and would be skipped");

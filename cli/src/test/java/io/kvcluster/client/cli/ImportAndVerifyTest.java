@@ -211,7 +211,7 @@ class ImportAndVerifyTest {
         assertThat(dry.code()).as(dry.err()).isEqualTo(0);
         assertThat(dry.out())
                 .containsPattern("1 +a/b +host=db1")
-                .contains("1 records, read as JSON, an export of Consul. Nothing was stored.");
+                .contains("1 record, read as JSON, an export of Consul. Nothing was stored.");
         assertThat(cluster.nodes()).allMatch(node -> node.map().isEmpty());
         JsonNode json = Kv.run("import", "--dry-run", "-o", "json", server, input().toString())
                 .json();
