@@ -1,10 +1,13 @@
 package io.kvcluster.node;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.kvcluster.node.redis.ScriptThreads;
 import io.kvcluster.proto.kv.GetResponse;
 import io.kvcluster.proto.kv.ValueType;
 import io.kvcluster.proto.kv.WatchEvent;
@@ -14,6 +17,8 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisAsyncCommands;
+import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -201,15 +206,29 @@ class RespIT {
     }
 
     @Test
-    void aScriptThatExceedsItsDeadlineFreesItsKeys() {
+    void aScriptThatExceedsItsDeadlineFreesItsKeysAndItsThread() {
         try (Jedis jedis = jedis(0, 3)) {
-            assertThatThrownBy(() -> jedis.eval(
-                            "redis.call('set', KEYS[1], 'v') local s = ('x'):rep(1e6) while true do s:upper() end",
-                            1,
-                            "slow"))
-                    .hasMessageContaining("TRYAGAIN");
+            for (int i = 0; i < ScriptThreads.THREADS; i++) {
+                assertThatThrownBy(() -> jedis.eval(
+                                "redis.call('set', KEYS[1], 'v') local s = ('x'):rep(1e6) while true do s:upper() end",
+                                1,
+                                "slow"))
+                        .hasMessageContaining("TRYAGAIN");
+            }
             assertThat(jedis.eval("return redis.call('incr', KEYS[1])", 1, "slow"))
                     .isEqualTo(1L);
+        }
+    }
+
+    /** A reset would discard the replies that the client has not read yet. */
+    @Test
+    void aConnectionThatHasEndedDiscardsInputInsteadOfResetting() throws IOException {
+        try (Socket socket = new Socket(nodes.address(0), PORT)) {
+            socket.getOutputStream().write("QUIT\r\n".getBytes(US_ASCII));
+            assertThat(socket.getInputStream().readAllBytes())
+                    .asString(US_ASCII)
+                    .isEqualTo("+OK\r\n");
+            assertThatNoException().isThrownBy(() -> socket.getOutputStream().write(new byte[32 << 20]));
         }
     }
 

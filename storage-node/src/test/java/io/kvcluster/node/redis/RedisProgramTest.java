@@ -190,6 +190,7 @@ class RedisProgramTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         while true do end | instructions
+        for i = 1, 1.01e7 do end | instructions
         while true do pcall(function() while true do end end) end | instructions
         xpcall(function() while true do end end, function() while true do end end) | instructions
         local function f() pcall(f) pcall(f) end f() | instructions

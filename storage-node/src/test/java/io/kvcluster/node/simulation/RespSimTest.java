@@ -255,6 +255,12 @@ class RespSimTest {
                 .containsExactly("OK", "[0]");
     }
 
+    @Test
+    void aScriptWithoutKeysKeepsItsPlaceInAPipeline() {
+        assertThat(run(start(3, NodeSetup.DEFAULT), "INCR n", "EVAL \"return redis.call('incr', 'n')\" 0", "INCR n"))
+                .containsExactly("1", "2", "3");
+    }
+
     /** Lock libraries release with a script. */
     @Test
     void fullDisksAllowAScriptThatOnlyDeletes() {
@@ -374,6 +380,8 @@ class RespSimTest {
         link.deliver();
         assertThat(run(link.west, "HGETALL h", "MGET a b c", "EXISTS a b c"))
                 .containsExactly("[f, v]", "[1, 2, nil]", "2");
+        assertThat(link.west.cluster.machines)
+                .allMatch(machine -> StrongScript.core(machine).store().hasTypedRecords());
         assertThat(run(link.west, "SET a 3", "DEL h")).allMatch(reply -> reply.startsWith("-READONLY"));
     }
 

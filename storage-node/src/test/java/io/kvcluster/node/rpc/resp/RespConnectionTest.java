@@ -161,6 +161,26 @@ class RespConnectionTest {
         assertThat(pendingKeys()).containsExactly("b");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"WATCH w", "DBSIZE", "KEYS *", "SCAN 0"})
+    void aBarrierThatReadsRunsAlone(String barrier) {
+        connect().send("SET a 1", barrier, "SET b 1");
+        assertThat(pendingKeys()).containsExactly("a");
+        respond(0, APPLIED);
+        assertThat(pending)
+                .singleElement()
+                .matches(request -> request instanceof ClientRequest.Find
+                        || command(request).isRead());
+    }
+
+    @Test
+    void anUnknownExecIsNotANullReply() {
+        MemoryConnection client = connect().send("WATCH a", "MULTI", "INCR a", "EXEC");
+        respond(0, found("1"));
+        respondUntilTheDeadline(UNKNOWN);
+        assertThat(prefixes(client)).containsExactly("OK", "OK", "QUEUED", "-UNKNOWN");
+    }
+
     @Test
     void anUnknownPutIsNotRepeatedAndFailsTheCommandsBehindIt() {
         MemoryConnection client = connect().send("SET a 1").send("MSET a 2 b 2", "SET b 3", "SELECT 1", "SET c 1");
@@ -259,6 +279,28 @@ class RespConnectionTest {
         evaluate();
         respond(0, new Outcome.NotApplied(Reason.DISK_FULL, true, "full"));
         assertThat(prefixes(client)).containsExactly("-ERR", "-UNKNOWN");
+    }
+
+    @Test
+    void aWatchedExecIsNeverSplit() {
+        port = port(new RedisSettings(false, false, true, false));
+        MemoryConnection client = connect().send("WATCH a", "MULTI", largeMset(), "EXEC");
+        respond(0, found("1"));
+        assertThat(pendingKeys()).isEmpty();
+        assertThat(client.replies().getLast()).startsWith("-ERR TXN_TOO_LARGE");
+    }
+
+    @Test
+    void aPartlyAppliedFlushIsUnknown() {
+        port = port(new RedisSettings(false, true, false, false));
+        MemoryConnection client = connect().send("FLUSHALL");
+        ((ClientRequest.Find) pending.removeFirst())
+                .done()
+                .accept(new KeyFinder.Result.Page(List.of(Key.of("a"), Key.of("b")), Optional.empty(), 1));
+        assertThat(pendingKeys()).containsExactly("a", "b");
+        respond(0, APPLIED);
+        respondUntilTheDeadline(NO_LEADER);
+        assertThat(prefixes(client)).containsExactly("-UNKNOWN");
     }
 
     @Test
