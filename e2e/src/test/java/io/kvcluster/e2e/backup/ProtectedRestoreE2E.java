@@ -3,6 +3,7 @@ package io.kvcluster.e2e.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.security.LeakCheck;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
@@ -28,10 +29,14 @@ final class ProtectedRestoreE2E {
 
     @Test
     void aProtectedClusterIsRestoredIntoAnother() {
+        Spec spec =
+                Backups.threeMembers(target).requiringAuthentication(List.of()).with("resp", Map.of());
         try (SharedVolume volume = new SharedVolume(target);
                 Backups backups = new Backups(target, volume.location())) {
-            Cluster source = backups.source(
-                    "protected-source", Backups.threeMembers(target).requiringAuthentication(List.of()));
+            Cluster source = backups.source("protected-source", spec);
+            List<String> written = source.nodes()
+                    .getFirst()
+                    .redis("HSET hash f v", "INCR count", "EXPIRE hash 99999", "PEXPIRETIME hash");
             Instant backedUp;
             List<Write> history;
             try (LeakCheck leaks = new LeakCheck(source);
@@ -44,10 +49,13 @@ final class ProtectedRestoreE2E {
             }
             backups.destroy(source);
 
-            Cluster restored = backups.create(
-                    "protected-restored",
-                    backups.restoring(
-                            Backups.threeMembers(target).requiringAuthentication(List.of()), source, Map.of()));
+            Cluster restored = backups.create("protected-restored", backups.restoring(spec, source, Map.of()));
+            Restore.awaitCompleted(restored);
+            // The history does not have these keys, so they are deleted before the comparison.
+            assertThat(restored.nodes()
+                            .getLast()
+                            .redis("HGET hash f", "PEXPIRETIME hash", "INCR count", "DEL hash count"))
+                    .containsExactly("$v", written.getLast(), ":2", ":2");
             new Restore(restored, history).assertCovers(backedUp, Instant.now());
             assertThat(restored.nodes()
                             .getFirst()

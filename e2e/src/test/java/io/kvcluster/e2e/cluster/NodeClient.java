@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * The HTTP API of one node, at its own address.
@@ -149,6 +150,21 @@ public record NodeClient(String name, PodAddress address, Optional<Credentials> 
 
     public Response getPath(String path, Map<String, String> headers) {
         return send("GET", path, new byte[0], headers);
+    }
+
+    /** Pipelines commands, whose words are separated by spaces, on a new connection to the Redis port. */
+    public List<String> redis(String... commands) {
+        try (RespClient client = new RespClient(address.resp(), credentials)) {
+            return client
+                    .pipeline(Stream.of(commands)
+                            .map(line -> List.of(line.split(" ")))
+                            .toList())
+                    .stream()
+                    .map(RespClient.Reply::toString)
+                    .toList();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     /** Returns false if the node is not ready or is unreachable. */

@@ -51,10 +51,12 @@ final class ProtectedLinkE2E {
             leaks.addSecret("link", token);
             east.apply(Spec.of(target)
                     .with("partitions", 16)
+                    .with("resp", Map.of())
                     .requiringAuthentication(List.of(rule("Replicate")))
                     .with("link", link(regions, "Primary", west)));
             west.apply(Spec.single(west.target())
                     .with("partitions", 16)
+                    .with("resp", Map.of())
                     .requiringAuthentication(List.of(rule("Write")))
                     .with("link", link(regions, "Secondary", east)));
             writeCredentials(east, west);
@@ -79,6 +81,13 @@ final class ProtectedLinkE2E {
             assertThat(secondary.put(cart, "from west", "replication=sync").status())
                     .isEqualTo(200);
             assertThat(primary.get(cart, QUORUM).value()).isEqualTo("from west");
+            assertThat(primary.redis("HSET session user ada")).containsExactly(":1");
+            await().atMost(target.patience())
+                    .until(() -> secondary.redis("HGET session user"), List.of("$ada")::equals);
+            assertThat(secondary.redis("SET " + cart + " redis", "INCR count"))
+                    .satisfiesExactly(
+                            set -> assertThat(set).isEqualTo("+OK"),
+                            incr -> assertThat(incr).startsWith("-READONLY"));
             leaks.assertNoLeak();
             deleteCredentials(regions);
         }

@@ -44,7 +44,11 @@ final class MajorityLostE2E {
 
     @Test
     void aLeaderlessClusterIsRebuiltFromOneOfThreeVolumes() {
-        Cluster cluster = filled("majority", spec());
+        Cluster cluster = filled("majority", spec().with("resp", Map.of()));
+        NodeClient survivor = cluster.nodes().getLast();
+        assertThat(survivor.redis("HINCRBY hash count 1")).containsExactly(":1");
+        await().atMost(target.patience())
+                .until(() -> survivor.get("hash", "consistency=local").status() == 200);
         String token = watchToken(cluster);
         loseAllButTheLast(cluster);
 
@@ -55,6 +59,7 @@ final class MajorityLostE2E {
                 .singleElement()
                 .asString()
                 .contains("Surviving members: majority-2");
+        assertThat(cluster.nodes().getFirst().redis("HINCRBY hash count 1")).containsExactly(":2");
         assertRingIsReadableByEarlierClients(cluster);
         assertWatchCannotResume(cluster, token);
         cluster.delete();
