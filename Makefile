@@ -485,7 +485,7 @@ e2e-link: jdk ## Run only the scenarios of linked clusters
 REDIS_SERVER ?= $(shell command -v valkey-server || command -v redis-server)
 .PHONY: e2e-redis
 e2e-redis: jdk ## Compare the Redis port with a real server, and run the framework integrations
-#> REDIS_SERVER=PATH  valkey-server or redis-server binary, version 7.2
+#> REDIS_SERVER=PATH  valkey-server or redis-server binary, version 7.0 or 7.2; later ones have other error texts
 	@test -n "$(REDIS_SERVER)" || { echo "e2e-redis needs Redis or Valkey: run apt-get install redis-server, or set REDIS_SERVER=/path"; exit 1; }
 	$(E2E) -Dit.test=RedisClientsCheck -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) -De2e.redis=$(REDIS_SERVER)
 
