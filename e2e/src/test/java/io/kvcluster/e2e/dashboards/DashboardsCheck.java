@@ -223,7 +223,10 @@ final class DashboardsCheck {
     /** Creates two linked clusters and adds the primary's node, because nodes without a link export no link metrics. It also uses TLS, for the certificate metrics. */
     private List<Prometheus.ScrapeTarget> scrapedWithLink(Cluster cluster, Regions regions) {
         regions.create(
-                Spec.single(target).with("partitions", 8).with("security", Map.of("peerTls", "Required")),
+                Spec.single(target)
+                        .with("partitions", 8)
+                        .with("security", Map.of("peerTls", "Required"))
+                        .with("resp", Map.of()),
                 Spec.single(target).with("partitions", 8),
                 List.of());
         List<Prometheus.ScrapeTarget> all = scraped(cluster);
