@@ -1,5 +1,6 @@
 package io.kvcluster.e2e.traffic;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
@@ -7,6 +8,7 @@ import io.kvcluster.e2e.cluster.RespClient;
 import io.kvcluster.e2e.cluster.RespClient.Reply;
 import io.kvcluster.history.Outcome;
 import io.kvcluster.security.Credentials;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,6 +28,7 @@ final class RedisCaller implements AutoCloseable {
     private final Optional<Credentials> credentials;
     private List<NodeClient> nodes;
     private @Nullable RespClient client;
+    private String connectedPod = "";
 
     RedisCaller(Cluster cluster, Random random) {
         this.cluster = cluster;
@@ -68,8 +71,21 @@ final class RedisCaller implements AutoCloseable {
             String[] error = reply.text().split(" ", 2);
             return error[0].equals("UNKNOWN") ? Outcome.unknown(error[1]) : Outcome.notApplied(error[1]);
         } catch (IOException lost) {
+            // A stopping node replies to every command that it has started. The history checks that this one had no
+            // effect.
+            boolean drained = lost instanceof EOFException && isStopping();
             close();
-            return writes ? Outcome.unknown("PEER_LOST: " + lost) : Outcome.notApplied("PEER_LOST: " + lost);
+            return writes && !drained
+                    ? Outcome.unknown("PEER_LOST: " + lost)
+                    : Outcome.notApplied("PEER_LOST: " + lost);
+        }
+    }
+
+    private boolean isStopping() {
+        try {
+            return cluster.pod(connectedPod).filter(Pod::isMarkedForDeletion).isPresent();
+        } catch (KubernetesClientException _) {
+            return false;
         }
     }
 
@@ -92,6 +108,7 @@ final class RedisCaller implements AutoCloseable {
                 continue;
             }
             if (client != null) {
+                connectedPod = node.name();
                 break;
             }
         }
