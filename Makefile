@@ -234,7 +234,7 @@ bench-peers: comparison-classes ## Compare with etcd and Redis (docs/results/pee
 	@LED=$(LED) build/bench-peers $(BENCH)
 
 .PHONY: bench-prefix
-bench-prefix: package ## Compare prefix reads with etcd (docs/results/prefix.md)
+bench-prefix: package ## Compare prefix reads with etcd (docs/results/peers.md)
 #> BENCH="3 10 kvcluster@400000 etcd@400000"  rounds, seconds per round, and stores; see build/bench-prefix
 	@build/bench-prefix $(BENCH)
 
@@ -245,12 +245,12 @@ bench-steady: package ## Measure latency at fixed rates, and the slowest second 
 	@build/bench-steady $(BENCH)
 
 .PHONY: bench-large
-bench-large: package ## Measure restart, index size and GC pauses with millions of keys (docs/results/large.md)
+bench-large: package ## Measure restart, index size and GC pauses with millions of keys (docs/results/scale.md)
 #> BENCH="restart expiry pauses"  parts to run
 	@build/bench-large $(BENCH)
 
 .PHONY: bench-watch
-bench-watch: comparison-classes ## Measure the latency and the cost of watches (docs/results/watch.md)
+bench-watch: comparison-classes ## Measure the latency and the cost of watches (docs/results/costs.md)
 #> BENCH="throughput latency idle"  parts to run
 #> OTHER=DIR  a built checkout without watches, as the baseline for throughput
 	@OTHER=$(OTHER) build/bench-watch $(BENCH)
@@ -259,7 +259,7 @@ BACKUP_PARTS = throughput restore
 BACKUP_BENCH_throughput = ThroughputBench
 BACKUP_BENCH_restore = RestoreBench
 .PHONY: bench-backup
-bench-backup: linux jdk ## Measure the cost of archiving and the speed of a restore (docs/results/backup.md)
+bench-backup: linux jdk ## Measure the cost of archiving and the speed of a restore (docs/results/costs.md)
 #> BACKUP_PARTS="throughput restore"  parts to run
 #> WARM=40 ROUND=20  throughput: seconds of warm-up, and per round
 #> KEYS=1000000  restore: number of keys
@@ -267,14 +267,14 @@ bench-backup: linux jdk ## Measure the cost of archiving and the speed of a rest
 	  -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)' '-De2e.bench.keys=$(KEYS)'
 
 .PHONY: bench-archive-age
-bench-archive-age: linux node-classes ## Measure retention and restore of an old archive (docs/results/backup.md)
+bench-archive-age: linux node-classes ## Measure retention and restore of an old archive (docs/results/costs.md)
 #> MINIO=PATH  use this MinIO server binary instead of S3Proxy
 	@$(NODE_JAVA) -Xmx4g io.kvcluster.node.simulation.AgedArchive
 	@$(NODE_JAVA) -Xmx4g io.kvcluster.node.simulation.AgedArchive storage-node/target/aged-archive
 	$(E2E) -q -Dit.test=ArchiveAgeBench -Dfailsafe.failIfNoSpecifiedTests=false '-De2e.minio=$(MINIO)'
 
 .PHONY: bench-regions
-bench-regions: linux jdk ## Measure linked and stretched clusters with a 50 ms round trip (docs/results/regions.md)
+bench-regions: linux jdk ## Measure linked and stretched clusters with a 50 ms round trip (docs/results/costs.md)
 #> REGIONS_PARTS="lag sync cpu stretched"  parts to run
 #> WARM=60 ROUND=12 RATE=2000  seconds of warm-up and per round, and operations per second
 	$(E2E) -q -Dit.test=RegionsBench -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g \
@@ -287,7 +287,7 @@ bench-overload: linux jdk ## Measure throughput at four times the saturating rat
 	  '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)'
 
 .PHONY: bench-security
-bench-security: linux jdk ## Measure the cost of TLS and tokens (docs/results/security.md)
+bench-security: linux jdk ## Measure the cost of TLS and tokens (docs/results/costs.md)
 #> SECURITY_PARTS="start throughput reconnects"  parts to run; or "backup" alone, which adds an S3 archive
 #> WARM=60 ROUND=3  seconds of warm-up, and per round
 	$(E2E) -q -Dit.test=SecurityBench -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g \
@@ -326,18 +326,18 @@ bench-regression: node-classes ## Compare CPU time and allocations with docs/res
 
 .PHONY: bench-placement placement-figures
 placement-figures: bench-placement
-bench-placement: jdk ## Print the tables of docs/results/placement.md
+bench-placement: jdk ## Print the tables of docs/results/scale.md
 	@$(MVN) -q test-compile dependency:build-classpath -pl ring -am -Dmdep.outputFile=target/ring.classpath
 	@$(JAVA_HOME)/bin/java --sun-misc-unsafe-memory-access=allow -cp "ring/target/test-classes:ring/target/classes:$$(cat ring/target/ring.classpath)" \
 	  io.kvcluster.ring.placement.PlacementFigures
 
 OPERATOR_COST = 35 15 1 10 100
 .PHONY: bench-operator
-bench-operator: jdk ## Measure the operator with 1, 10 and 100 clusters (docs/results)
+bench-operator: jdk ## Measure the operator with 1, 10 and 100 clusters (target/results)
 #> OPERATOR_COST="35 15 1 10 100"  seconds of measurement and of warm-up, cluster counts
 	@$(MVN) -q test-compile dependency:build-classpath -pl local -am -Dmdep.outputFile=target/cost.classpath
 	@$(JAVA_HOME)/bin/java -Xmx1g -XX:+UseSerialGC -cp "local/target/test-classes:local/target/classes:$$(cat local/target/cost.classpath)" \
-	  --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Doperator.log=local/target/operator-cost.log io.kvcluster.local.OperatorCost docs/results/operator-cost $(OPERATOR_COST)
+	  --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Doperator.log=local/target/operator-cost.log io.kvcluster.local.OperatorCost target/results/operator-cost $(OPERATOR_COST)
 
 ##@ Images and Helm
 
@@ -581,25 +581,24 @@ e2e-k3s: linux images ## Run the scenarios on k3s in a container (needs Docker a
 COPIES = 1 2 3 4 5
 WRITES = 100
 DELAY = 1000
-EXPERIMENT_RESULTS = $(CURDIR)/docs/results
+EXPERIMENT_RESULTS = $(CURDIR)/target/results
 EXPERIMENT = $(MVN) verify -q -pl e2e -am -DskipTests -De2e.skip=false -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) \
 	  '-DargLine=-Xmx1g -XX:TieredStopAtLevel=1' -De2e.experiment.results=$(EXPERIMENT_RESULTS)
 
 .PHONY: sweep
-sweep: jdk ## Measure latency and stale reads by write quorum (docs/results/sweep.html)
+sweep: jdk ## Measure latency and stale reads by write quorum (target/results/sweep.html)
 #> COPIES="1 2 3 4 5"  write quorums
 #> WRITES=100 DELAY=1000  concurrent writes, and maximum replication delay in ms
 	$(EXPERIMENT) -Dit.test=SweepE2E '-De2e.sweep.copies=$(COPIES)' -De2e.sweep.writes=$(WRITES) -De2e.sweep.delay=$(DELAY)
 
 .PHONY: cap
-cap: jdk ## Measure each consistency level in a network partition (docs/results/cap.html)
+cap: jdk ## Measure each consistency level in a network partition (target/results/cap.html)
 	$(EXPERIMENT) -Dit.test=CapE2E
 
-# A run of at least 600 seconds writes to docs/results, a shorter one to e2e/target/chaos.
 SECONDS = 1800
 SEED = 1
 LINK ?= 0
-CHAOS_RESULTS = $(if $(shell [ $(SECONDS) -ge 600 ] && echo long),$(CURDIR)/docs/results,$(CURDIR)/e2e/target/chaos)
+CHAOS_RESULTS = $(CURDIR)/target/results
 # With fewer than four cores, the full load would starve six nodes, and ring changes would take many minutes.
 CHAOS_SCALE = $(shell [ $$(getconf _NPROCESSORS_ONLN) -ge 4 ] || echo -De2e.chaos.load=35 -De2e.loops=1,2,3)
 CHAOS = $(MVN) verify -q -pl e2e -am -DskipTests -De2e.skip=false -Dit.test=ChaosE2E -Dfailsafe.failIfNoSpecifiedTests=false \
@@ -607,10 +606,17 @@ CHAOS = $(MVN) verify -q -pl e2e -am -DskipTests -De2e.skip=false -Dit.test=Chao
 	  -De2e.chaos.link=$(LINK) -De2e.require=$(REQUIRE) -De2e.chaos.results=$(CHAOS_RESULTS) $(CHAOS_SCALE) $(E2E_ARGS)
 
 .PHONY: chaos
-chaos: jdk ## Inject faults under load and check the histories (docs/results/chaos.md)
+chaos: jdk ## Inject faults under load and check the histories (target/results/chaos.md)
 #> SECONDS=1800 SEED=1  duration and random seed
 #> LINK=1  also replicate to a secondary, and compare it with the store
 	$(CHAOS) -De2e.local.operator=process
+
+.PHONY: soak
+soak: SECONDS = 7200
+soak: jdk ## Check that memory, disk, files and latency level off (target/results/soak.svg)
+#> SECONDS=7200  duration
+	$(E2E) -q -Dit.test=SoakE2E -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) '-DargLine=-Xmx3g -XX:TieredStopAtLevel=1' \
+	  -De2e.soak.seconds=$(SECONDS) -De2e.results=$(EXPERIMENT_RESULTS) $(CHAOS_SCALE)
 
 DRILLS = all
 .PHONY: drills

@@ -78,6 +78,7 @@ final class CostReport {
                 clusters,
                 List.of("CPU"),
                 List.of(cpuMillis));
+        Files.createDirectories(file.toAbsolutePath().getParent());
         Files.writeString(Path.of(file + ".svg"), chart.svg());
     }
 }
