@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "17"
+    kvcluster.io/revision: "18"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -1010,8 +1010,9 @@ spec:
                   rule: self == oldSelf
               paused:
                 default: false
-                description: If true, the operator keeps updating the status but makes
-                  no other changes. The cluster can still be deleted.
+                description: If true, the operator keeps updating the status and renewing
+                  certificates, but makes no other changes. The cluster can still
+                  be deleted.
                 type: boolean
               podTemplate:
                 description: Strategic merge patch for the pod template that the operator

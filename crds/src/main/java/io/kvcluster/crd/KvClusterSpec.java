@@ -256,7 +256,7 @@ public record KvClusterSpec(
         Boolean readOnly,
 
         @JsonPropertyDescription(
-                "If true, the operator keeps updating the status but makes no other changes. The cluster can still be deleted.")
+                "If true, the operator keeps updating the status and renewing certificates, but makes no other changes. The cluster can still be deleted.")
         @Default("false")
         Boolean paused,
 

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         description = {
             "Restore a backup into a new cluster.",
             "The command creates a KvCluster with spec.bootstrap.restore, waits until it is ready, and prints the time up to which its data is complete. It never changes an existing cluster. On Kubernetes, the command runs kubectl.",
-            "The new cluster has the spec in --file. Without --file, it has the source's spec except spec.backup and spec.link, or the default spec if the source no longer exists. The archive is that of the source or of the manifest, unless --directory, --volume or --s3-bucket is set.",
+            "The new cluster has the spec in --file. Without --file, it has the source's spec except backup, bootstrap, link, readOnly, paused, stopped and faultInjection, or the default spec if the source no longer exists. The archive is that of the source or of the manifest, unless --directory, --volume or --s3-bucket is set.",
             "The restore continues if this command is interrupted. The exit code is 1 if the restore is refused, fails, or does not complete within --limit."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
