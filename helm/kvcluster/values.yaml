@@ -77,7 +77,7 @@ rbac:
   secrets: true
 
 # -- Resource requests and limits of the operator container. The defaults are enough for about 60 clusters of three pods
-# (see docs/results/operator-cost.md).
+# (see docs/results/scale.md).
 resources:
   requests: {cpu: 50m, memory: 256Mi}
   limits: {memory: 384Mi}
@@ -98,7 +98,7 @@ extraEnv: []
 
 console:
   # -- Serve the web console at `/console`, and the `/nodes`, `/mapping` and `/ring` endpoints, on port 8080 of the
-  # operator. They show the names, addresses and zones of pods in all watched namespaces, but no keys or values. If
+  # operator. They show the names, addresses and zones of pods in all watched namespaces, but no values. If
   # false, the operator serves only health checks and metrics.
   enabled: true
   # -- Serve the console to any client that can reach port 8080, instead of only through `kubectl port-forward`. Unset

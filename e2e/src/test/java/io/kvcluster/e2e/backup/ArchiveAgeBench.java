@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restores a fresh and a day-old archive from a distant, unreliable S3 server. See docs/results/backup.md. */
+/** Restores a fresh and a day-old archive from a distant, unreliable S3 server. See docs/results/costs.md. */
 @Scenario
 final class ArchiveAgeBench {
     /** The output of the storage node's {@code AgedArchive}. */

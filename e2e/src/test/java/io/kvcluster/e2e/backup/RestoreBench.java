@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares a restore with {@code kv import} of the same data, at two sizes. See docs/results/backup.md. */
+/** Compares a restore with {@code kv import} of the same data, at two sizes. See docs/results/costs.md. */
 @Scenario
 final class RestoreBench {
     private static final Duration LIMIT = Duration.ofMinutes(30);

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.DoubleAccumulator;
 import org.junit.jupiter.api.Test;
 
-/** Compares the throughput of a cluster that archives with one that does not. See docs/results/backup.md. */
+/** Compares the throughput of a cluster that archives with one that does not. See docs/results/costs.md. */
 @Scenario
 final class ThroughputBench {
     private static final int ROUNDS = 3;

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Runs the selected parts of {@code make bench-regions}. See docs/results/regions.md. */
+/** Runs the selected parts of {@code make bench-regions}. See docs/results/costs.md. */
 @Scenario
 final class RegionsBench {
     private static final List<String> PARTS = List.of("lag", "sync", "cpu", "stretched");

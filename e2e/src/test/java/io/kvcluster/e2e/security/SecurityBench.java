@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares a protected cluster with one that has no TLS. See docs/results/security.md. */
+/** Compares a protected cluster with one that has no TLS. See docs/results/costs.md. */
 @Scenario
 final class SecurityBench {
     private static final List<String> PARTS = List.of("start", "throughput", "reconnects", "backup");
