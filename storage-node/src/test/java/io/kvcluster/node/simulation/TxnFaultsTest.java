@@ -125,7 +125,7 @@ class TxnFaultsTest {
                 fault(
                         PlantedFault.DECIDE_IN_ANY_TERM,
                         () -> new TwoPhaseRulesTest().anAttemptIsNotDecidedInALaterTerm(),
-                        TOTAL),
+                        SLOTS),
                 fault(
                         PlantedFault.ABORT_AFTER_PROPOSAL,
                         () -> new TwoPhaseRulesTest().aDeadlineAfterTheProposalAbortsNothing(),
