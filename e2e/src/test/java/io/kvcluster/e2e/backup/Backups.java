@@ -168,6 +168,13 @@ public final class Backups implements AutoCloseable {
         return target.client().resources(KvBackup.class).inNamespace(target.namespace());
     }
 
+    public static void applyRetention(Cluster cluster, String request) {
+        cluster.annotate("kvcluster.io/apply-retention", request);
+        cluster.awaitStatus(
+                "done with retention",
+                _ -> status(cluster).at("/backup/retentionRequest").asText().equals(request));
+    }
+
     @Override
     public void close() {
         List.copyOf(clusters.values()).forEach(this::destroy);

@@ -213,7 +213,7 @@ public final class Bucket implements AutoCloseable {
     }
 
     /** Returns the size of each object by its key. */
-    Map<String, Long> objects() {
+    public Map<String, Long> objects() {
         return s3.listObjectsV2Paginator(request -> request.bucket(NAME)).contents().stream()
                 .filter(object -> !object.key().endsWith("/"))
                 .collect(Collectors.toMap(S3Object::key, S3Object::size));

@@ -60,7 +60,7 @@ final class RetentionE2E {
                             Instant.now().plus(STEP.multipliedBy(step)).plusSeconds(2),
                             1); // Deletion follows a run of an earlier day.
                     if (step == STEPS - 1) {
-                        applyRetention(source, "announcement");
+                        Backups.applyRetention(source, "announcement");
                     }
                 }
                 history = workload.stop();
@@ -69,8 +69,8 @@ final class RetentionE2E {
             awaitObjects(bucket, "/log/.+/(\\d+)-", stopped.plus(Backups.RPO), 1);
 
             Set<String> before = bucket.objects().keySet();
-            applyRetention(source, "first");
-            applyRetention(source, "second");
+            Backups.applyRetention(source, "first");
+            Backups.applyRetention(source, "second");
             assertThat(Sets.difference(before, bucket.objects().keySet()))
                     .as("deleted objects")
                     .anyMatch(key -> key.contains("/log/"))
@@ -106,15 +106,5 @@ final class RetentionE2E {
                                 .filter(key -> key.find() && Long.parseLong(key.group(1)) >= since.toEpochMilli())
                                 .count()
                         >= count);
-    }
-
-    private static void applyRetention(Cluster cluster, String request) {
-        cluster.annotate("kvcluster.io/apply-retention", request);
-        cluster.awaitStatus(
-                "done with retention",
-                _ -> Backups.status(cluster)
-                        .at("/backup/retentionRequest")
-                        .asText()
-                        .equals(request));
     }
 }

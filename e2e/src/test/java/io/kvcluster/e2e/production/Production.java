@@ -53,6 +53,18 @@ public final class Production implements AutoCloseable {
                 .with("resp", Map.of("scripts", true));
     }
 
+    /** Returns the size of each object in the archives of all clusters. */
+    public Map<String, Long> archivedObjects() {
+        return bucket.objects();
+    }
+
+    /** Returns the spec of three members, whose archive keeps its recovery points for this time. */
+    public Spec spec(String memory, String retention) {
+        Map<String, Object> backup = new HashMap<>(bucket.location());
+        backup.put("retention", retention);
+        return spec(memory).with("backup", backup);
+    }
+
     /** Returns the spec of one member without backups, for a restored or linked cluster. */
     public Spec oneMember() {
         return configure(Spec.single(target), MEMORY);
