@@ -106,21 +106,22 @@ final class RaftSupport {
         if (ring == null || isRequiredByAny(ring, needed)) {
             return null;
         }
+        Outcome.NotApplied unreached = null;
         for (Member member : ring.members()) {
             String other = member.getStoreId();
             int protocol = peers.protocol(other) != 0 ? peers.protocol(other) : reportedProtocol.applyAsInt(other);
-            if (!other.equals(storeId) && !member.getDiskGone() && protocol < needed) {
-                return new Outcome.NotApplied(
-                        Reason.NOT_BUILT,
-                        true,
-                        features + " are unavailable until every member is known to support them: "
-                                + member.getName()
-                                + (protocol == 0
-                                        ? " has not been reachable since this node started"
-                                        : " runs an older release"));
+            if (other.equals(storeId) || member.getDiskGone() || protocol >= needed) {
+                continue;
             }
+            String waiting =
+                    features + " are unavailable until every member is known to support them: " + member.getName();
+            if (protocol != 0) {
+                return new Outcome.NotApplied(Reason.NOT_BUILT, true, waiting + " runs an older release");
+            }
+            unreached = new Outcome.NotApplied(
+                    Reason.NOT_ENOUGH_REPLICAS, true, waiting + " has not been reachable since this node started");
         }
-        return null;
+        return unreached;
     }
 
     /** Such a member has verified all others. */

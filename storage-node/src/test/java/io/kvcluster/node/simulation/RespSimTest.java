@@ -303,6 +303,23 @@ class RespSimTest {
     }
 
     @Test
+    void aRestartedNodeRetriesUntilItKnowsTheReleasesOfItsPeers() {
+        MoveScript script = start(3, NodeSetup.DEFAULT);
+        SimMachine restarted = LinkScript.first(script);
+        SimMachine late = script.cluster.machines.getLast();
+        late.kill();
+        restarted.kill();
+        restarted.boot();
+        script.await("the restart", () -> restarted.core() != null);
+        script.cluster.world.runForMillis(200);
+        MemoryConnection client = connect(restarted).send("INCR a");
+        script.cluster.world.runForMillis(500);
+        late.boot();
+        script.await("the reply", () -> !client.replies().isEmpty());
+        assertThat(client.replies()).containsExactly("1");
+    }
+
+    @Test
     void onlyAHashOrASetEndsDowngrades() {
         MoveScript script = start(3, NodeSetup.DEFAULT);
         run(script, "INCR a", "MSET b 1 c 1");
