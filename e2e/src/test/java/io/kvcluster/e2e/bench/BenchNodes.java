@@ -40,6 +40,11 @@ public final class BenchNodes {
                 Map.of("spec", Map.of("containers", List.of(container)))));
     }
 
+    /** Lets {@link #processes} find the nodes of a spec that sets no {@code JAVA_OPTS}. */
+    public static Spec marked(Spec spec, String cluster) {
+        return spec.withEnv("JAVA_OPTS", MARKER + cluster);
+    }
+
     public static List<ProcessHandle> processes(Cluster cluster) {
         List<ProcessHandle> nodes = ProcessHandle.current()
                 .descendants()
@@ -96,12 +101,13 @@ public final class BenchNodes {
 
     /** Returns the first node's heap usage after a full garbage collection. */
     public static long liveHeapBytes(Cluster cluster) throws IOException {
+        return liveHeapBytes(processes(cluster).getFirst());
+    }
+
+    public static long liveHeapBytes(ProcessHandle node) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         Process process = new ProcessBuilder(
-                        jcmd,
-                        "-J-XX:TieredStopAtLevel=1",
-                        Long.toString(processes(cluster).getFirst().pid()),
-                        "GC.class_histogram")
+                        jcmd, "-J-XX:TieredStopAtLevel=1", Long.toString(node.pid()), "GC.class_histogram")
                 .redirectErrorStream(true)
                 .start();
         String histogram = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -242,6 +242,18 @@ public final class Cluster {
         }
     }
 
+    /** Runs an action that ends the pod's process, and waits until a new one serves and the cluster has settled. */
+    public void restart(String pod, Runnable action) {
+        String before = incarnations().get(pod);
+        action.run();
+        awaitStatus("restarted", _ -> !before.equals(incarnations().getOrDefault(pod, before)));
+        await(pod + " serves")
+                .atMost(target.patience())
+                .ignoreExceptions()
+                .until(() -> node(pod).isReady());
+        awaitSettled();
+    }
+
     public List<StatefulSet> statefulSets() {
         return target.client()
                 .apps()

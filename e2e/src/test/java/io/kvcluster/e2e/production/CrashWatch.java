@@ -1,5 +1,6 @@
 package io.kvcluster.e2e.production;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.Pod;
@@ -54,6 +55,14 @@ public final class CrashWatch implements AutoCloseable {
             victims.forEach(crashes::killed);
         }
         return killed;
+    }
+
+    /** Kills the pod's process, and waits until it has been replaced. */
+    public void kill(Cluster cluster, String pod) {
+        cluster.restart(
+                pod,
+                () -> assertThat(killing(Set.of(pod), () -> cluster.target().kill9(pod)))
+                        .isTrue());
     }
 
     /** Returns all crashes so far. The API server and the pods' machines must be up. */

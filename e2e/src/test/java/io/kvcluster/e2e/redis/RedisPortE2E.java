@@ -33,7 +33,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -132,9 +131,8 @@ final class RedisPortE2E {
                 count(
                         redis,
                         "kill",
-                        () -> kill(
+                        () -> crashes.kill(
                                 cluster,
-                                crashes,
                                 cluster.podNames().stream()
                                         .filter(pod -> !pod.equals(service.chosen))
                                         .findFirst()
@@ -142,7 +140,7 @@ final class RedisPortE2E {
 
                 // The client resends what its killed node has not acknowledged, so these writes are idempotent.
                 List<CompletableFuture<String>> writes = during(
-                        () -> kill(cluster, crashes, service.chosen),
+                        () -> crashes.kill(cluster, service.chosen),
                         i -> redis.set("written/" + i, "value " + i).toCompletableFuture());
                 List<Integer> acknowledged = IntStream.range(0, writes.size())
                         .filter(i -> writes.get(i)
@@ -163,14 +161,6 @@ final class RedisPortE2E {
                 resources.shutdown().get();
             }
         }
-    }
-
-    private void kill(Cluster cluster, CrashWatch crashes, String pod) {
-        String before = cluster.incarnations().get(pod);
-        assertThat(crashes.killing(Set.of(pod), () -> target.kill9(pod))).isTrue();
-        cluster.awaitStatus(
-                "restarted", _ -> !before.equals(cluster.incarnations().get(pod)));
-        cluster.awaitSettled();
     }
 
     private static void count(RedisAsyncCommands<String, String> redis, String key, Runnable fault) throws Exception {

@@ -8,8 +8,7 @@ import java.util.stream.IntStream;
 
 /** A quantity that must level off. */
 enum Resource {
-    /** Garbage dominates most samples, so the lowest one is closest to the live data. */
-    HEAP("Heap", "MiB", 0, 1.2),
+    HEAP("Heap after a full collection", "MiB", 0, 1.1),
     RSS("Resident memory", "MiB", 50, 1.1),
     DISK("Log and index", "MiB", 50, 1.2),
     FILES("Open files", "files", 50, 1.2),

@@ -42,19 +42,27 @@ final class Samples {
 
     void addNode(NodeClient node) {
         long now = System.nanoTime();
-        add(Resource.HEAP, node.name(), now, metric(node, "jvm_memory_used_bytes{area=\"heap\"}") / MIB);
-        add(Resource.RSS, node.name(), now, metric(node, "process_resident_memory_bytes") / MIB);
+        List<String> page = node.plaintext().getPath("/metrics").text().lines().toList();
+        add(Resource.RSS, node.name(), now, metric(page, "process_resident_memory_bytes") / MIB);
         add(
                 Resource.DISK,
                 node.name(),
                 now,
-                (metric(node, "kvstore_log_bytes") + metric(node, "kvstore_index_bytes")) / MIB);
-        add(Resource.FILES, node.name(), now, metric(node, "process_open_fds"));
-        add(Resource.THREADS, node.name(), now, metric(node, "jvm_threads_current"));
+                (metric(page, "kvstore_log_bytes") + metric(page, "kvstore_index_bytes")) / MIB);
+        add(Resource.FILES, node.name(), now, metric(page, "process_open_fds"));
+        add(Resource.THREADS, node.name(), now, metric(page, "jvm_threads_current"));
     }
 
-    private static double metric(NodeClient node, String name) {
-        return node.metric(name + " ").getFirst();
+    private static double metric(List<String> page, String name) {
+        return page.stream()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("the node does not report " + name));
+    }
+
+    void addLiveHeap(String pod, long bytes) {
+        add(Resource.HEAP, pod, System.nanoTime(), bytes / MIB);
     }
 
     void addArchive(Map<String, Long> objects) {

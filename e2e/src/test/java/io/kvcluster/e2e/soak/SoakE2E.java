@@ -7,6 +7,7 @@ import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.crd.Security;
 import io.kvcluster.e2e.backup.Backups;
+import io.kvcluster.e2e.bench.BenchNodes;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.production.CrashWatch;
 import io.kvcluster.e2e.production.Production;
@@ -25,10 +26,11 @@ import io.kvcluster.history.HistoryChecker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +48,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class SoakE2E {
     private static final int ROUNDS = 18;
     private static final int SAMPLES_PER_ROUND = 10;
+
+    /** Frequent full collections would keep the resident memory lower than in production. */
+    private static final int ROUNDS_PER_COLLECTION = 3;
+
     private static final Duration ROUND =
             Duration.ofSeconds(Settings.number("soak.seconds", 7_200)).dividedBy(ROUNDS);
     private static final Duration DAY = Duration.ofHours(25);
@@ -75,10 +81,12 @@ final class SoakE2E {
         try (Production production = new Production(target, directory)) {
             Cluster cluster = production.create(
                     "soak",
-                    production
-                            .spec(Production.MEMORY, "1h")
-                            .with("partitions", 16)
-                            .withOptimizingCompiler());
+                    BenchNodes.marked(
+                            production
+                                    .spec(Production.MEMORY, "1h")
+                                    .with("partitions", 16)
+                                    .withOptimizingCompiler(),
+                            "soak"));
             Samples samples = new Samples();
             try (CrashWatch crashes = new CrashWatch(cluster);
                     KvClient client = cluster.connect();
@@ -93,6 +101,10 @@ final class SoakE2E {
                     beginDay(cluster, round);
                     injectFault(cluster, crashes, round);
                     sampleUntil(beginNanos + ROUND.toNanos() * round, cluster, production, samples);
+                    if (round % ROUNDS_PER_COLLECTION == 0) {
+                        samples.addLiveHeap(
+                                cluster.podNames().getFirst(), BenchNodes.liveHeapBytes(oldestNode(cluster)));
+                    }
                     Backups.applyRetention(cluster, "day-" + round);
                     System.out.printf(
                             "soak round %d of %d: %d acknowledged, %d failed%n",
@@ -128,6 +140,12 @@ final class SoakE2E {
         }
     }
 
+    private static ProcessHandle oldestNode(Cluster cluster) {
+        return Collections.min(
+                BenchNodes.processes(cluster),
+                Comparator.comparing(node -> node.info().startInstant().orElseThrow()));
+    }
+
     private void beginDay(Cluster cluster, int round) {
         Optional<Map<String, String>> certificate = cluster.secret("node");
         cluster.annotate(Security.RENEW_ANNOTATION, Security.RENEW_NODE);
@@ -140,23 +158,15 @@ final class SoakE2E {
 
     private void injectFault(Cluster cluster, CrashWatch crashes, int round) {
         String pod = cluster.podNames().get(1 + round % 2);
-        String before = cluster.incarnations().get(pod);
-        boolean abrupt = round / 2 % 2 == 0;
-        faults.add(FaultInterval.measure((abrupt ? "kill -9 " : "pod delete ") + pod, () -> {
-            if (abrupt) {
-                assertThat(crashes.killing(Set.of(pod), () -> target.kill9(pod)))
-                        .isTrue();
-            } else {
-                target.client().resource(cluster.pod(pod).orElseThrow()).delete();
-            }
-            cluster.awaitStatus(
-                    "restarted", _ -> !before.equals(cluster.incarnations().getOrDefault(pod, before)));
-            await(pod + " serves")
-                    .atMost(target.patience())
-                    .ignoreExceptions()
-                    .until(() -> cluster.node(pod).isReady());
-            cluster.awaitSettled();
-        }));
+        faults.add(
+                round / 2 % 2 == 0
+                        ? FaultInterval.measure("kill -9 " + pod, () -> crashes.kill(cluster, pod))
+                        : FaultInterval.measure(
+                                "pod delete " + pod,
+                                () -> cluster.restart(
+                                        pod,
+                                        target.client()
+                                                .resource(cluster.pod(pod).orElseThrow())::delete)));
     }
 
     /** Takes at least one sample, even if the round is late. */
