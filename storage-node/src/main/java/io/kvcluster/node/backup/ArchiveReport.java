@@ -27,7 +27,7 @@ public record ArchiveReport(Duration lag, long bufferedBytes, Optional<ArchiveSt
             oldest = Math.min(oldest, complete == 0 ? assignment.assignedMillis : complete);
             if (assignment.hasOnlyNewCuts(now, rpo)) {
                 status.addSnapshotPending(each.getKey());
-            } else if (now - complete <= rpo) {
+            } else if (now - complete <= rpo && !assignment.hasLaggingCut(now, rpo)) {
                 status.addCurrent(each.getKey());
             } else if (uploaded != 0 && assignment.chain != null) {
                 status.addBehind(each.getKey()).setWaitsForLink(status.getWaitsForLink() || now - uploaded <= rpo);

@@ -29,12 +29,19 @@ final class Assignment {
     /** The last cut that followed no recent recovery point. */
     private long firstCutMillis;
 
+    /** The last cut that lacks recent writes of a linked cluster. */
+    private long laggingCutMillis;
+
     Assignment(long assignedMillis) {
         this.assignedMillis = assignedMillis;
     }
 
     /** Call before {@link #uploaded} includes the cut. */
-    void onCutUploaded(long millis, BackupSettings settings) {
+    void onCutUploaded(Chunk.Cut cut, BackupSettings settings) {
+        long millis = cut.millis();
+        if (cut.linkLagMillis() > settings.rpo().toMillis() / 3) {
+            laggingCutMillis = millis;
+        }
         if (lastCutMillis != 0
                 && millis - lastCutMillis > settings.roundInterval().toMillis()) {
             gaps.removeIf(gap -> gap.getBeforeMillis() < millis - settings.rpo().toMillis());
@@ -52,6 +59,11 @@ final class Assignment {
     /** Whether other nodes may not have uploaded any of its cuts yet. A restore needs a cut of all partitions. */
     boolean hasOnlyNewCuts(long nowMillis, long rpoMillis) {
         return nowMillis - firstCutMillis < rpoMillis * 2 / 3;
+    }
+
+    /** Whether a restore could lack recent writes of a linked cluster. It uses the newest cut that all nodes have uploaded. */
+    boolean hasLaggingCut(long nowMillis, long rpoMillis) {
+        return nowMillis - laggingCutMillis <= rpoMillis;
     }
 
     /** The known gaps between cuts within the objective. A cut that is overdue starts one without an end. */

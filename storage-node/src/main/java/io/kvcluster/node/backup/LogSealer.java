@@ -128,7 +128,7 @@ final class LogSealer {
 
     private void onChunkUploaded(Assignment assignment, Chain.Sealed chunk) {
         assignment.uploadedFloor = chunk.floor();
-        chunk.cuts().forEach(cut -> assignment.onCutUploaded(cut.millis(), context.settings()));
+        chunk.cuts().forEach(cut -> assignment.onCutUploaded(cut, context.settings()));
         if (chunk.lastRound().beginMillis() > assignment.uploaded.beginMillis()) {
             assignment.uploaded = chunk.lastRound();
         }

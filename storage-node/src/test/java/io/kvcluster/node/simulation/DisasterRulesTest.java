@@ -1,4 +1,6 @@
 package io.kvcluster.node.simulation;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.proto.backup.ArchiveStatus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -218,6 +220,29 @@ class DisasterRulesTest {
         script.observe(3_000);
         assertThat(StatusCheck.isRecoverable(script.west)).isFalse();
         script.status.checkNewBackup(script.west);
+    }
+
+    /** The nodes upload at different times, and a restore uses the newest cut that all of them have uploaded. */
+    @Test
+    void aClusterIsNotRecoverableWhileARestoreUsesACutFromBeforeTheLinkRecovered() {
+        DisasterScript both = new DisasterScript(new SimRun(1, false), LinkScript.SHARED);
+        both.write();
+        both.awaitHealthy();
+        MemoryArchive archive = StatusCheck.archive(both.east);
+        for (Member late : both.east.ring().members()) {
+            both.link.wan.drop(sent -> sent.sender() == LinkScript.first(both.west));
+            both.link.runForMillis(3 * BackupScript.RPO.toMillis());
+            assertThat(StatusCheck.reports(both.east)).anyMatch(ArchiveStatus::getWaitsForLink);
+
+            both.link.wan.heal();
+            archive.refusePutsIf(name -> name.contains(late.getStoreId()));
+            for (long millis = 0; millis < BackupScript.RPO.toMillis(); millis += 50) {
+                both.link.runForMillis(50);
+                both.status.checkAll();
+            }
+            archive.refusePutsIf(_ -> false);
+            both.awaitHealthy();
+        }
     }
 
     @Test
