@@ -1,6 +1,4 @@
 package io.kvcluster.node.simulation;
-import io.kvcluster.proto.ring.Member;
-import io.kvcluster.proto.backup.ArchiveStatus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +6,9 @@ import io.kvcluster.node.backup.Retention;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.MemoryArchive;
+import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.PlanRestoreRequest;
+import io.kvcluster.proto.ring.Member;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
