@@ -278,12 +278,12 @@ final class ImportCommand implements Callable<Integer> {
                 source.warnings().forEach(this::warn);
             }
             if (importer.expired() > 0) {
-                warn(Units.count(importer.expired()) + " records have expired and were skipped");
+                warn("skipped " + Units.count(importer.expired(), "expired record"));
             }
             if (importer.withSiblings() > 0 && !Deletes.keepsSiblings(client.awaitRing(connection.timeout()))) {
                 warn(
-                        Units.count(importer.withSiblings())
-                                + " records have siblings, but this cluster keeps only the newest value of a key. To keep them all, set spec.conflictResolution to Siblings");
+                        "found siblings in " + Units.count(importer.withSiblings(), "record")
+                                + ", but this cluster keeps only the newest value of a key. To keep them all, set spec.conflictResolution to Siblings");
             }
             report(importer, source.form(), elapsed(begin));
             return exitCode(importer.progress());

@@ -58,7 +58,7 @@ final class ImportPreview {
             out.println(Units.count(records, "record") + ", read as " + form + ". Nothing was stored.");
         });
         if (expired > 0) {
-            output.error("warning: " + Units.count(expired) + " records have expired and would be skipped");
+            output.error("warning: the import would skip " + Units.count(expired, "expired record"));
         }
     }
 

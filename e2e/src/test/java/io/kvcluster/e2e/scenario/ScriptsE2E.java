@@ -143,7 +143,7 @@ final class ScriptsE2E {
                 {"key":"scripts/expired","value":"old","expiresAt":"2020-01-01T00:00:00Z"}
                 """.formatted(time));
 
-        assertThat(succeed(cluster, "import", file.toString()).err()).contains("1 records have expired");
+        assertThat(succeed(cluster, "import", file.toString()).err()).contains("skipped 1 expired record");
 
         assertThat(succeed(cluster, "get", "scripts/expiring", "-c", "quorum", "-o", "json")
                         .json()
