@@ -355,7 +355,7 @@ final class MoveScript {
     }
 
     Key keyOf(int partition) {
-        return IntStream.range(0, 1_000)
+        return IntStream.range(0, 100 * ring().partitions())
                 .mapToObj(i -> "key-" + i)
                 .filter(key -> ring().partitionOf(key.getBytes(StandardCharsets.UTF_8)) == partition)
                 .map(Key::of)

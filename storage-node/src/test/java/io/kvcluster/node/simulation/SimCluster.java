@@ -170,9 +170,9 @@ final class SimCluster {
                                 2 * plan.repairPlan().hints(),
                                 128 << 10),
                         StoreConfig.of(PARTITIONS, setup.durability(), 0).compaction()),
-                peerConfig(),
+                run.productionIntervals ? PeerConfig.defaults() : peerConfig(),
                 OperationSettings.DEFAULT,
-                repairConfig(),
+                run.productionIntervals ? RepairConfig.defaults() : repairConfig(),
                 setup.groups(),
                 setup.feed(),
                 setup.site().map(site -> site.wan().settings).orElse(LinkSettings.DEFAULT));

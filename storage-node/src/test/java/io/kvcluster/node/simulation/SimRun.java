@@ -19,6 +19,9 @@ final class SimRun {
     /** Multiplies the sizes of segments and memtables, for a run with many keys. */
     int sizeFactor = 1;
 
+    /** Whether heartbeats and repair have their production intervals, for a run that measures traffic. */
+    boolean productionIntervals;
+
     SimRun(long seed, boolean traced) {
         this.world = new SimWorld(seed);
         this.trace = new Trace(traced, world::nanos);
