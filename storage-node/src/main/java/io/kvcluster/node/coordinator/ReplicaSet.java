@@ -196,16 +196,15 @@ record ReplicaSet(
 
     Outcome notEnoughReplicas(int needed, String action) {
         int up = liveReaders();
-        String present = up < needed || ring.moves(partition)
+        String present = up < needed
                 ? "but only " + up + (up == 1 ? " is up" : " are up")
                 : "but too few of the " + up + " that appear to be up did so"; // one may have just failed
         return new Outcome.NotApplied(
                 Reason.NOT_ENOUGH_REPLICAS,
                 true,
-                needed + " of " + replicas.size() + " replicas must " + action + ", " + present
-                        + (ring.moves(partition)
-                                ? "; the partition is moving, so both its source and target replicas need a quorum"
-                                : ""));
+                ring.moves(partition)
+                        ? "the partition is moving, and too few of its source or target replicas could " + action
+                        : needed + " of " + replicas.size() + " replicas must " + action + ", " + present);
     }
 
     static Outcome ringChanged() {
