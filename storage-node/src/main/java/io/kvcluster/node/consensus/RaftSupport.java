@@ -119,9 +119,7 @@ final class RaftSupport {
                 return new Outcome.NotApplied(Reason.NOT_BUILT, true, waiting + " runs an older release");
             }
             unreached = new Outcome.NotApplied(
-                    Reason.NOT_ENOUGH_REPLICAS,
-                    true,
-                    waiting + " has not been reachable since this node started; retry, or restore that member");
+                    Reason.NOT_ENOUGH_REPLICAS, true, waiting + " has not been reachable since this node started");
         }
         return unreached;
     }
@@ -142,6 +140,38 @@ final class RaftSupport {
 
     /** Returns the reason why groups cannot start, or null if they can. */
     Outcome.@Nullable NotApplied obstacle() {
-        return started.get() ? null : obstacle(PeerProtocol.RAFT, "operations at level strong");
+        if (started.get()) {
+            return null;
+        }
+        Ring ring = rings.get();
+        if (ring == null) {
+            return null;
+        }
+        if (isRequiredByAny(ring, PeerProtocol.RAFT)) {
+            return null;
+        }
+        Outcome.NotApplied unreached = null;
+        for (Member member : ring.members()) {
+            String other = member.getStoreId();
+            int protocol = peers.protocol(other);
+            if (other.equals(storeId) || member.getDiskGone() || protocol >= PeerProtocol.RAFT) {
+                continue;
+            }
+            if (protocol != 0) {
+                return new Outcome.NotApplied(
+                        Reason.NOT_BUILT,
+                        true,
+                        "level strong is unavailable until every member supports Raft: " + member.getName()
+                                + " runs an older release; use level quorum until then");
+            }
+            if (reportedProtocol.applyAsInt(other) < PeerProtocol.RAFT) {
+                unreached = new Outcome.NotApplied(
+                        Reason.NOT_ENOUGH_REPLICAS,
+                        true,
+                        "level strong is unavailable until every member is known to support Raft: " + member.getName()
+                                + " has not been reachable since this node started; retry, or restore that member");
+            }
+        }
+        return unreached;
     }
 }

@@ -99,7 +99,7 @@ final class ServiceCheck {
         return serving.size() < ring.members().size()
                 && outcome instanceof Outcome.NotApplied refused
                 && refused.reason() == Reason.NOT_ENOUGH_REPLICAS
-                && refused.message().contains("level strong are unavailable until");
+                && refused.message().contains("known to support Raft");
     }
 
     private void run(String what, Runnable start) {
