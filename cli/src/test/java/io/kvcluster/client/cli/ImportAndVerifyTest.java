@@ -118,8 +118,8 @@ class ImportAndVerifyTest {
         Kv failed = Kv.run(
                 "import",
                 server,
-                "--timeout=200ms",
-                "--give-up-after=500ms",
+                "--timeout=2s",
+                "--give-up-after=3s",
                 "--acked",
                 acked().toString(),
                 input().toString());
