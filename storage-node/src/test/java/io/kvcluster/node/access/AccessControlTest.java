@@ -3,14 +3,13 @@ package io.kvcluster.node.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
+import io.kvcluster.node.CapturedLog;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.command.KeyWatcher;
@@ -45,7 +44,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class AccessControlTest {
     private static final Instant NOW = Instant.ofEpochMilli(SimClock.START_MILLIS);
@@ -75,21 +73,11 @@ class AccessControlTest {
             environment,
             loop,
             AuditLog.start(loop, (reason, enforced) -> counted.add(reason + " " + enforced)));
-    private final ch.qos.logback.classic.Logger logger =
-            (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("audit");
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-    AccessControlTest() {
-        log.start();
-        logger.setLevel(ch.qos.logback.classic.Level.INFO);
-        logger.setAdditive(false);
-        logger.addAppender(log);
-    }
+    private final CapturedLog log = new CapturedLog("audit", ch.qos.logback.classic.Level.INFO);
 
     @AfterEach
     void detach() {
-        logger.detachAppender(log);
-        logger.setAdditive(true);
+        log.close();
     }
 
     @Test
@@ -398,7 +386,7 @@ class AccessControlTest {
     }
 
     private List<String> lines() {
-        return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        return log.messages();
     }
 
     private void assertUnauthenticated(String token, String cause) {

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 /** Test fixture that runs the {@link PeerNetwork} of every node of a cluster in virtual time. */
 public final class PeerCluster {
     public final SimWorld world;
-    final SimNetwork<PeerFrame> network;
+    public final SimNetwork<PeerFrame> network;
     final Map<String, Node> nodes = new LinkedHashMap<>();
     PeerConfig config = PeerConfig.defaults();
 

@@ -39,6 +39,9 @@ public final class ClockSkewMonitor {
      */
     private static final long MAJORITY_TIMEOUT_NANOS = 10_000_000_000L;
 
+    /** Delayed heartbeats also make a peer appear to be behind. It is logged only if it stays behind for this long. */
+    private static final long BEHIND_WARN_NANOS = 10_000_000_000L;
+
     private static final Logger log = LoggerFactory.getLogger(ClockSkewMonitor.class);
 
     /**
@@ -52,7 +55,9 @@ public final class ClockSkewMonitor {
         private final ArrayDeque<Sample> recent = new ArrayDeque<>(MAX_SAMPLES);
         private long maxHlc;
         private long hlcReceivedNanos;
-        boolean warned;
+        private long farSinceNanos;
+        private boolean far;
+        private boolean warned;
 
         /** Records the HLC of a frame, including a rejected frame. */
         void recordHlc(long hlc, long nowNanos) {
@@ -163,7 +168,7 @@ public final class ClockSkewMonitor {
             members++;
             Optional<Long> offset = peer.clockSamples().offset(wallMillis, nowNanos);
             offset.ifPresent(millis -> {
-                warnIfDrifting(peer, millis);
+                warnIfDrifting(peer, millis, nowNanos);
                 offsets.add(millis);
             });
             peer.clockSamples().hlc(nowNanos).ifPresent(timestamp -> {
@@ -235,15 +240,20 @@ public final class ClockSkewMonitor {
         }
     }
 
-    private static void warnIfDrifting(ClockPeer peer, long millis) {
-        boolean far = Math.abs(millis) > WARN_MILLIS;
-        if (far && !peer.clockSamples().warned) {
+    private static void warnIfDrifting(ClockPeer peer, long millis, long nowNanos) {
+        Samples samples = peer.clockSamples();
+        if (!samples.far) {
+            samples.farSinceNanos = nowNanos;
+            samples.warned = false;
+        }
+        samples.far = Math.abs(millis) > WARN_MILLIS;
+        if (samples.far && !samples.warned && (millis > 0 || nowNanos - samples.farSinceNanos >= BEHIND_WARN_NANOS)) {
+            samples.warned = true;
             log.warn(
                     "event=clock-drift peer={} offsetMillis={} : synchronize the clocks; a node whose clock is off by more than {} ms stops coordinating requests",
                     peer.name(),
                     millis,
                     Limits.MAX_CLOCK_OFFSET_MILLIS);
         }
-        peer.clockSamples().warned = far;
     }
 }

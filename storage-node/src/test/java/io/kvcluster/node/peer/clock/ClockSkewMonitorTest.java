@@ -2,6 +2,8 @@ package io.kvcluster.node.peer.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import io.kvcluster.node.CapturedLog;
 import io.kvcluster.node.peer.PeerCluster;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +39,40 @@ class ClockSkewMonitorTest {
         assertThat(clock("b").message()).contains("differs by");
         for (String node : new String[] {"a", "b", "c"}) {
             assertThat(clock(node).skewed()).as(node).isFalse();
+        }
+    }
+
+    @Test
+    void aDriftIsLoggedOnceByEachEnd() {
+        startThreeNodes();
+
+        try (CapturedLog log = new CapturedLog(ClockSkewMonitor.class.getName(), Level.WARN)) {
+            cluster.get("a").clock.offsetMillis(1_200);
+            cluster.world.runForMillis(30_000);
+
+            assertThat(log.messages())
+                    .map(message -> message.replaceAll(" offsetMillis.*", ""))
+                    .containsExactlyInAnyOrder(
+                            "event=clock-drift peer=a",
+                            "event=clock-drift peer=a",
+                            "event=clock-drift peer=b",
+                            "event=clock-drift peer=c");
+        }
+    }
+
+    @Test
+    void heartbeatsThatArriveLateForAWhileAreNotLoggedAsDrift() {
+        startThreeNodes();
+
+        try (CapturedLog log = new CapturedLog(ClockSkewMonitor.class.getName(), Level.WARN)) {
+            cluster.network.slow("a", "b", 900_000_000);
+            cluster.world.runUntil(
+                    "a appears to be behind", 5_000, () -> clock("b").offsetMillis() < -800);
+            cluster.world.runForMillis(3_000);
+            cluster.network.slow("a", "b", 0);
+            cluster.world.runForMillis(30_000);
+
+            assertThat(log.messages()).isEmpty();
         }
     }
 

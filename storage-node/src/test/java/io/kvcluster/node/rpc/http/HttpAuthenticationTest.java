@@ -16,9 +16,8 @@ import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
-import ch.qos.logback.core.read.ListAppender;
+import io.kvcluster.node.CapturedLog;
 import io.kvcluster.node.rpc.RpcFixture;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.rpc.ScriptedWatcher;
@@ -31,7 +30,6 @@ import io.kvcluster.security.Token;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +37,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 class HttpAuthenticationTest {
     private static final byte[] NOTHING = new byte[0];
@@ -151,14 +148,7 @@ class HttpAuthenticationTest {
     @Test
     void malformedCredentialsAppearInNoResponseOrLog() throws Exception {
         String secret = "MARKED-secret";
-        Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
-        Level before = root.getLevel();
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.list = new CopyOnWriteArrayList<>();
-        log.start();
-        root.addAppender(log);
-        root.setLevel(Level.TRACE);
-        try {
+        try (CapturedLog log = new CapturedLog(Logger.ROOT_LOGGER_NAME, Level.TRACE)) {
             for (String header : List.of(
                     "Authorization: Bearer %s",
                     "Authorization: %s",
@@ -183,15 +173,12 @@ class HttpAuthenticationTest {
                         .isIn(header.length() > RpcLimits.HEADER_BYTES ? List.of(431) : List.of(400, 401));
                 assertThat(response.text() + response.headers()).doesNotContain(secret);
             }
-            await().until(() ->
-                    log.list.stream().anyMatch(event -> event.getLoggerName().equals("audit")));
-            assertThat(log.list)
+            await().until(() -> log.events().stream()
+                    .anyMatch(event -> event.getLoggerName().equals("audit")));
+            assertThat(log.events())
                     .allSatisfy(event -> assertThat(event.getFormattedMessage()
                                     + ThrowableProxyUtil.asString(event.getThrowableProxy()))
                             .doesNotContain(secret));
-        } finally {
-            root.setLevel(before);
-            root.detachAppender(log);
         }
     }
 
