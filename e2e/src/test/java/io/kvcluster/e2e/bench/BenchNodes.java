@@ -27,17 +27,16 @@ public final class BenchNodes {
 
     /** Three members with the default partition count, the optimizing compiler, 512 MiB each, and no TLS. */
     public static Spec spec(String cluster) {
-        Map<String, Object> container = Map.of(
-                "name", Cluster.CONTAINER,
-                "resources", Map.of("limits", Map.of("memory", "512Mi")),
-                "env", List.of(Map.of("name", "JAVA_OPTS", "value", MARKER + cluster)));
-        return new Spec(Map.of(
+        Map<String, Object> container =
+                Map.of("name", Cluster.CONTAINER, "resources", Map.of("limits", Map.of("memory", "512Mi")));
+        Spec spec = new Spec(Map.of(
                 "storage",
                 Map.of("size", "10Gi", "reclaim", "Delete"),
                 "security",
                 Map.of("peerTls", "Disabled"),
                 "podTemplate",
                 Map.of("spec", Map.of("containers", List.of(container)))));
+        return marked(spec, cluster);
     }
 
     /** Lets {@link #processes} find the nodes of a spec that sets no {@code JAVA_OPTS}. */
@@ -82,7 +81,7 @@ public final class BenchNodes {
 
     public static Duration cpuTime(Cluster cluster) {
         double seconds = cluster.nodes().stream()
-                .mapToDouble(node -> greatest(List.of(node), "process_cpu_seconds_total"))
+                .mapToDouble(node -> node.metrics().value("process_cpu_seconds_total"))
                 .sum();
         return Duration.ofMillis(Math.round(seconds * 1_000));
     }
@@ -119,10 +118,8 @@ public final class BenchNodes {
     /** Returns the greatest value of the metric on the nodes. */
     public static double greatest(List<NodeClient> nodes, String metric) {
         return nodes.stream()
-                .flatMap(node -> node.getPath("/metrics").text().lines())
-                .filter(line -> line.startsWith(metric + " ") || line.startsWith(metric + "{"))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                .max()
+                .flatMap(node -> node.metrics().named(metric).stream())
+                .max(Double::compare)
                 .orElseThrow(() -> new AssertionError("no node reports " + metric));
     }
 }

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Runs drills on one cluster. Each drill writes new keys, injects its fault, stops it, and ends with a {@link RecoveryCheck}. */
@@ -28,7 +27,6 @@ final class DrillFaults {
     /** The time for each step that must succeed before or during a fault. */
     private static final Duration STEP = Duration.ofSeconds(30 * Settings.slowness());
 
-    private static final Pattern DISK_FULL = Pattern.compile("(?m)^kvstore_disk_full(\\{.*})? 1(\\.0)?$");
     private static final int KEYS = 24;
 
     private final DrillCluster kind;
@@ -201,7 +199,7 @@ final class DrillFaults {
     }
 
     private static boolean isFull(NodeClient node) {
-        return DISK_FULL.matcher(node.getPath("/metrics").text()).find();
+        return node.metrics().named("kvstore_disk_full").contains(1.0);
     }
 
     /**

@@ -223,15 +223,8 @@ public record NodeClient(String name, PodAddress address, Optional<Credentials> 
                 .build();
     }
 
-    /** Returns the value of each series whose name and labels start with this text. */
-    public List<Double> metric(String prefix) {
-        return plaintext()
-                .getPath("/metrics")
-                .text()
-                .lines()
-                .filter(line -> line.startsWith(prefix))
-                .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1)))
-                .toList();
+    public Metrics metrics() {
+        return new Metrics(plaintext().getPath("/metrics").text().lines().toList());
     }
 
     /** Returns once the headers have arrived. The caller must close the body. */

@@ -79,8 +79,9 @@ public final class EventLoops {
 
     public static void assertDifferent(Cluster cluster) {
         assertThat(cluster.nodes())
-                .map(node ->
-                        node.metric("kvstore_loop_queue_depth{loop=\"core-").size())
+                .map(node -> node.metrics()
+                        .startingWith("kvstore_loop_queue_depth{loop=\"core-")
+                        .size())
                 .as("the event loops of %s", cluster.podNames())
                 .hasSameElementsAs(BY_ZONE);
     }

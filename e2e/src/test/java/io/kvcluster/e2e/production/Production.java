@@ -111,7 +111,9 @@ public final class Production implements AutoCloseable {
                             .as("%s", cluster.condition("Recoverable"))
                             .isTrue();
                     for (NodeClient node : cluster.nodes()) {
-                        assertThat(node.metric("kvstore_archive_lag_seconds").getFirst())
+                        assertThat(node.metrics()
+                                        .named("kvstore_archive_lag_seconds")
+                                        .getFirst())
                                 .as("archive lag of %s in seconds", node.name())
                                 .isLessThan(seconds);
                     }

@@ -203,7 +203,7 @@ final class RedisPortE2E {
                     idle.add(new RespClient(address));
                     assertThat(idle.getLast().call("PING").text()).isEqualTo("PONG");
                 }
-                assertThat(node.metric("kvstore_resp_connections")).containsExactly((double) CONNECTIONS);
+                assertThat(node.metrics().named("kvstore_resp_connections")).containsExactly((double) CONNECTIONS);
                 try (RespClient surplus = new RespClient(address)) {
                     assertThat(surplus.call("PING").text()).startsWith("ERR max number of clients");
                 }
@@ -232,7 +232,7 @@ final class RedisPortE2E {
                     assertThat(other.call("STRLEN", "large").text()).isEqualTo("1048576");
                     assertThat(other.call("EVAL", "return 1", "1", "script100").text())
                             .isEqualTo("1");
-                    assertThat(node.metric("kvstore_resp_connections")).containsExactly(1.0);
+                    assertThat(node.metrics().named("kvstore_resp_connections")).containsExactly(1.0);
                 });
                 assertThat(crashes.crashes()).isEmpty();
             }

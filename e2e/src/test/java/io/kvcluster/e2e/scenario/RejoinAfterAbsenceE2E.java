@@ -14,7 +14,6 @@ import io.kvcluster.client.Repairs;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.e2e.cluster.Cluster;
-import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.result.Results;
 import io.kvcluster.e2e.testbed.Scenario;
@@ -274,18 +273,8 @@ final class RejoinAfterAbsenceE2E {
     private static double sum(Cluster cluster, List<String> pods, String series) {
         return cluster.nodes().stream()
                 .filter(node -> pods.contains(node.name()))
-                .mapToDouble(node -> metric(node, series))
+                .mapToDouble(node -> node.metrics().value(series))
                 .sum();
-    }
-
-    private static double metric(NodeClient node, String series) {
-        return node.getPath("/metrics")
-                .text()
-                .lines()
-                .filter(line -> line.startsWith(series + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(node.name() + " has no metric " + series));
     }
 
     private static double secondsSince(long nanos) {

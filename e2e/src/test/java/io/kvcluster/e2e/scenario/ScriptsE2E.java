@@ -325,9 +325,8 @@ final class ScriptsE2E {
         String series =
                 "kvstore_operations_total{consistency_level=\"strong\",operation=\"put\",outcome=\"" + outcome + "\"} ";
         return cluster.nodes().stream()
-                .flatMap(node -> node.getPath("/metrics").text().lines())
-                .filter(line -> line.startsWith(series))
-                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+                .flatMap(node -> node.metrics().startingWith(series).stream())
+                .mapToDouble(Double::doubleValue)
                 .sum();
     }
 

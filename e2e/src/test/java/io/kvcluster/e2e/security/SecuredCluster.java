@@ -37,7 +37,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
@@ -215,10 +214,8 @@ record SecuredCluster(Cluster cluster) {
     /** Returns the sum over all nodes of the metric's series that contain every label. */
     long sum(String metric, String... labels) {
         return Math.round(cluster.nodes().stream()
-                .flatMap(node -> node.plaintext().getPath("/metrics").text().lines())
-                .filter(line -> line.startsWith(metric + " ") || line.startsWith(metric + "{"))
-                .filter(line -> Stream.of(labels).allMatch(line::contains))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .flatMap(node -> node.metrics().containing(labels).named(metric).stream())
+                .mapToDouble(Double::doubleValue)
                 .sum());
     }
 

@@ -3,6 +3,7 @@ package io.kvcluster.e2e.soak;
 import io.kvcluster.client.plot.LaneChart;
 import io.kvcluster.client.plot.LineChart;
 import io.kvcluster.client.plot.Series;
+import io.kvcluster.e2e.cluster.Metrics;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.traffic.FaultInterval;
 import io.kvcluster.e2e.traffic.TrafficReport;
@@ -42,23 +43,15 @@ final class Samples {
 
     void addNode(NodeClient node) {
         long now = System.nanoTime();
-        List<String> page = node.plaintext().getPath("/metrics").text().lines().toList();
-        add(Resource.RSS, node.name(), now, metric(page, "process_resident_memory_bytes") / MIB);
+        Metrics page = node.metrics();
+        add(Resource.RSS, node.name(), now, page.value("process_resident_memory_bytes") / MIB);
         add(
                 Resource.DISK,
                 node.name(),
                 now,
-                (metric(page, "kvstore_log_bytes") + metric(page, "kvstore_index_bytes")) / MIB);
-        add(Resource.FILES, node.name(), now, metric(page, "process_open_fds"));
-        add(Resource.THREADS, node.name(), now, metric(page, "jvm_threads_current"));
-    }
-
-    private static double metric(List<String> page, String name) {
-        return page.stream()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("the node does not report " + name));
+                (page.value("kvstore_log_bytes") + page.value("kvstore_index_bytes")) / MIB);
+        add(Resource.FILES, node.name(), now, page.value("process_open_fds"));
+        add(Resource.THREADS, node.name(), now, page.value("jvm_threads_current"));
     }
 
     void addLiveHeap(String pod, long bytes) {
