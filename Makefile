@@ -33,9 +33,12 @@ help-all:
 # Lets a target that names its tests run them regardless of their tags. pom.xml defines the tags.
 ALL_TAGS = -Dtest.groups.excluded=
 
+# Maven overwrites a JAR in place, which would crash a local cluster that has it open. It therefore gets a copy to overwrite.
 .PHONY: jdk
 jdk:
 	@build/jdk25 > /dev/null
+	@for jar in $(wildcard $(foreach program,cli local operator storage-node,$(program)/target/$(program).jar)); do \
+	  cp -p $$jar $$jar.$$$$ && mv $$jar.$$$$ $$jar || exit 1; done
 
 # Prints only module names and errors, so that the progress is visible. A short build is faster without the C2 compiler.
 define build

@@ -3,10 +3,13 @@ package io.kvcluster.e2e.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +73,28 @@ class LaunchScriptsTest {
 
         assertThat(run(environment, "../build/jdk25", "--runtime").output()).isEqualTo(jre + "\n");
         assertThat(run(environment, "../build/jdk25").output()).doesNotContain(jre.toString());
+    }
+
+    @Test
+    void aBuildLeavesTheJarsOfARunningClusterIntact() throws Exception {
+        Files.createDirectory(folder.resolve("build"));
+        for (String name : List.of("Makefile", "build/jdk25", "pom.xml")) {
+            Files.copy(Path.of("..", name), folder.resolve(name));
+        }
+        Path jar =
+                Files.createDirectories(folder.resolve("storage-node/target")).resolve("storage-node.jar");
+        FileTime built = Files.getLastModifiedTime(Files.writeString(jar, "running"));
+
+        try (InputStream running = Files.newInputStream(jar)) {
+            // Every target that runs Maven depends on this one.
+            Result result = run(Map.of(), "make", "-C", folder.toString(), "jdk");
+            assertThat(result.exitCode()).as(result.output()).isZero();
+            assertThat(jar).hasContent("running");
+            assertThat(Files.getLastModifiedTime(jar)).isEqualTo(built);
+
+            Files.writeString(jar, "rebuilt");
+            assertThat(running).hasContent("running");
+        }
     }
 
     private Result entrypoint(String program, String limit, String options) throws IOException, InterruptedException {
