@@ -1,8 +1,12 @@
 package io.kvcluster.node;
 
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
+import io.kvcluster.node.security.TestVolumes;
 import io.kvcluster.proto.admin.AddressHint;
 import io.kvcluster.proto.admin.NodeAdminServiceGrpc;
 import io.kvcluster.proto.admin.NodeStatus;
@@ -10,7 +14,12 @@ import io.kvcluster.proto.admin.PushRingRequest;
 import io.kvcluster.proto.admin.PushRingResponse;
 import io.kvcluster.proto.admin.WatchStatusRequest;
 import io.kvcluster.proto.ring.Defaults;
+import io.kvcluster.proto.security.ClientAuthMode;
+import io.kvcluster.proto.security.PeerTlsStage;
 import io.kvcluster.ring.change.RingChange;
+import io.kvcluster.security.CertificateAuthority;
+import io.kvcluster.security.TlsManagers;
+import io.kvcluster.security.TlsNames;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -27,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs storage nodes as separate processes without Kubernetes, for benchmarks and tests. The main method starts them on
  * loopback addresses, pushes the first ring as the operator would, prints "ready", and stops them when standard input
- * is closed. Each line of input kills and restarts the first node.
+ * is closed. Each line of input kills and restarts the first node. These nodes require peer TLS, as those of a default
+ * KvCluster do, unless the environment has {@code PEER_TLS=0}.
  */
 final class NodeProcesses implements AutoCloseable {
     /** System property that selects single-leader mode. Its value is the write quorum. */
@@ -35,10 +45,14 @@ final class NodeProcesses implements AutoCloseable {
 
     private static final int PARTITIONS = 64;
     private static final int START_SECONDS = 180;
+    private static final String SECURITY_FOLDER = "security";
 
     private final String subnet;
     private final List<Process> processes = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
+
+    /** Null if the nodes use plaintext. */
+    private @Nullable CertificateAuthority ca;
 
     /** @param subnet the first three octets of the nodes' addresses, "127.x.y" */
     NodeProcesses(String subnet) {
@@ -52,6 +66,9 @@ final class NodeProcesses implements AutoCloseable {
      */
     public static void main(String... args) throws Exception {
         try (NodeProcesses all = new NodeProcesses(args[2])) {
+            if (!"0".equals(System.getenv("PEER_TLS"))) {
+                all.requirePeerTls(Path.of(args[0]));
+            }
             all.start(Path.of(args[0]), Integer.parseInt(args[1]), List.of(args).subList(3, args.length));
             System.out.println("ready "
                     + String.join(
@@ -65,6 +82,13 @@ final class NodeProcesses implements AutoCloseable {
                 System.out.println("restarted " + restarts);
             }
         }
+    }
+
+    private void requirePeerTls(Path directory) throws IOException {
+        ca = TestVolumes.newCa();
+        TestVolumes.write(
+                TestVolumes.volume(ca, PeerTlsStage.STRICT, ClientAuthMode.DISABLED),
+                directory.resolve(SECURITY_FOLDER));
     }
 
     /**
@@ -128,12 +152,16 @@ final class NodeProcesses implements AutoCloseable {
                         directory.resolve("node-" + node).toString(),
                         "KV_PARTITIONS",
                         Integer.toString(PARTITIONS)));
+        if (ca != null) {
+            builder.environment()
+                    .put("KV_SECURITY_DIR", directory.resolve(SECURITY_FOLDER).toString());
+        }
         return builder.start();
     }
 
     /**
-     * Returns this class path without the test classes, as in the image. The property nodes.classpath selects another
-     * build instead.
+     * Returns this class path as in the image: without the test classes, and without the operator's libraries, which
+     * issue the certificates. The property nodes.classpath selects another build instead.
      */
     private static String nodeClassPath() {
         String other = System.getProperty("nodes.classpath", "");
@@ -144,7 +172,7 @@ final class NodeProcesses implements AutoCloseable {
         return String.join(
                 File.pathSeparator,
                 List.of(System.getProperty("java.class.path").split(File.pathSeparator)).stream()
-                        .filter(entry -> !entry.endsWith(tests))
+                        .filter(entry -> !entry.endsWith(tests) && !entry.contains("operator/target/lib/"))
                         .toList());
     }
 
@@ -204,11 +232,21 @@ final class NodeProcesses implements AutoCloseable {
     }
 
     private NodeAdminServiceGrpc.NodeAdminServiceBlockingStub admin(int node) {
-        ManagedChannel channel = NettyChannelBuilder.forAddress(address(node), 50052)
-                .usePlaintext()
+        ManagedChannel channel = NettyChannelBuilder.forAddress(address(node), 50052, operatorCredentials())
+                .overrideAuthority(TlsNames.NODE)
                 .build();
         channels.add(channel);
         return NodeAdminServiceGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
+    }
+
+    private ChannelCredentials operatorCredentials() {
+        if (ca == null) {
+            return InsecureChannelCredentials.create();
+        }
+        return TlsChannelCredentials.newBuilder()
+                .keyManager(TlsManagers.keyManager(TestVolumes.issue(ca, "operator", TlsNames.OPERATOR)))
+                .trustManager(TlsManagers.trustManager(List.of(ca.certificate())))
+                .build();
     }
 
     @Override
