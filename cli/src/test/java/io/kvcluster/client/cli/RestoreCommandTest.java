@@ -80,6 +80,14 @@ class RestoreCommandTest {
     }
 
     @Test
+    void aFailureBeforeTheImportListsTheVolumesWithoutDeletingThem() {
+        api.script("{restore: {phase: Failed, message: the cause}}");
+        assertThat(api.run("restore", "--name=new", "--limit=1m").err())
+                .contains("kubectl get pvc -l kvcluster.io/cluster=new")
+                .doesNotContain("delete pvc");
+    }
+
+    @Test
     void namedBackupSelectsTheClusterThatItWasTakenFrom() throws IOException {
         api.put("kvclusters/other", "spec: {}");
         api.put("kvbackups/b", "{spec: {cluster: demo}, status: {clusterId: id-1}}");

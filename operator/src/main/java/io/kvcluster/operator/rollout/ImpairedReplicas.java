@@ -55,7 +55,8 @@ final class ImpairedReplicas {
         }
         if (dropsBelow(quorum, member -> !states.isDiskFull(member))) {
             return blocked(
-                    "have free disk space", "free space on the full disks: delete keys, or increase spec.storage.size");
+                    "have free disk space",
+                    "free space on the full disks: delete keys, or increase spec.storage.size if the StorageClass allows expansion");
         }
         if (hasConnectedQuorum(live, quorum) && !hasConnectedQuorum(others, quorum)) {
             return blocked("can reach each other", "restore connectivity between the other replicas");

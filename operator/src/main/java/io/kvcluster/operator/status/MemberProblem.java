@@ -18,7 +18,10 @@ enum MemberProblem {
             "MembersDisconnected",
             "some other members are unreachable",
             "check network policies and connectivity between the pods on the peer port"),
-    DISK_FULL("DiskFull", "the disk is full and puts are refused", "delete keys, or increase spec.storage.size"),
+    DISK_FULL(
+            "DiskFull",
+            "the disk is full and puts are refused",
+            "delete keys, or increase spec.storage.size if the StorageClass allows expansion"),
     SUSPECT(
             "ReplicasSuspect",
             "replicas may lack data",
@@ -30,7 +33,7 @@ enum MemberProblem {
 
     private final String reason;
     private final String cause;
-    private final String remedy;
+    final String remedy;
 
     MemberProblem(String reason, String cause, String remedy) {
         this.reason = reason;

@@ -127,7 +127,7 @@ final class OutageReport {
                 members.isEmpty()
                         ? "wait for the election. If it does not finish, check the nodes' logs and disk latency, and raise spec.electionTimeoutMillis"
                         : "keep these members running and connected until a leader is elected. " + ifLost;
-            case DISK_FULL -> "delete keys, or increase spec.storage.size";
+            case DISK_FULL -> MemberProblem.DISK_FULL.remedy;
             case STALLED -> "check the disk latency, free space and network of the leaders and their followers";
         };
     }

@@ -77,7 +77,7 @@ final class MembershipEditor {
     private void editReplaced(Member member) {
         boolean nowGone = wanted.replace().getOrDefault(member.getStoreId(), false);
         if (ring.partitionsOf(member.getStoreId()).isEmpty()) {
-            draft.removeMember(member, member.getName() + " is fully replaced and leaves the ring");
+            draft.removeMember(member, "the replaced store of " + member.getName() + " leaves the ring");
         } else if (!member.getDiskGone() && !wanted.replace().containsKey(member.getStoreId())) {
             draft.updateMember(
                     withState(member, MemberState.NORMAL),

@@ -85,7 +85,7 @@ public final class Placement {
         }
         if (candidates.size() < replicationFactor || candidates.size() > MAX_CANDIDATES) {
             return Optional.of(candidates.size() + " members can hold partitions, but replication factor "
-                    + replicationFactor + " needs " + replicationFactor + ".." + MAX_CANDIDATES);
+                    + replicationFactor + " needs " + replicationFactor + " to " + MAX_CANDIDATES + " members");
         }
         if (!current.isEmpty() && current.size() != partitions) {
             return Optional.of("the ring has " + current.size() + " partitions, but " + partitions

@@ -123,7 +123,7 @@ class ForcedRecoveryTest {
 
         assertThat(stores.run(THREE.joining(List.of(FakeStores.pod(1, 11, 0)))))
                 .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.PlacementWait(
-                        "2 members can hold partitions, but replication factor 3 needs 3..256"))));
+                        "2 members can hold partitions, but replication factor 3 needs 3 to 256 members"))));
         assertThat(stores.run(DesiredRingState.of(2, 1, 2))).isEqualTo(new RingMachine.Settled());
         assertThat(stores(stores.ring.members())).containsExactly(FakeStores.id(0), FakeStores.id(11));
     }

@@ -47,7 +47,7 @@ class RingChangeTest {
     void rejectsInvalidFirstRingWithReason() {
         assertThat(RingChange.first(first(members(2), 3, 2, 2)))
                 .isEqualTo(new RingChange.Refused(
-                        List.of("2 members can hold partitions, but replication factor 3 needs 3..256")));
+                        List.of("2 members can hold partitions, but replication factor 3 needs 3 to 256 members")));
         assertThat(RingChange.first(first(members(3), 3, 4, 2)))
                 .isInstanceOfSatisfying(
                         RingChange.Refused.class,

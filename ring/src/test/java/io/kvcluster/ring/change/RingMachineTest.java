@@ -330,7 +330,7 @@ class RingMachineTest {
 
         assertThat(stores.step(DesiredRingState.of(5, 3, 3)))
                 .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.PlacementWait(
-                        "3 members can hold partitions, but replication factor 5 needs 5..256"))));
+                        "3 members can hold partitions, but replication factor 5 needs 5 to 256 members"))));
     }
 
     @Test

@@ -172,7 +172,7 @@ class PlacementTest {
     @Test
     void rejectsInvalidArguments() {
         assertThat(rejectionReason(candidates(2), 3, 64))
-                .isEqualTo("2 members can hold partitions, but replication factor 3 needs 3..256");
+                .isEqualTo("2 members can hold partitions, but replication factor 3 needs 3 to 256 members");
         assertThat(rejectionReason(candidates(257), 3, 64)).startsWith("257 members can hold partitions");
         assertThat(rejectionReason(candidates(3), 0, 64)).isEqualTo("replicationFactor is 0, but must be in 1..7");
         assertThat(rejectionReason(candidates(8), 8, 64)).isEqualTo("replicationFactor is 8, but must be in 1..7");

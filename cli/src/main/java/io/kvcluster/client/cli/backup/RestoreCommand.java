@@ -212,6 +212,11 @@ public final class RestoreCommand implements Callable<Integer> {
                 : "";
         output.hint("The operator keeps retrying. Correct the cause, or delete the new cluster: kubectl delete kvc "
                 + created + kubernetes.hint() + volumes);
+        if (!progress.hasBegunImport()) {
+            output.hint(
+                    "After you delete it, you can repeat this command with other options. Its PVCs remain: kubectl get pvc"
+                            + " -l kvcluster.io/cluster=" + created + kubernetes.hint());
+        }
     }
 
     private int report(RestoreProgress progress, boolean local) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -182,7 +183,9 @@ final class HttpJson {
         var location = e.getLocation();
         String at =
                 location == null ? "" : " (line " + location.getLineNr() + ", column " + location.getColumnNr() + ")";
-        return InvalidRequest.shorten(e.getOriginalMessage()) + at;
+        String problem =
+                e instanceof JsonEOFException ? "it ends too early" : InvalidRequest.shorten(e.getOriginalMessage());
+        return problem + at;
     }
 
     static String kind(JsonNode node) {

@@ -537,7 +537,13 @@ class HttpBadInputTest {
                 "Content-Type: application/octet-stream",
                 "{\"value\":");
         put(table, "form-encoded", "value=value1", Reason.INVALID_BODY, "body", "not valid JSON");
-        put(table, "half of a JSON object", "{\"value\":\"a\"", Reason.INVALID_BODY, "body", "not valid JSON");
+        put(
+                table,
+                "half of a JSON object",
+                "{\"value\":\"a\"",
+                Reason.INVALID_BODY,
+                "body",
+                "not valid JSON: it ends too early (line 1");
         put(
                 table,
                 "two JSON objects",
