@@ -12,6 +12,10 @@ import redis.clients.jedis.Response;
 /** Accesses Redis. Each write waits for the acknowledgement of one replica. As in YCSB, a sorted set orders the keys for scans. */
 final class RedisPeer implements Peer {
     private static final int WAIT_MILLIS = 10_000;
+
+    /** A pipelined load of large values exceeds the default of 2 s. */
+    private static final int TIMEOUT_MILLIS = 60_000;
+
     private static final String INDEX = "index";
 
     private final HostAndPort master;
@@ -23,7 +27,7 @@ final class RedisPeer implements Peer {
 
     @Override
     public Caller caller(Workload workload) {
-        Jedis connection = new Jedis(master);
+        Jedis connection = new Jedis(master.getHost(), master.getPort(), TIMEOUT_MILLIS);
         open.add(connection);
         SetParams expiry = workload.ttl().isZero() ? new SetParams() : new SetParams().ex(workload.ttl().toSeconds());
         return new Caller() {
