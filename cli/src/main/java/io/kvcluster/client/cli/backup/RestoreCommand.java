@@ -206,16 +206,18 @@ public final class RestoreCommand implements Callable<Integer> {
                             + " has the volumes of an earlier cluster or restore with this name. Choose another --name, or delete this KvCluster and its PVCs if you no longer need their data.");
             return;
         }
-        // Before the import begins, the PVCs may belong to an earlier cluster with this name.
-        String volumes = progress.hasBegunImport()
-                ? " && kubectl delete pvc -l kvcluster.io/cluster=" + created + kubernetes.hint()
-                : "";
-        output.hint("The operator keeps retrying. Correct the cause, or delete the new cluster: kubectl delete kvc "
-                + created + kubernetes.hint() + volumes);
-        if (!progress.hasBegunImport()) {
+        String deletion =
+                "The operator keeps retrying. Correct the cause, or delete the new cluster: kubectl delete kvc "
+                        + created + kubernetes.hint();
+        String volumes = "pvc -l kvcluster.io/cluster=" + created + kubernetes.hint();
+        if (progress.hasBegunImport()) {
+            output.hint(deletion + " && kubectl delete " + volumes);
+        } else {
+            // The PVCs may belong to an earlier cluster with this name.
+            output.hint(deletion);
             output.hint(
-                    "After you delete it, you can repeat this command with other options. Its PVCs remain: kubectl get pvc"
-                            + " -l kvcluster.io/cluster=" + created + kubernetes.hint());
+                    "After you delete it, you can repeat this command with other options. Its PVCs remain: kubectl get "
+                            + volumes);
         }
     }
 
