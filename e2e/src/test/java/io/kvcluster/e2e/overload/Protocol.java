@@ -39,7 +39,7 @@ enum Protocol {
                 .map(node -> switch (this) {
                     case JAVA -> javaClient(load.own(cluster.connect()), level);
                     case GRPC -> stub(load.channel(node), Consistency.valueOf(level.name()));
-                    case HTTP -> new HttpsCaller(node, level);
+                    case HTTP -> load.own(new HttpsCaller(node, level));
                 })
                 .toList();
     }
