@@ -25,6 +25,7 @@ import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.MemberStatus;
 import io.kvcluster.crd.Security;
 import io.kvcluster.crd.SecurityState;
+import io.kvcluster.e2e.testbed.FailedScenario;
 import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
@@ -439,6 +440,7 @@ public final class Cluster {
 
     /** Deletes the KvCluster and waits until it and its pods are gone. */
     public void delete() {
+        FailedScenario.keepLogs(target, pods());
         resource().delete();
         awaitGone();
     }

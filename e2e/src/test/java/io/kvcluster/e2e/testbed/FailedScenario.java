@@ -9,11 +9,34 @@ import io.kvcluster.crd.KvCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** Keeps the evidence of a failed scenario. Its clusters are deleted, because they would disturb the later scenarios. */
-final class FailedScenario {
+public final class FailedScenario {
+    /** The logs that the running scenario has kept, by pod name. */
+    private static final Map<String, String> LOGS = new ConcurrentHashMap<>();
+
     private FailedScenario() {}
+
+    /** Call before a cluster is deleted. A scenario may delete it while its failure propagates. */
+    public static void keepLogs(Target target, List<Pod> pods) {
+        pods.forEach(pod -> LOGS.put(pod.getMetadata().getName(), log(target, pod)));
+    }
+
+    static void forgetLogs() {
+        LOGS.clear();
+    }
+
+    private static String log(Target target, Pod pod) {
+        try {
+            return target.client().pods().resource(pod).withReadyWaitTimeout(0).getLog();
+        } catch (KubernetesClientException e) {
+            return "cannot read the log: " + e.getMessage();
+        }
+    }
 
     static void saveAndDeleteClusters(Target target, String scenario) {
         Path directory = Path.of("target", "failures", scenario);
@@ -23,11 +46,8 @@ final class FailedScenario {
         save(directory.resolve("clusters.yaml"), () -> Serialization.asYaml(clusters.list()));
         save(directory.resolve("pods.yaml"), () -> Serialization.asYaml(pods.list()));
         save(directory.resolve("events.yaml"), () -> Serialization.asYaml(events.list()));
-        for (Pod pod : pods.list().getItems()) {
-            save(
-                    directory.resolve(pod.getMetadata().getName() + ".log"),
-                    () -> pods.resource(pod).withReadyWaitTimeout(0).getLog());
-        }
+        keepLogs(target, pods.list().getItems());
+        LOGS.forEach((pod, log) -> save(directory.resolve(pod + ".log"), () -> log));
         System.out.println("e2e failed: the objects and logs are in e2e/" + directory);
         if (Settings.text("keep").map(Boolean::parseBoolean).orElse(false)) {
             return;

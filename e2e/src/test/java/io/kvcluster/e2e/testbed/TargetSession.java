@@ -53,6 +53,7 @@ final class TargetSession implements ParameterResolver, ExecutionCondition, Afte
                     context.getRequiredTestClass().getSimpleName() + "."
                             + context.getRequiredTestMethod().getName());
         }
+        FailedScenario.forgetLogs();
     }
 
     private static Target target(ExtensionContext context) {
