@@ -186,7 +186,7 @@ models-check: ## Check the TLA+ models (docs/development/models/README.md)
 .PHONY: release-check
 release-check: ## Run every check in stages that resume, and summarize them for this commit
 #> STAGES="local helm"  only these stages or groups; "summary" runs nothing
-	@CHROMIUM='$(CHROMIUM)' NGINX='$(NGINX)' PROMETHEUS='$(PROMETHEUS)' build/release-check $(STAGES)
+	@CHROMIUM='$(CHROMIUM)' NGINX='$(NGINX)' PROMETHEUS='$(PROMETHEUS)' REDIS_SERVER='$(REDIS_SERVER)' build/release-check $(STAGES)
 
 ##@ Benchmarks
 
