@@ -1,5 +1,6 @@
 package io.kvcluster.node.peer;
 
+import com.google.common.collect.EvictingQueue;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.peer.clock.ClockPeer;
 import io.kvcluster.node.peer.clock.ClockSkewMonitor;
@@ -8,6 +9,7 @@ import io.kvcluster.proto.peer.Lane;
 import io.kvcluster.ring.PeerProtocol;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +64,9 @@ final class Peer implements ClockPeer {
     volatile boolean everReceived;
     volatile long lastReceivedNanos;
     volatile String linkError = "never connected";
+
+    /** The latest link errors that were logged since the last link. Each address of the peer may have its own. */
+    final Queue<String> loggedLinkErrors = EvictingQueue.create(8);
 
     Peer(String storeId, StoreProgress progress, Backoff foreground, Backoff bulk, long nowMillis) {
         this.storeId = storeId;

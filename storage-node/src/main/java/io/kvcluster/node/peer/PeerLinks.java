@@ -240,6 +240,7 @@ final class PeerLinks {
             peer.ringEpochRequested = 0;
             peer.roundTrip.onNewLink();
             peer.linkError = "";
+            peer.loggedLinkErrors.clear();
             peer.sentMalformedMessage.set(false);
             markUp(peer);
             log.info("Linked with {} (store {}) at {}", peer.name, peer.storeId, peer.learnedAddress);
@@ -394,10 +395,14 @@ final class PeerLinks {
         drainer.onLinkClosed();
     }
 
-    /** Records why a peer has no link. Logs only when the reason changes, not on every retry. */
+    /** Records why a peer has no link. Logs only a new reason, not every retry. */
     private static void recordLinkError(Peer peer, String reason) {
-        if (peer.foreground.established == null && !peer.linkError.equals(reason)) {
-            peer.linkError = reason;
+        if (peer.foreground.established != null) {
+            return;
+        }
+        peer.linkError = reason;
+        if (!peer.loggedLinkErrors.contains(reason)) {
+            peer.loggedLinkErrors.add(reason);
             log.warn("No link with {} (store {}): {}", peer.name, peer.storeId, reason);
         }
     }

@@ -4,6 +4,8 @@ import static io.kvcluster.node.peer.PeerCluster.read;
 import static io.kvcluster.node.peer.PeerCluster.storeIdOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import io.kvcluster.node.CapturedLog;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.peer.PeerCluster.Node;
 import io.kvcluster.node.peer.PeerCluster.OutcomeRecorder;
@@ -415,6 +417,31 @@ class PeerNetworkTest {
         cluster.world.runForMillis(60_000);
         assertThat(a.tap.dialled.size() - early).isBetween(30, 60);
         assertThat(a.report("b").linkError()).contains("connection refused");
+    }
+
+    @Test
+    void logsEachLinkErrorOncePerOutageWhileAddressesAlternate() {
+        cluster.start("a");
+        cluster.start("c");
+        Node a = cluster.get("a");
+        a.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b-now", "c"), 1)));
+        try (CapturedLog log = new CapturedLog(PeerLinks.class.getName(), Level.WARN)) {
+            cluster.world.runForMillis(30_000);
+            assertThat(log.messages())
+                    .filteredOn(line -> line.startsWith("No link with b"))
+                    .satisfiesExactly(
+                            line -> assertThat(line).contains("connection refused"),
+                            line -> assertThat(line).contains("but reached store"));
+
+            cluster.startNode("b", "b-now", 1);
+            cluster.world.runUntil("linked", 10_000, () -> a.isLinkedWith(cluster.get("b")));
+            log.events().clear();
+            cluster.kill("b");
+            cluster.world.runForMillis(30_000);
+            assertThat(log.messages())
+                    .filteredOn(line -> line.contains("connection refused"))
+                    .hasSize(1);
+        }
     }
 
     @Test

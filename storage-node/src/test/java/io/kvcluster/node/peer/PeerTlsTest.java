@@ -7,11 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
+import io.kvcluster.node.CapturedLog;
 import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.node.security.TestVolumes;
 import io.kvcluster.proto.security.ClientAuthMode;
@@ -39,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** Nodes that link with each other over real sockets, while their security volumes differ and change. */
 @Timeout(180)
@@ -125,18 +122,7 @@ class PeerTlsTest {
 
     @Test
     void logsATlsFailureOnceForAllAttemptsAndAddresses() throws Exception {
-        List<String> lines = new CopyOnWriteArrayList<>();
-        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
-            @Override
-            protected void append(ILoggingEvent event) {
-                lines.add(event.getFormattedMessage());
-            }
-        };
-        appender.start();
-        Logger logger = (Logger) LoggerFactory.getLogger(PeerLinks.class);
-        logger.setLevel(Level.WARN);
-        logger.addAppender(appender);
-        try {
+        try (CapturedLog log = new CapturedLog(PeerLinks.class.getName(), Level.WARN)) {
             SecurityVolume foreign = TestVolumes.volume(TestVolumes.newCa(), STRICT, ClientAuthMode.DISABLED);
             GrpcNode a = node("a", VOLUME);
             GrpcNode first = node("x", foreign);
@@ -147,14 +133,11 @@ class PeerTlsTest {
                     .toList();
             a.peerNetwork.setTargets(List.of(new PeerTarget(third.storeId(), "b", addresses, 1)));
             await().atMost(PATIENCE).until(() -> a.isLinkedWith("b"));
-            assertThat(lines)
+            assertThat(log.messages())
                     .filteredOn(line -> line.contains("TLS failed"))
                     .singleElement()
                     .asString()
                     .contains("node Secret");
-        } finally {
-            logger.detachAppender(appender);
-            logger.setLevel(null);
         }
     }
 
