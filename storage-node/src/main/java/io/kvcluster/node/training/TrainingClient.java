@@ -49,13 +49,17 @@ final class TrainingClient {
 
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1024]);
 
-    /** The number of rounds per consistency level. A round has {@link #OPERATIONS_PER_ROUND} operations. */
+    /**
+     * The number of rounds per consistency level. A round has {@link #OPERATIONS_PER_ROUND} operations. The levels share
+     * their keys, so the strong level comes last: Raft owns a key after a strong operation.
+     */
     private static final List<Phase> PHASES = List.of(
             new Phase(Consistency.QUORUM, 450),
             new Phase(Consistency.EVENTUAL, 50),
             new Phase(Consistency.LOCAL, 20),
             new Phase(Consistency.ONE, 10),
-            new Phase(Consistency.ALL, 10));
+            new Phase(Consistency.ALL, 10),
+            new Phase(Consistency.STRONG, 150));
 
     private record Phase(Consistency level, int rounds) {}
 
@@ -118,9 +122,9 @@ final class TrainingClient {
         requests.onCompleted();
     }
 
-    /** The first iteration of each loop runs even after the time limit, so that its classes are loaded. */
+    /** The first two iterations of each loop run even after the time limit, so that the classes of writes and reads are loaded. */
     private boolean continues(int completed, int ofFullWorkload) {
-        return completed == 0 || (completed * 100 < ofFullWorkload * percent && clock.nanos() - deadlineNanos <= 0);
+        return completed < 2 || (completed * 100 < ofFullWorkload * percent && clock.nanos() - deadlineNanos <= 0);
     }
 
     /** Even rounds write keys. The next round deletes one in sixteen and reads the others. */
@@ -230,7 +234,8 @@ final class TrainingClient {
     }
 
     /**
-     * Collects session responses. Every request must succeed; retryable failures are retried, as in the Java client.
+     * Collects session responses. Every request must succeed. The requests are idempotent, so one with an unknown outcome,
+     * such as after an election, is retried too.
      */
     private static final class ResponseCollector implements StreamObserver<SessionAnswers> {
         private static final int MAX_RETRIES = 2_000;
@@ -243,7 +248,8 @@ final class TrainingClient {
         private int refusals;
 
         ResponseCollector(Consistency level) {
-            mayMiss = level != Consistency.QUORUM && level != Consistency.ALL;
+            mayMiss = !Set.of(Consistency.QUORUM, Consistency.ALL, Consistency.STRONG)
+                    .contains(level);
         }
 
         /**
@@ -258,14 +264,11 @@ final class TrainingClient {
                 check(next instanceof SessionAnswer, next);
                 SessionAnswer answer = (SessionAnswer) next;
                 Failure failure = answer.getFailure();
-                if (failure.getRetryable()) {
-                    check(++refusals <= MAX_RETRIES, answer);
+                if (failure.getReason() == Reason.NOT_FOUND) {
+                    check(mayMiss, answer);
+                } else if (answer.hasFailure()) {
+                    check((failure.getRetryable() || !failure.getNotApplied()) && ++refusals <= MAX_RETRIES, answer);
                     refused.add(answer.getId());
-                } else {
-                    check(
-                            failure.getReason() == Reason.REASON_UNSPECIFIED
-                                    || mayMiss && failure.getReason() == Reason.NOT_FOUND,
-                            answer);
                 }
             }
             if (!refused.isEmpty()) {
