@@ -114,11 +114,7 @@ public final class CrashWatch implements AutoCloseable {
 
     private void readLog(Cluster cluster, Pod pod, boolean previous) {
         String name = pod.getMetadata().getName();
-        // The client's getLog would first wait for the pod to become ready.
-        String log = cluster.target()
-                .client()
-                .raw("/api/v1/namespaces/%s/pods/%s/log?previous=%b"
-                        .formatted(cluster.target().namespace(), name, previous));
+        String log = cluster.target().log(name, previous).orElse(null);
         if (log == null) {
             return; // The pod is gone.
         }

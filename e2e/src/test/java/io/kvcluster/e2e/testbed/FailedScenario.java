@@ -32,7 +32,7 @@ public final class FailedScenario {
 
     private static String log(Target target, Pod pod) {
         try {
-            return target.client().pods().resource(pod).withReadyWaitTimeout(0).getLog();
+            return target.log(pod.getMetadata().getName(), false).orElse("the pod is gone");
         } catch (KubernetesClientException e) {
             return "cannot read the log: " + e.getMessage();
         }

@@ -33,6 +33,13 @@ public interface Target extends AutoCloseable {
     /** Returns the namespace of the test clusters, which the operator watches. */
     String namespace();
 
+    /** Returns the log of a pod's current or previous process, or empty if the pod is gone. */
+    default Optional<String> log(String pod, boolean previous) {
+        // The client's getLog would first wait for the pod to become ready.
+        return Optional.ofNullable(
+                client().raw("/api/v1/namespaces/%s/pods/%s/log?previous=%b".formatted(namespace(), pod, previous)));
+    }
+
     /**
      * Installs another operator, which watches only a new namespace. Closing the result uninstalls it. Empty if the
      * target does not install operators.
