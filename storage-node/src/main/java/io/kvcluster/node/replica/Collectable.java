@@ -48,8 +48,12 @@ final class Collectable {
         return !meta.ownership().requiresLeader() && isDeletedBelow(meta, watermark);
     }
 
-    /** Whether every version is deleted or expired at or below the watermark, regardless of ownership. */
+    /**
+     * Whether every version is deleted or expired at or below the watermark, regardless of ownership. An emptied value counts from
+     * its expiry, because replicas empty it at different times and must agree on what they collect.
+     */
     static boolean isDeletedBelow(RecordMeta meta, long watermark) {
-        return meta.greatestHlc() <= watermark && meta.isDeletedAt(Hlc.millis(watermark));
+        long millis = Hlc.millis(watermark);
+        return meta.greatestHlc() <= watermark && meta.isDeletedAt(millis) && meta.firstExpiryFrom(millis + 1) == 0;
     }
 }

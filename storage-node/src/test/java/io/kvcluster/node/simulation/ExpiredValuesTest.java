@@ -115,6 +115,28 @@ class ExpiredValuesTest {
     }
 
     @Test
+    void replicasCollectAValueAtTheSameWatermarkWhetherEmptiedOrNot() {
+        WatchScript cluster = new WatchScript();
+        SimMachine early = cluster.replicas.getFirst();
+        cluster.putWithTtl(cluster.key, VALUE, TTL_MILLIS, ConsistencyLevel.ALL);
+        KeyRecord full = cluster.replica(early).record(cluster.key);
+        Sibling emptied = Sibling.emptied(full.meta().siblings().getFirst());
+        cluster.store(cluster.key, new KeyRecord(full.ownership(), List.of(emptied), full.context()), List.of(early));
+        assertThat(cluster.replica(early).record(cluster.key).valueBytes()).isZero();
+
+        cluster.raiseWatermark();
+        cluster.runForMillis(2_000);
+
+        for (SimMachine machine : cluster.replicas) {
+            assertThat(cluster.script.repairedUpToMillis(machine, WatchScript.PARTITION))
+                    .isLessThan(emptied.expiryMillis());
+            assertThat(cluster.replica(machine).record(cluster.key).digest()).isEqualTo(full.digest());
+        }
+        cluster.runForMillis(TTL_MILLIS);
+        cluster.collect(cluster.key);
+    }
+
+    @Test
     void anIsolatedNodeWithAFastClockKeepsItsValues() {
         WatchScript cluster = new WatchScript();
         SimMachine fast = cluster.replicas.getFirst();
