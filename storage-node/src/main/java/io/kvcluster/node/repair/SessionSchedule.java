@@ -159,10 +159,11 @@ final class SessionSchedule {
         return session == null ? "" : session.peer();
     }
 
-    /** Returns true while the replica is reserved for a session that a peer initiated. */
+    /** Returns true while the replica is reserved for a session that a peer initiated, unless that peer has exited. */
     boolean isReserved() {
         return !reservedBy.isEmpty()
-                && reservedUntilNanos - setup.node().clock().nanos() > 0;
+                && reservedUntilNanos - setup.node().clock().nanos() > 0
+                && setup.node().peers().isLinked(reservedBy);
     }
 
     /**

@@ -6,10 +6,12 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.consensus.GroupSettings;
+import io.kvcluster.node.version.KeyRecord;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Anti-entropy repair finishes, and keeps the data, when no other healthy replica can help. */
@@ -49,6 +51,29 @@ class RepairLivenessTest {
         for (Key key : keys) {
             assertThat(script.get(first, key, ConsistencyLevel.QUORUM)).containsExactly("kept");
         }
+    }
+
+    /** A Raft follower that needs a state transfer would block its group's writes for that time. */
+    @ParameterizedTest
+    @CsvSource({"0,0", "0,1", "1,0", "1,1", "2,0", "2,1"})
+    void aPeerThatExitsDuringASessionDoesNotDelayTheNextOne(int exiting, int initiator) {
+        WatchScript cluster = new WatchScript();
+        KeyRecord record = cluster.record("missed");
+        SimMachine exits = cluster.replicas.get(exiting);
+        List<SimMachine> remaining = cluster.otherReplicas(exits);
+        MessageGate gate = new MessageGate(cluster.script);
+        gate.hold(sent -> sent.from().equals(exits.name) && sent.message().hasExchangeDone());
+        cluster.script.triggerRepair(exits, WatchScript.PARTITION);
+        gate.awaitHeld(_ -> true);
+        cluster.store(cluster.key, record, List.of(remaining.getFirst()));
+        exits.kill();
+        cluster.runForMillis(50);
+
+        cluster.script.triggerRepair(remaining.get(initiator), WatchScript.PARTITION);
+        cluster.runForMillis(400); // less than the timeout of a repair request
+
+        assertThat(cluster.replica(remaining.getLast()).record(cluster.key).digest())
+                .isEqualTo(record.digest());
     }
 
     @Test
