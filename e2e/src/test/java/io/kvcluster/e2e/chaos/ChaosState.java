@@ -78,14 +78,14 @@ final class ChaosState {
     }
 
     /**
-     * Returns true during the extension of a long run, which adds up to 50% of its length to inject underrepresented
+     * Returns true during the extension of a long run, which adds up to 150% of its length to inject underrepresented
      * fault types.
      */
     boolean isExtended() {
         Duration elapsed = elapsed();
         return length.compareTo(ChaosChecker.FULL_RUN_LENGTH) >= 0
                 && elapsed.compareTo(length) >= 0
-                && elapsed.compareTo(length.plus(length.dividedBy(2))) < 0;
+                && elapsed.compareTo(length.multipliedBy(5).dividedBy(2)) < 0;
     }
 
     boolean isInjectedOftenEnough(FaultKind kind) {
