@@ -13,9 +13,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Simulates whole clusters. Every guarantee must hold under every fault, and every planted fault must be detected. */
 @Tag("slow")
 class ClusterSimTest {
-    /** Few seeds detect {@link SeededFault#SKIP_WRITE_BACK}. Search among plans with five nodes and slow links. */
-    private static final long WRITE_BACK_SEED = 128_286;
-
     private static final int SEEDS = 200;
 
     @Test
@@ -33,9 +30,14 @@ class ClusterSimTest {
     @ParameterizedTest
     @EnumSource
     void detectsThePlantedFault(SeededFault fault) {
-        assertThat(fault.planted.apply(() -> SimRuns.detectsFault(SEEDS, fault::run, WRITE_BACK_SEED)))
+        assertThat(fault.planted.apply(() -> SimRuns.detectsFault(SEEDS, fault::run)))
                 .as("one of " + SEEDS + " seeds detects that " + fault + " violates a guarantee")
                 .isTrue();
+    }
+
+    @Test
+    void thePlansThatDetectASkippedWriteBackPassWithoutThatFault() {
+        assertThat(SimRuns.detectsFault(20, SeededFault.SKIP_WRITE_BACK::run)).isFalse();
     }
 
     /** Replays the plans that once exposed a bug. */

@@ -5,6 +5,7 @@ import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.repair.TimerTombstoneCollection;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.Store;
+import java.util.EnumSet;
 
 /** The faults that the simulation of leaderless replication must detect. */
 enum SeededFault {
@@ -28,7 +29,32 @@ enum SeededFault {
     /** The caller applies {@link #planted}. */
     Simulation.Result run(long seed) {
         Simulation.Sabotage disk = this == SKIP_FSYNC ? Simulation.Sabotage.NO_FSYNC : Simulation.Sabotage.NOTHING;
-        return Simulation.run(SimPlan.of(seed), components(), disk, false);
+        return Simulation.run(plan(seed), components(), disk, false);
+    }
+
+    /** A skipped write-back shows only if the write and the later read repair are both slow, which is rare in a random plan. */
+    private SimPlan plan(long seed) {
+        if (this != SKIP_WRITE_BACK) {
+            return SimPlan.of(seed);
+        }
+        SimPlan.RepairPlan repair =
+                new SimPlan.RepairPlan(SimPlan.RepairPlan.LONG_INTERVAL_MILLIS, 2_856, 3 * 3_600_000, 4);
+        return new SimPlan(
+                seed,
+                5,
+                1,
+                Policy.LAST_WRITER_WINS,
+                EnumSet.of(Fault.SLOW_LINK),
+                15,
+                0,
+                0,
+                0,
+                2,
+                11,
+                120,
+                60,
+                false,
+                repair);
     }
 
     private NodeComponents components() {
