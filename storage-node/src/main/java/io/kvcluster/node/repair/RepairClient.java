@@ -4,6 +4,7 @@ import io.kvcluster.node.peer.ByteRateLimiter;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerFailure;
 import io.kvcluster.node.peer.PeerResponseListener;
+import io.kvcluster.node.peer.Peers;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.seams.memory.MemoryUse;
@@ -99,8 +100,10 @@ final class RepairClient {
         setup.node().peers().reportMalformed(storeId, cause);
     }
 
+    /** A store that has exited is still up for some time, but has no link. A request to it would delay the others. */
     boolean isReachable(String storeId) {
-        return setup.node().peers().isUp(storeId) && setup.node().peers().protocol(storeId) >= PeerProtocol.REPAIR;
+        Peers peers = setup.node().peers();
+        return peers.isUp(storeId) && peers.isLinked(storeId) && peers.protocol(storeId) >= PeerProtocol.REPAIR;
     }
 
     @Nullable Ring ring() {

@@ -212,18 +212,13 @@ final class RepairScheduler {
                 && (sessions.isEmpty() || partition.suspect());
     }
 
-    /** A store that has exited is still up for some time, but has no link. A session with it would delay the others. */
-    private boolean canOpenSession(String storeId) {
-        return client.isReachable(storeId) && setup.node().peers().isLinked(storeId);
-    }
-
     /** Returns false if no session is due. */
     private boolean startNextSession() {
         PartitionRepair next = null;
         ReplicaPair nextPair = null;
         for (int i = 0; i < partitions.size() && (nextPair == null || !nextPair.priority); i++) {
             PartitionRepair partition = partitions.get((nextPartition + i) % partitions.size());
-            ReplicaPair pair = mayStartSession(partition) ? partition.schedule().nextDue(this::canOpenSession) : null;
+            ReplicaPair pair = mayStartSession(partition) ? partition.schedule().nextDue(client::isReachable) : null;
             if (pair != null && (nextPair == null || pair.priority)) {
                 next = partition;
                 nextPair = pair;
