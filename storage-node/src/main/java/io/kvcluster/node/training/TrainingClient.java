@@ -233,10 +233,7 @@ final class TrainingClient {
         }
     }
 
-    /**
-     * Collects session responses. Every request must succeed. The requests are idempotent, so one with an unknown outcome,
-     * such as after an election, is retried too.
-     */
+    /** Collects session responses. Every request must succeed. */
     private static final class ResponseCollector implements StreamObserver<SessionAnswers> {
         private static final int MAX_RETRIES = 2_000;
         private static final long PAUSE_MILLIS = 20;
@@ -245,11 +242,15 @@ final class TrainingClient {
         /** Below quorum, a read may reach a replica that does not have the key yet. */
         private final boolean mayMiss;
 
+        /** An election can leave the outcome of a strong operation unknown. The requests are idempotent. */
+        private final boolean retriesUnknownOutcomes;
+
         private int refusals;
 
         ResponseCollector(Consistency level) {
             mayMiss = !Set.of(Consistency.QUORUM, Consistency.ALL, Consistency.STRONG)
                     .contains(level);
+            retriesUnknownOutcomes = level == Consistency.STRONG;
         }
 
         /**
@@ -267,7 +268,8 @@ final class TrainingClient {
                 if (failure.getReason() == Reason.NOT_FOUND) {
                     check(mayMiss, answer);
                 } else if (answer.hasFailure()) {
-                    check((failure.getRetryable() || !failure.getNotApplied()) && ++refusals <= MAX_RETRIES, answer);
+                    boolean retries = failure.getRetryable() || (retriesUnknownOutcomes && !failure.getNotApplied());
+                    check(retries && ++refusals <= MAX_RETRIES, answer);
                     refused.add(answer.getId());
                 }
             }
