@@ -37,23 +37,31 @@ enum SeededFault {
         if (this != SKIP_WRITE_BACK) {
             return SimPlan.of(seed);
         }
-        SimPlan.RepairPlan repair =
-                new SimPlan.RepairPlan(SimPlan.RepairPlan.LONG_INTERVAL_MILLIS, 2_856, 3 * 3_600_000, 4);
+        int nodes = 5;
+        int faultEveryMillis = 15;
+        int keys = 2;
+        int clients = 11;
+        int thinkMillis = 120;
+        int operationsPerClient = 60;
+        int hints = 4;
+        SimPlan.RepairPlan standard = SimPlan.RepairPlan.DEFAULT;
+        SimPlan.RepairPlan repair = new SimPlan.RepairPlan(
+                standard.repairIntervalMillis(), standard.coverLagMillis(), standard.hintWindowMillis(), hints);
         return new SimPlan(
                 seed,
-                5,
-                1,
+                nodes,
+                /* loops= */ 1,
                 Policy.LAST_WRITER_WINS,
                 EnumSet.of(Fault.SLOW_LINK),
-                15,
-                0,
-                0,
-                0,
-                2,
-                11,
-                120,
-                60,
-                false,
+                faultEveryMillis,
+                /* clockSpreadMillis= */ 0,
+                /* driftPerMillion= */ 0,
+                /* lossPerMillion= */ 0,
+                keys,
+                clients,
+                thinkMillis,
+                operationsPerClient,
+                /* leaveOneOffline= */ false,
                 repair);
     }
 
