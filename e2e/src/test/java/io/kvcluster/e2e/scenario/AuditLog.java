@@ -22,12 +22,13 @@ record AuditLog(List<Request> requests) {
      */
     record Request(String permission, boolean allowed, String uri) {}
 
-    static AuditLog of(Path file, String user) {
+    /** @param uid of the user; its name would also match an earlier installation, which lost its rights when it was removed */
+    static AuditLog of(Path file, String uid) {
         List<Request> requests = new ArrayList<>();
         try (Stream<String> lines = Files.lines(file)) {
-            for (String line : (Iterable<String>) lines.filter(line -> line.contains(user))::iterator) {
+            for (String line : (Iterable<String>) lines.filter(line -> line.contains(uid))::iterator) {
                 JsonNode event = JSON.readTree(line);
-                if (event.at("/user/username").asText().equals(user)) {
+                if (event.at("/user/uid").asText().equals(uid)) {
                     requests.add(request(event));
                 }
             }

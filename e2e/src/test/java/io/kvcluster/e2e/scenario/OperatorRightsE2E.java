@@ -2,6 +2,7 @@ package io.kvcluster.e2e.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.result.Results;
@@ -46,7 +47,12 @@ final class OperatorRightsE2E {
     void theOperatorNeverAskedForMoreThanTheChartGrants() {
         Cluster.shared(target);
         Path log = Settings.auditLog().orElseThrow();
-        AuditLog audit = AuditLog.of(log, "system:serviceaccount:" + target.namespace() + ":kv-e2e-operator");
+        ServiceAccount account = target.client()
+                .serviceAccounts()
+                .inNamespace(target.namespace())
+                .withName("kv-e2e-operator")
+                .require();
+        AuditLog audit = AuditLog.of(log, account.getMetadata().getUid());
         assertThat(audit.requests()).as("requests of the operator in %s", log).isNotEmpty();
         Set<String> unused = new TreeSet<>(granted());
         unused.removeAll(audit.allowed());
