@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A Redis client that shows the exact type of each reply, and never resends. Each character stands for one byte. */
 public final class RespClient implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 20_000;
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(20);
 
     /** @param text null for a null reply and for an aggregate */
     public record Reply(char type, @Nullable String text, List<Reply> items) {
@@ -34,6 +35,7 @@ public final class RespClient implements AutoCloseable {
         }
     }
 
+    private final int timeoutMillis;
     private final Socket socket;
     private final InputStream in;
     private final OutputStream out;
@@ -44,6 +46,13 @@ public final class RespClient implements AutoCloseable {
 
     /** @param credentials for TLS and a login */
     public RespClient(InetSocketAddress address, Optional<Credentials> credentials) throws IOException {
+        this(address, credentials, DEFAULT_TIMEOUT);
+    }
+
+    /** @param timeout the longest wait for a reply */
+    public RespClient(InetSocketAddress address, Optional<Credentials> credentials, Duration timeout)
+            throws IOException {
+        timeoutMillis = Math.toIntExact(timeout.toMillis());
         socket = credentials.isEmpty()
                 ? new Socket()
                 : ClientTls.context(credentials.get()).getSocketFactory().createSocket();
@@ -52,7 +61,7 @@ public final class RespClient implements AutoCloseable {
                 tls.setSSLParameters(ClientTls.parameters(credentials.orElseThrow()));
             }
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.setSoTimeout(timeoutMillis);
             socket.connect(address, 2_000);
             in = new BufferedInputStream(socket.getInputStream(), 512);
             out = socket.getOutputStream();
@@ -127,7 +136,7 @@ public final class RespClient implements AutoCloseable {
             try {
                 return in.read() < 0;
             } finally {
-                socket.setSoTimeout(TIMEOUT_MILLIS);
+                socket.setSoTimeout(timeoutMillis);
             }
         } catch (IOException failure) {
             return !(failure instanceof SocketTimeoutException);
@@ -136,8 +145,11 @@ public final class RespClient implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            socket.close();
+        try (socket) {
+            if (!socket.isClosed()) {
+                // A TLS socket reads before it closes, and would wait for a silent peer for another timeout.
+                socket.setSoTimeout(1);
+            }
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

@@ -10,6 +10,7 @@ import io.kvcluster.history.Outcome;
 import io.kvcluster.security.Credentials;
 import java.io.EOFException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,14 +24,19 @@ final class RedisCaller implements AutoCloseable {
     private static final String COMPARE_AND_SET =
             "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('set', KEYS[1], ARGV[2]) end";
 
+    /** Lets a node report its own timeout. A lost machine sends nothing, not even a reset. */
+    private static final Duration REPLY_MARGIN = Duration.ofSeconds(1);
+
     private final Cluster cluster;
+    private final Duration timeout;
     private final Random random;
     private final Optional<Credentials> credentials;
     private List<NodeClient> nodes;
     private @Nullable RespClient client;
     private String connectedPod = "";
 
-    RedisCaller(Cluster cluster, Random random) {
+    RedisCaller(Cluster cluster, Random random, Duration timeout) {
+        this.timeout = timeout.plus(REPLY_MARGIN);
         this.cluster = cluster;
         this.random = random;
         this.credentials = cluster.requiredCredentials();
@@ -103,7 +109,7 @@ final class RedisCaller implements AutoCloseable {
         Collections.shuffle(candidates, random);
         for (NodeClient node : candidates) {
             try {
-                client = node.isReady() ? new RespClient(node.address().resp(), credentials) : null;
+                client = node.isReady() ? new RespClient(node.address().resp(), credentials, timeout) : null;
             } catch (IOException _) {
                 continue;
             }

@@ -86,7 +86,7 @@ public final class Traffic implements AutoCloseable {
                 cluster.connect(),
                 plan,
                 IntStream.range(0, plan.clients() / 2)
-                        .mapToObj(i -> new RedisCaller(cluster, new Random(i)))
+                        .mapToObj(i -> new RedisCaller(cluster, new Random(i), plan.timeout()))
                         .toList());
     }
 
