@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +26,24 @@ record AuditLog(List<Request> requests) {
     /** @param uid of the user; its name would also match an earlier installation, which lost its rights when it was removed */
     static AuditLog of(Path file, String uid) {
         List<Request> requests = new ArrayList<>();
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(file.toAbsolutePath().getParent(), currentAndRotated(file))) {
+            for (Path each : files) {
+                requests.addAll(read(each, uid));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("audit log " + file, e);
+        }
+        return new AuditLog(requests);
+    }
+
+    /** Returns a glob. The API server renames a full {@code NAME.log} to {@code NAME-TIME.log}. */
+    private static String currentAndRotated(Path file) {
+        return file.getFileName().toString().replaceFirst("(\\.[^.]*)?$", "{,-*}$1");
+    }
+
+    private static List<Request> read(Path file, String uid) throws IOException {
+        List<Request> requests = new ArrayList<>();
         try (Stream<String> lines = Files.lines(file)) {
             for (String line : (Iterable<String>) lines.filter(line -> line.contains(uid))::iterator) {
                 JsonNode event = JSON.readTree(line);
@@ -32,10 +51,8 @@ record AuditLog(List<Request> requests) {
                     requests.add(request(event));
                 }
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException("audit log " + file, e);
         }
-        return new AuditLog(requests);
+        return requests;
     }
 
     /** Formats a permission as {@code verb group/resource}. */
