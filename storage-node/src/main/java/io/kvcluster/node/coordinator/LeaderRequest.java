@@ -98,9 +98,7 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
                 .findFirst()
                 .orElse(ring.primary(partition));
         boolean leads = node.storeId().equals(leader);
-        boolean leaderless = leader == null
-                || !node.peers().isLinked(leader)
-                || !node.peers().isUp(leader);
+        boolean leaderless = leader == null || !node.peers().isReachable(leader);
         if (ring.isHolder(partition, node.storeId()) && (leads || leaderless)) {
             serveLocally();
             return;

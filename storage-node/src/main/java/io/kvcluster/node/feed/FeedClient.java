@@ -54,8 +54,7 @@ final class FeedClient {
     /** Whether the store appears to be up and supports the feed. */
     boolean canReach(String storeId) {
         Peers peers = node.peers();
-        return isLocal(storeId)
-                || (peers.isUp(storeId) && peers.isLinked(storeId) && peers.protocol(storeId) >= PeerProtocol.FEED);
+        return isLocal(storeId) || (peers.isReachable(storeId) && peers.protocol(storeId) >= PeerProtocol.FEED);
     }
 
     void reportMalformed(String storeId, MalformedMessageException cause) {

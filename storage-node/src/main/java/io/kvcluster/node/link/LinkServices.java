@@ -70,8 +70,7 @@ public record LinkServices(
     }
 
     boolean isReachable(Member member) {
-        return isSelf(member)
-                || (node.peers().isUp(member.getStoreId()) && node.peers().isLinked(member.getStoreId()));
+        return isSelf(member) || node.peers().isReachable(member.getStoreId());
     }
 
     boolean reachesMajority(List<Member> members) {

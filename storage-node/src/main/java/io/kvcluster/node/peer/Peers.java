@@ -68,6 +68,14 @@ public interface Peers {
     }
 
     /**
+     * Returns true if the store is up and linked. A store that has exited is still up for some time, and a request to
+     * it would wait for its deadline. Thread-safe.
+     */
+    default boolean isReachable(String storeId) {
+        return isUp(storeId) && isLinked(storeId);
+    }
+
+    /**
      * Returns true if the store's disk is full, according to its last heartbeat. Also works for the local store.
      * Thread-safe.
      */

@@ -100,10 +100,9 @@ final class RepairClient {
         setup.node().peers().reportMalformed(storeId, cause);
     }
 
-    /** A store that has exited is still up for some time, but has no link. A request to it would delay the others. */
     boolean isReachable(String storeId) {
         Peers peers = setup.node().peers();
-        return peers.isUp(storeId) && peers.isLinked(storeId) && peers.protocol(storeId) >= PeerProtocol.REPAIR;
+        return peers.isReachable(storeId) && peers.protocol(storeId) >= PeerProtocol.REPAIR;
     }
 
     @Nullable Ring ring() {
