@@ -1,5 +1,7 @@
 package io.kvcluster.e2e.chaos;
 
+import com.google.protobuf.ByteString;
+import io.kvcluster.client.KeyPage;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.crd.KvClusterStatus;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Runs drills on one cluster. Each drill writes new keys, injects its fault, stops it, and ends with a {@link RecoveryCheck}. */
@@ -131,7 +134,7 @@ final class DrillFaults {
         return check(DataLoss.NONE);
     }
 
-    /** Damages the Raft entry and the record of one strong write. All replicas are equal before, so no other write may be lost. */
+    /** Damages the Raft entry and the record of one strong write. All replicas have stored every write before, so no other one may be lost. */
     private RecoveryCheck.Result logDamage(List<String> victims) {
         write(Level.QUORUM);
         List<String> key = List.of("damaged-" + batches);
@@ -166,11 +169,31 @@ final class DrillFaults {
         // A new client has the current address of every member, also of one that no request has needed since its
         // restart.
         try (KvClient current = cluster.connect()) {
-            Digests.Comparison digests = new Digests(current, stores).awaitEqual(stores.size(), STEP);
-            if (!digests.differing().isEmpty()) {
-                throw new KeySweep.Expired("the replicas differ: " + digests);
+            Digests digests = new Digests(current, stores);
+            Digests.Comparison comparison = digests.awaitEqual(stores.size(), STEP);
+            if (!comparison.differing().isEmpty()) {
+                throw new KeySweep.Expired("the replicas differ: " + comparison);
             }
+            sweep().await(() -> unstoredKeys(current, digests));
         }
+    }
+
+    /** Replicas store Raft writes with a delay, and are also equal while none of them has stored the latest ones. */
+    private static String unstoredKeys(KvClient client, Digests digests) {
+        long listed = 0;
+        ByteString after = ByteString.EMPTY;
+        do {
+            KvClient.Answer<KeyPage> answer = client.keys(ByteString.EMPTY, after, 1_000, STEP);
+            if (!(answer instanceof KvClient.Answer.Got(KeyPage page))) {
+                return "the listing failed: " + answer;
+            }
+            listed += page.keys().size();
+            after = page.next();
+        } while (!after.isEmpty());
+        List<Long> stored = digests.storedKeys();
+        return Set.copyOf(stored).equals(Set.of(listed))
+                ? ""
+                : "the members store " + stored + " of " + listed + " keys";
     }
 
     /** Keys of Raft groups and other keys must be readable and deletable at every level while no disk has space. */

@@ -91,6 +91,15 @@ public final class Digests {
         return Duration.ofNanos(System.nanoTime() - began);
     }
 
+    /** Returns the number of keys that each store has, without tombstones and Raft entries that it has not stored yet. */
+    public List<Long> storedKeys() {
+        return requestFromAll(storeId -> repairs.look(storeId, true)).stream()
+                .map(answer -> answer.getPartitionsList().stream()
+                        .mapToLong(partition -> partition.getKeys() - partition.getTombstones())
+                        .sum())
+                .toList();
+    }
+
     private Comparison compare(int replicas) {
         List<GetRepairResponse> answers = requestFromAll(storeId -> repairs.look(storeId, true));
         Map<Integer, List<Long>> roots = new HashMap<>();
