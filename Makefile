@@ -606,7 +606,7 @@ CHAOS_RESULTS = $(CURDIR)/target/results
 CHAOS_SCALE = $(shell [ $$(getconf _NPROCESSORS_ONLN) -ge 4 ] || echo -De2e.chaos.load=35 -De2e.loops=1,2,3)
 CHAOS = $(MVN) verify -q -pl e2e -am -DskipTests -De2e.skip=false -Dit.test=ChaosE2E -Dfailsafe.failIfNoSpecifiedTests=false \
 	  $(ALL_TAGS) '-DargLine=-Xmx3g -XX:TieredStopAtLevel=1' -De2e.chaos.seconds=$(SECONDS) -De2e.chaos.seed=$(SEED) \
-	  -De2e.chaos.link=$(LINK) -De2e.require=$(REQUIRE) -De2e.chaos.results=$(CHAOS_RESULTS) $(CHAOS_SCALE) $(E2E_ARGS)
+	  -De2e.chaos.link=$(LINK) -De2e.require=$(REQUIRE) -De2e.chaos.results=$(abspath $(CHAOS_RESULTS)) $(CHAOS_SCALE) $(E2E_ARGS)
 
 .PHONY: chaos
 chaos: jdk ## Inject faults under load and check the histories (target/results/chaos.md)
