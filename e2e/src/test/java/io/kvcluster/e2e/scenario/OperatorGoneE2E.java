@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
+import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +43,41 @@ final class OperatorGoneE2E {
         assertThat(cluster.status().orElseThrow().ring().epoch()).isEqualTo(1);
         cluster.patchSpec("{\"healing\": {\"downAfter\": \"5s\"}}");
         cluster.awaitSettled();
+    }
+
+    /** Before its first Raft group, a node must know that every member supports Raft, also one that it cannot ask. */
+    @Test
+    @Tag(Ability.NEEDS_KILL_9)
+    @Tag(Ability.NEEDS_PAUSE)
+    void aRestartedMajorityServesTheFirstStrongWrite() {
+        Cluster cluster = new Cluster(target, "majority");
+        cluster.apply(Spec.of(target).with("partitions", 8));
+        cluster.awaitSettled();
+        List<NodeClient> nodes = cluster.nodes();
+        String absent = nodes.getLast().name();
+        target.stopOperator();
+        target.pause(absent);
+        try {
+            for (NodeClient node : nodes.subList(0, 2)) {
+                assertThat(target.kill9(node.name())).isTrue();
+                await(node.name() + " has stopped")
+                        .atMost(target.patience())
+                        .pollInterval(Cluster.POLL)
+                        .until(() -> !node.isReady());
+            }
+
+            await("the strong write succeeds")
+                    .atMost(target.patience())
+                    .ignoreExceptions()
+                    .until(
+                            () -> nodes.getFirst().put("key", "value", "consistency=strong"),
+                            put -> put.status() == 200);
+        } finally {
+            target.resume(absent);
+            target.startOperator();
+        }
+        cluster.awaitSettled();
+        cluster.delete();
     }
 
     @Test

@@ -240,7 +240,7 @@ final class RingPlan {
     }
 
     /**
-     * Pushes the ring to reachable members that lack it or some of its addresses, and returns whether there are any.
+     * Pushes the ring to reachable members that lack it or some of its addresses or protocols, and returns whether there are any.
      * Members that gain partitions receive it first, because writes wait for them as soon as any other member has the
      * ring.
      */

@@ -15,9 +15,10 @@ public record Publication(Ring ring, Map<String, String> addresses, Map<String, 
         protocols = Map.copyOf(protocols);
     }
 
-    /** Returns whether this publication has the same ring as the other and all of its addresses. */
+    /** Returns whether this publication has the same ring as the other and all of its addresses and protocols. */
     public boolean covers(Publication other) {
         return ring.hash().equals(other.ring().hash())
-                && addresses.entrySet().containsAll(other.addresses().entrySet());
+                && addresses.entrySet().containsAll(other.addresses().entrySet())
+                && protocols.entrySet().containsAll(other.protocols().entrySet());
     }
 }

@@ -494,6 +494,19 @@ class PlannerTest {
     }
 
     @Test
+    void pushesTheRingAgainWhenAMemberReportsAnotherProtocol() {
+        Plan plan = new Planner(PodSettings.of(IMAGE))
+                .plan(FakeKubernetes.settled(SPEC)
+                        .edit("demo-2", report -> report.protocol = PeerProtocol.REDIS)
+                        .observe());
+        assertThat(plan.steps()).first().isInstanceOfSatisfying(Step.PushRing.class, push -> {
+            assertThat(push.publication().protocols())
+                    .containsEntry(FakeKubernetes.storeId("demo-2"), PeerProtocol.REDIS);
+            assertThat(push.targets()).hasSize(3);
+        });
+    }
+
+    @Test
     void startsPodsForAllRetainedPvcsDespiteSmallerSpec() {
         FakeKubernetes world = FakeKubernetes.justApplied("{replicas: 1, replicationFactor: 1}")
                 .retainedClaim("demo-0", "")

@@ -82,15 +82,17 @@ public final class FakeNodeAdmin implements NodeAdmin {
         return watched;
     }
 
-    /** Marks the current ring and addresses as acknowledged by every pod. */
+    /** Marks the current ring, addresses and protocols as acknowledged by every pod. */
     public void acknowledgeCurrentRing(Observation world) {
         Map<String, String> hints = new HashMap<>();
+        Map<String, Integer> protocols = new HashMap<>();
         for (Member member : world.ring().orElseThrow().members()) {
+            world.report(member).ifPresent(report -> protocols.put(report.storeId(), report.protocolMax()));
             world.pod(member.getName())
                     .flatMap(PodView::address)
                     .ifPresent(address -> hints.put(member.getStoreId(), address));
         }
-        Publication publication = new Publication(world.ring().orElseThrow(), hints, Map.of());
+        Publication publication = new Publication(world.ring().orElseThrow(), hints, protocols);
         world.pods().values().forEach(pod -> acknowledged.put(pod.uid(), publication));
     }
 

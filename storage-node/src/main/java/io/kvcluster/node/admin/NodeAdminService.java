@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,7 +90,8 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
             return;
         }
         addresses.updateHints(hints);
-        request.getHintsList().forEach(hint -> addresses.updateProtocol(hint.getStoreId(), hint.getProtocolMax()));
+        addresses.updateProtocols(request.getHintsList().stream()
+                .collect(Collectors.toMap(AddressHint::getStoreId, AddressHint::getProtocolMax, Math::min)));
         keeper.offer(request.getRing(), "the operator", decision -> respond(caller, response(decision)));
     }
 

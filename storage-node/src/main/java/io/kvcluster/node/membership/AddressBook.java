@@ -3,6 +3,7 @@ package io.kvcluster.node.membership;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.primitives.Ints;
 import io.kvcluster.node.peer.PeerTarget;
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Loop;
@@ -12,22 +13,30 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the members' addresses. The operator's address hints, which are fresher than DNS and not part of the ring,
- * take precedence over the ring's addresses. Hints are persisted, so that a cluster can restart without the operator
- * and DNS. Owned by one loop.
+ * take precedence over the ring's addresses. Hints and the protocol versions that come with them are persisted, so that
+ * a majority can restart without the operator and DNS. Owned by one loop.
  */
 public final class AddressBook {
     private static final Logger log = LoggerFactory.getLogger(AddressBook.class);
     public static final String FILE = "peers.json";
     /** Maximum number of address hints, equal to the maximum number of ring members. */
     static final int MAX_HINTS = 1_024;
+
+    /**
+     * Marks the keys of protocol versions in the file. An earlier release removes them as hints of departed stores, so
+     * they cannot outlast a downgrade and mislead the next upgrade.
+     */
+    private static final String PROTOCOL_KEY = "protocol:";
 
     private static final int MAX_FILE_BYTES = 512 * 1024;
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -58,7 +67,8 @@ public final class AddressBook {
             if (file.exists()) {
                 Map<String, String> stored = JSON.readValue(file.read(), new TypeReference<Map<String, String>>() {});
                 loop.post(() -> {
-                    hints.putAll(stored);
+                    stored.forEach(this::load);
+                    publishedProtocols = Map.copyOf(protocols);
                     ownAddress = hints.getOrDefault(ownStoreId, "");
                 });
             }
@@ -67,13 +77,23 @@ public final class AddressBook {
         }
     }
 
+    private void load(String key, String value) {
+        if (key.startsWith(PROTOCOL_KEY)) {
+            putProtocol(key.substring(PROTOCOL_KEY.length()), Objects.requireNonNullElse(Ints.tryParse(value), 0));
+        } else {
+            hints.put(key, value);
+        }
+    }
+
     /** Applies a newly adopted ring. Call on the loop. */
     public void onRingAdopted(Ring now) {
         ring = now;
-        protocols.keySet().removeIf(storeId -> now.member(storeId).isEmpty());
-        publishedProtocols = Map.copyOf(protocols);
         // Remove the hints of departed stores only here, because hints arrive before the ring that adds their stores.
-        if (hints.keySet().removeIf(storeId -> now.member(storeId).isEmpty())) {
+        Predicate<String> departed = storeId -> now.member(storeId).isEmpty();
+        boolean hadAddresses = hints.keySet().removeIf(departed);
+        boolean hadProtocols = protocols.keySet().removeIf(departed);
+        if (hadAddresses || hadProtocols) {
+            publishedProtocols = Map.copyOf(protocols);
             persist();
         }
         publishTargets();
@@ -96,19 +116,25 @@ public final class AddressBook {
         });
     }
 
-    /** Records the newest protocol version that a store has reported to the operator. Ignores 0. Thread-safe. */
-    public void updateProtocol(String storeId, int protocol) {
+    /** Records the newest protocol versions that stores have reported to the operator. Ignores 0. Thread-safe. */
+    public void updateProtocols(Map<String, Integer> byStoreId) {
+        Map<String, Integer> copy = new TreeMap<>(byStoreId);
         loop.post(() -> {
-            if (protocol > 0
-                    && protocol != protocol(storeId)
-                    && (protocols.size() < MAX_HINTS || protocols.containsKey(storeId))) {
-                protocols.put(storeId, protocol);
+            copy.forEach(this::putProtocol);
+            if (!protocols.equals(publishedProtocols)) {
                 publishedProtocols = Map.copyOf(protocols);
+                persist();
             }
         });
     }
 
-    /** Returns the version from {@link #updateProtocol}, or 0 if there is none. Thread-safe. */
+    private void putProtocol(String storeId, int protocol) {
+        if (protocol > 0 && (protocols.size() < MAX_HINTS || protocols.containsKey(storeId))) {
+            protocols.put(storeId, protocol);
+        }
+    }
+
+    /** Returns the version from {@link #updateProtocols}, or 0 if there is none. Thread-safe. */
     public int protocol(String storeId) {
         return publishedProtocols.getOrDefault(storeId, 0);
     }
@@ -119,8 +145,10 @@ public final class AddressBook {
     }
 
     private void persist() {
+        Map<String, String> entries = new TreeMap<>(hints);
+        protocols.forEach((storeId, protocol) -> entries.put(PROTOCOL_KEY + storeId, protocol.toString()));
         try {
-            file.replace(JSON.writeValueAsString(hints));
+            file.replace(JSON.writeValueAsString(entries));
         } catch (JsonProcessingException bug) {
             throw new IllegalStateException(bug);
         } catch (IOException failed) {

@@ -107,6 +107,32 @@ class AddressBookTest {
     }
 
     @Test
+    void protocolsSurviveARestartUntilTheirStoresLeave() throws IOException {
+        adopt("a", "b", "c");
+        book.updateProtocols(Map.of(storeId("b"), 14, storeId("c"), 14));
+        book.updateProtocols(Map.of(storeId("b"), 0, storeId("c"), 10));
+        world.runForMillis(1);
+
+        open();
+        adopt("a", "b", "c");
+        assertThat(book.protocol(storeId("b"))).isEqualTo(14);
+        assertThat(book.protocol(storeId("c"))).isEqualTo(10);
+
+        adopt("a", "b", "d");
+        open();
+        assertThat(book.protocol(storeId("b"))).isEqualTo(14);
+        assertThat(book.protocol(storeId("c"))).isZero();
+    }
+
+    /** An earlier release reads the entry as the address of a store that has left, and removes it. */
+    @Test
+    void aProtocolIsStoredAsTextUnderAKeyThatIsNoStoreId() throws IOException {
+        book.updateProtocols(Map.of(storeId("b"), 14));
+        world.runForMillis(1);
+        assertThat(directory.resolve("peers.json")).hasContent("{\"protocol:" + storeId("b") + "\":\"14\"}");
+    }
+
+    @Test
     void hintsAreBounded() throws IOException {
         for (int round = 0; round < 3; round++) {
             Map<String, String> many = new HashMap<>();

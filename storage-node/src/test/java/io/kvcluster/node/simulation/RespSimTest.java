@@ -320,6 +320,22 @@ class RespSimTest {
     }
 
     @Test
+    void aMajorityThatRestartsWithoutTheOperatorStillServesCounters() {
+        MoveScript script = start(3, NodeSetup.DEFAULT);
+        SimMachine absent = script.cluster.machines.getLast();
+        List<SimMachine> majority = script.othersThan(absent);
+        Map<String, Integer> reported =
+                Map.of(StrongScript.core(absent).store().identity().storeIdText(), PeerProtocol.REDIS);
+        majority.forEach(each -> StrongScript.core(each).addresses().updateProtocols(reported));
+        assertThat(run(script, "INCR a")).containsExactly("1");
+
+        absent.takeOffline();
+        majority.forEach(each -> new ReplicaProbe(script, each, 0).restart());
+
+        assertThat(run(script, "INCR a")).containsExactly("2");
+    }
+
+    @Test
     void onlyAHashOrASetEndsDowngrades() {
         MoveScript script = start(3, NodeSetup.DEFAULT);
         run(script, "INCR a", "MSET b 1 c 1");
