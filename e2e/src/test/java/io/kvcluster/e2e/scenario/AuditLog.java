@@ -25,21 +25,24 @@ record AuditLog(List<Request> requests) {
 
     /** @param uid of the user; its name would also match an earlier installation, which lost its rights when it was removed */
     static AuditLog of(Path file, String uid) {
-        List<Request> requests = new ArrayList<>();
-        try (DirectoryStream<Path> files =
-                Files.newDirectoryStream(file.toAbsolutePath().getParent(), currentAndRotated(file))) {
-            for (Path each : files) {
-                requests.addAll(read(each, uid));
+        try {
+            // In this order, a concurrent rotation repeats requests instead of hiding them.
+            List<Request> requests = read(file, uid);
+            try (DirectoryStream<Path> files =
+                    Files.newDirectoryStream(file.toAbsolutePath().getParent(), rotated(file))) {
+                for (Path each : files) {
+                    requests.addAll(read(each, uid));
+                }
             }
+            return new AuditLog(requests);
         } catch (IOException e) {
             throw new UncheckedIOException("audit log " + file, e);
         }
-        return new AuditLog(requests);
     }
 
     /** Returns a glob. The API server renames a full {@code NAME.log} to {@code NAME-TIME.log}. */
-    private static String currentAndRotated(Path file) {
-        return file.getFileName().toString().replaceFirst("(\\.[^.]*)?$", "{,-*}$1");
+    private static String rotated(Path file) {
+        return file.getFileName().toString().replaceFirst("(\\.[^.]*)?$", "-*$1");
     }
 
     private static List<Request> read(Path file, String uid) throws IOException {

@@ -1,9 +1,11 @@
 package io.kvcluster.e2e.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +25,13 @@ class AuditLogTest {
 
         assertThat(audit.allowed()).containsExactly("get core/pods");
         assertThat(audit.refused()).containsExactly("get core/secrets at /secrets");
+    }
+
+    @Test
+    void aMissingFileIsAnError() {
+        assertThatThrownBy(() -> AuditLog.of(directory.resolve("audit.log"), "operator"))
+                .hasMessageContaining("audit.log")
+                .hasCauseInstanceOf(NoSuchFileException.class);
     }
 
     private void write(String file, String uid, String resource, String decision) throws IOException {
