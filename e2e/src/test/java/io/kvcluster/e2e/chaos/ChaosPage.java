@@ -46,8 +46,6 @@ final class ChaosPage {
             A pod may restart once for each time that the suite killed its process or its machine. Any further restart is a violation, and so is an OOM kill or
             an `OutOfMemoryError` in a node's log.
 
-            On two cores, omit the faults that need six members. The machine saturates while several nodes start, and a write can then time out without a fault.
-
             ### Backup and link
 
             After the clients have stopped and the archive has caught up, its latest recovery point is restored into a new cluster with one 512Mi member. That

@@ -77,9 +77,11 @@ final class Populations implements AutoCloseable {
         for (int i = 0; i < PLANS.size(); i++) {
             Traffic each = traffic.get(i);
             TrafficPlan plan = PLANS.get(i);
-            String levels = Stream.concat(Stream.of(plan.level()), plan.otherLevels().stream())
-                    .map(Level::label)
-                    .collect(Collectors.joining(" and ", "", plan.retries() ? " with retries" : ""));
+            String levels = plan.prefix().equals(REDIS)
+                    ? "Redis port"
+                    : Stream.concat(Stream.of(plan.level()), plan.otherLevels().stream())
+                            .map(Level::label)
+                            .collect(Collectors.joining(" and ", "", plan.retries() ? " with retries" : ""));
             populations.add(new Population(
                     plan.prefix(), plan.level(), levels, each.stop().history(), each.newestAcknowledged()));
         }
