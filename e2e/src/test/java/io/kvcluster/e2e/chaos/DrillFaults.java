@@ -1,7 +1,6 @@
 package io.kvcluster.e2e.chaos;
 
 import com.google.protobuf.ByteString;
-import io.kvcluster.client.KeyPage;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.crd.KvClusterStatus;
@@ -9,6 +8,7 @@ import io.kvcluster.e2e.chaos.ClusterHealth.Shape;
 import io.kvcluster.e2e.chaos.Violation.Guarantee;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.Digests;
+import io.kvcluster.e2e.cluster.KeyListing;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.testbed.DiskFaults;
 import io.kvcluster.e2e.testbed.Settings;
@@ -178,18 +178,16 @@ final class DrillFaults {
         }
     }
 
-    /** Replicas store Raft writes with a delay, and are also equal while none of them has stored the latest ones. */
+    /**
+     * Replicas store Raft writes with a delay, and are also equal while none of them has stored the latest ones. Counting
+     * keys suffices, because {@link #write} never overwrites one.
+     */
     private static String unstoredKeys(KvClient client, Digests digests) {
-        long listed = 0;
-        ByteString after = ByteString.EMPTY;
-        do {
-            KvClient.Answer<KeyPage> answer = client.keys(ByteString.EMPTY, after, 1_000, STEP);
-            if (!(answer instanceof KvClient.Answer.Got(KeyPage page))) {
-                return "the listing failed: " + answer;
-            }
-            listed += page.keys().size();
-            after = page.next();
-        } while (!after.isEmpty());
+        KvClient.Answer<List<ByteString>> answer = KeyListing.of(client, "", STEP);
+        if (!(answer instanceof KvClient.Answer.Got(List<ByteString> keys))) {
+            return "the listing failed: " + answer;
+        }
+        long listed = keys.size();
         List<Long> stored = digests.storedKeys();
         return Set.copyOf(stored).equals(Set.of(listed))
                 ? ""

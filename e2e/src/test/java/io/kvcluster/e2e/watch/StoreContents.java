@@ -1,20 +1,22 @@
 package io.kvcluster.e2e.watch;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.GetOutcome;
-import io.kvcluster.client.KeyPage;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
+import io.kvcluster.e2e.cluster.KeyListing;
 import io.kvcluster.e2e.traffic.SizedValues;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads the store without a watch. */
 final class StoreContents {
-    private static final int PAGE_KEYS = 200;
+    private static final int CONCURRENT_READS = 200;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final RequestOptions QUORUM =
             RequestOptions.DEFAULT.at(Level.QUORUM).within(TIMEOUT);
@@ -23,15 +25,14 @@ final class StoreContents {
 
     /** Lists the keys with the prefix and reads each one at quorum. */
     static Map<String, Versioned> read(KvClient client, String prefix) {
+        KvClient.Answer<List<ByteString>> answer = KeyListing.of(client, prefix, TIMEOUT);
+        if (!(answer instanceof KvClient.Answer.Got(List<ByteString> keys))) {
+            throw new AssertionError("failed to list the keys with prefix '" + prefix + "': " + answer);
+        }
         Map<String, Versioned> contents = new HashMap<>();
-        ByteString after = ByteString.EMPTY;
-        do {
-            KvClient.Answer<KeyPage> answer = client.keys(ByteString.copyFromUtf8(prefix), after, PAGE_KEYS, TIMEOUT);
-            if (!(answer instanceof KvClient.Answer.Got<KeyPage>(KeyPage page))) {
-                throw new AssertionError("failed to list the keys with prefix '" + prefix + "': " + answer);
-            }
+        for (List<ByteString> batch : Lists.partition(keys, CONCURRENT_READS)) {
             Map<String, CompletableFuture<GetOutcome>> reads = new HashMap<>();
-            page.keys().forEach(key -> reads.put(key.toStringUtf8(), client.getAsync(key, QUORUM)));
+            batch.forEach(key -> reads.put(key.toStringUtf8(), client.getAsync(key, QUORUM)));
             reads.forEach((key, read) -> {
                 switch (read.join()) {
                     case GetOutcome.Found found ->
@@ -40,8 +41,7 @@ final class StoreContents {
                     case GetOutcome.Failed failed -> throw new AssertionError("failed to read " + key + ": " + failed);
                 }
             });
-            after = page.next();
-        } while (!after.isEmpty());
+        }
         return contents;
     }
 }
