@@ -17,7 +17,7 @@ final class Transcript {
     private record Envelope(String from, String to, Message message) {}
 
     /** Election timeouts are fixed, so that transcripts do not depend on randomness. */
-    private static final RaftConfig CONFIG = new RaftConfig(10, 2, 0, 3, 100, 400, 4, 1_000, 8, 8, 100);
+    static final RaftConfig CONFIG = new RaftConfig(10, 2, 0, 3, 100, 400, 4, 1_000, 8, 8, 100);
 
     private final List<String> lines = new ArrayList<>();
     private final Map<String, Raft> replicas = new TreeMap<>();
