@@ -144,9 +144,15 @@
                 <id>recovery</id><phase>process-test-classes</phase><goals><goal>mutationCoverage</goal></goals>
                 <configuration>
                   <targetClasses><param>io.kvcluster.node.storage.*Recover*</param></targetClasses>
-                  <targetTests><param>io.kvcluster.node.storage.*Test</param></targetTests>
-                  <!-- Real processes and real fsyncs, for each mutant: the others have to find it. -->
-                  <excludedTestClasses><param>io.kvcluster.node.storage.StoreKillTest</param><param>io.kvcluster.node.storage.StorePowerCutTest</param><param>io.kvcluster.node.storage.StoreTwinPropertyTest</param><param>io.kvcluster.node.storage.StoreIndexFilesTest</param><param>io.kvcluster.node.storage.index.MapDbIndexTest</param><param>io.kvcluster.node.storage.log.HandOverConcurrencyTest</param></excludedTestClasses>
+                  <!-- Only the tests of recovery. Almost every storage test opens a log, and those with large simulated disks make PIT report a memory error, which counts as a killed mutant. -->
+                  <targetTests>
+                    <param>io.kvcluster.node.storage.*RecoveryTest</param>
+                    <param>io.kvcluster.node.storage.CheckpointTest</param>
+                    <param>io.kvcluster.node.storage.RaftLogTest</param>
+                    <param>io.kvcluster.node.storage.StoreDamageTest</param>
+                    <param>io.kvcluster.node.storage.StoreLifecycleTest</param>
+                    <param>io.kvcluster.node.storage.SuspectPartitionsTest</param>
+                  </targetTests>
                   <reportsDirectory>${project.build.directory}/mutation/recovery</reportsDirectory>
                 </configuration>
               </execution>
