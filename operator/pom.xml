@@ -78,7 +78,10 @@
                   </targetClasses>
                   <targetTests>
                     <param>io.kvcluster.operator.cluster.PlannerTest</param>
+                    <param>io.kvcluster.operator.cluster.KeptVolumesTest</param>
+                    <param>io.kvcluster.operator.cluster.ZonesTest</param>
                     <param>io.kvcluster.operator.rollout.RolloutTest</param>
+                    <param>io.kvcluster.operator.volumes.*Test</param>
                   </targetTests>
                   <reportsDirectory>${project.build.directory}/mutation/planner</reportsDirectory>
                 </configuration>

@@ -25,6 +25,7 @@ import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.RingChange.NewMember;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +40,8 @@ class PlannerTest {
             "{replicas: 3, defaultConsistency: Quorum, conflictResolution: Siblings}";
     private static final String OTHER_ID = "99999999-2222-4333-8444-555555555555";
 
-    private record Row(String title, FakeKubernetes world, List<String> steps, List<String> waits)
+    /** @param world built on demand, because a mutation run creates the table again for each row */
+    private record Row(String title, Supplier<FakeKubernetes> world, List<String> steps, List<String> waits)
             implements Arguments {
         @Override
         public Object[] get() {
@@ -47,7 +49,7 @@ class PlannerTest {
         }
     }
 
-    private static Row row(String title, FakeKubernetes world, List<String> steps, String... waits) {
+    private static Row row(String title, Supplier<FakeKubernetes> world, List<String> steps, String... waits) {
         return new Row(title, world, steps, List.of(waits));
     }
 
@@ -55,11 +57,11 @@ class PlannerTest {
         Ring second = FakeKubernetes.next(FakeKubernetes.settled(SPEC).ring());
         Ring third = FakeKubernetes.next(second);
         return Stream.of(
-                row("a settled cluster needs nothing", FakeKubernetes.settled(SPEC), List.of()),
-                row("a settled cluster with zones needs nothing", FakeKubernetes.settled(ZONES), List.of()),
+                row("a settled cluster needs nothing", () -> FakeKubernetes.settled(SPEC), List.of()),
+                row("a settled cluster with zones needs nothing", () -> FakeKubernetes.settled(ZONES), List.of()),
                 row(
                         "a new cluster gets its objects, StatefulSet last",
-                        FakeKubernetes.justApplied(SPEC),
+                        () -> FakeKubernetes.justApplied(SPEC),
                         List.of(
                                 "RecordSpec",
                                 "Created ServiceAccount/demo-node",
@@ -72,31 +74,31 @@ class PlannerTest {
                         "WaitingForMembers"),
                 row(
                         "all members told their store: the first ring",
-                        FakeKubernetes.started(SPEC),
+                        () -> FakeKubernetes.started(SPEC),
                         List.of("WriteFirstRing")),
                 row(
                         "one member did not tell yet",
-                        FakeKubernetes.started(SPEC).podGone("demo-1"),
+                        () -> FakeKubernetes.started(SPEC).podGone("demo-1"),
                         List.of(),
                         "WaitingForMembers"),
                 row(
                         "one member is not heard any more",
-                        FakeKubernetes.started(SPEC).dead("demo-1"),
+                        () -> FakeKubernetes.started(SPEC).dead("demo-1"),
                         List.of(),
                         "WaitingForMembers"),
                 row(
                         "one member still recovers",
-                        FakeKubernetes.started(SPEC).phase("demo-1", Phase.RECOVERING),
+                        () -> FakeKubernetes.started(SPEC).phase("demo-1", Phase.RECOVERING),
                         List.of(),
                         "WaitingForMembers"),
                 row(
                         "two members have one store",
-                        FakeKubernetes.started(SPEC).store("demo-1", FakeKubernetes.storeId("demo-0")),
+                        () -> FakeKubernetes.started(SPEC).store("demo-1", FakeKubernetes.storeId("demo-0")),
                         List.of(),
                         "DuplicateStore"),
                 row(
                         "a ring that nobody acknowledged is pushed, and the claims are labelled",
-                        FakeKubernetes.started(SPEC)
+                        () -> FakeKubernetes.started(SPEC)
                                 .writeRing(FakeKubernetes.settled(SPEC).ring()),
                         List.of(
                                 "PushRing demo-0,demo-1,demo-2",
@@ -105,56 +107,56 @@ class PlannerTest {
                                 "LabelClaim data-demo-2")),
                 row(
                         "a member that came back is given the ring again",
-                        FakeKubernetes.settled(SPEC).forgetAcknowledgement("demo-2"),
+                        () -> FakeKubernetes.settled(SPEC).forgetAcknowledgement("demo-2"),
                         List.of("PushRing demo-2")),
                 row(
                         "a new address is told to all",
-                        FakeKubernetes.settled(SPEC).address("demo-2", "10.9.9.9"),
+                        () -> FakeKubernetes.settled(SPEC).address("demo-2", "10.9.9.9"),
                         List.of("PushRing demo-0,demo-1,demo-2")),
                 row(
                         "an address that is gone is nothing to tell",
-                        FakeKubernetes.settled(SPEC).podGone("demo-2"),
+                        () -> FakeKubernetes.settled(SPEC).podGone("demo-2"),
                         List.of()),
                 row(
                         "a member that is down is not pushed to",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .forgetAcknowledgement("demo-2")
                                 .dead("demo-2"),
                         List.of()),
                 row(
                         "a member that recovers is not pushed to",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .forgetAcknowledgement("demo-2")
                                 .phase("demo-2", Phase.RECOVERING),
                         List.of()),
                 row(
                         "the ConfigMap is gone: it is made again, and filled from the members",
-                        allUseRing(
+                        () -> allUseRing(
                                         FakeKubernetes.settled(SPEC),
                                         FakeKubernetes.settled(SPEC).ring())
                                 .withoutRingMap(),
                         List.of("CreateRingMap", "RestoreRing 1")),
                 row(
                         "the ConfigMap was emptied",
-                        allUseRing(
+                        () -> allUseRing(
                                         FakeKubernetes.settled(SPEC),
                                         FakeKubernetes.settled(SPEC).ring())
                                 .emptyRingMap(),
                         List.of("RestoreRing 1")),
                 row(
                         "the ConfigMap was edited by hand",
-                        allUseRing(
+                        () -> allUseRing(
                                         FakeKubernetes.settled(SPEC),
                                         FakeKubernetes.settled(SPEC).ring())
                                 .ringText("{\"epoch\": 7}"),
                         List.of("RestoreRing 1")),
                 row(
                         "the ConfigMap was restored from an older time",
-                        allUseRing(FakeKubernetes.settled(SPEC), second),
+                        () -> allUseRing(FakeKubernetes.settled(SPEC), second),
                         List.of("RestoreRing 2")),
                 row(
                         "a minority has a newer ring",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .usesRing("demo-0", third)
                                 .dead("demo-1")
                                 .dead("demo-2"),
@@ -162,14 +164,14 @@ class PlannerTest {
                         "WaitingForMajority"),
                 row(
                         "a newer ring cannot be read from the member that has it",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .phase("demo-0", Phase.SERVING)
                                 .usesUnreadableRing("demo-0", third),
                         List.of(),
                         "RingNotFetched"),
                 row(
                         "a member whose ring is older than it said: a newer one exists, it is not written back",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .usesRing("demo-0", third)
                                 .returnsRingOnFetch("demo-0", second)
                                 .dead("demo-1")
@@ -178,11 +180,11 @@ class PlannerTest {
                         "RingNotFetched"),
                 row(
                         "one of those that have the newest gives it",
-                        allUseRing(FakeKubernetes.settled(SPEC), third).returnsRingOnFetch("demo-0", second),
+                        () -> allUseRing(FakeKubernetes.settled(SPEC), third).returnsRingOnFetch("demo-0", second),
                         List.of("RestoreRing 3")),
                 row(
                         "retained claims of an earlier cluster, nobody told yet",
-                        FakeKubernetes.started(SPEC)
+                        () -> FakeKubernetes.started(SPEC)
                                 .claimLabel("demo-0", Labels.CLUSTER_ID, CLUSTER_ID)
                                 .dead("demo-0")
                                 .dead("demo-1")
@@ -191,12 +193,12 @@ class PlannerTest {
                         "RingOfEarlierCluster"),
                 row(
                         "retained claims, but the members' disks are empty: never a second history",
-                        FakeKubernetes.started(SPEC).claimLabel("demo-1", Labels.CLUSTER_ID, CLUSTER_ID),
+                        () -> FakeKubernetes.started(SPEC).claimLabel("demo-1", Labels.CLUSTER_ID, CLUSTER_ID),
                         List.of(),
                         "RingOfEarlierCluster"),
                 row(
                         "retained claims, one of three members told",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .emptyRingMap()
                                 .usesRing("demo-0", FakeKubernetes.settled(SPEC).ring())
                                 .waitsForRing("demo-1")
@@ -205,7 +207,7 @@ class PlannerTest {
                         "WaitingForMajority"),
                 row(
                         "retained claims, two of three members told: the ring is adopted",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .emptyRingMap()
                                 .usesRing("demo-0", FakeKubernetes.settled(SPEC).ring())
                                 .usesRing("demo-1", FakeKubernetes.settled(SPEC).ring())
@@ -213,24 +215,24 @@ class PlannerTest {
                         List.of("RestoreRing 1")),
                 row(
                         "claims of two clusters",
-                        FakeKubernetes.started(SPEC)
+                        () -> FakeKubernetes.started(SPEC)
                                 .claimLabel("demo-0", Labels.CLUSTER_ID, CLUSTER_ID)
                                 .claimLabel("demo-1", Labels.CLUSTER_ID, OTHER_ID),
                         List.of(),
                         "ConflictingHistories"),
                 row(
                         "garbage in the ConfigMap and nobody who knows better",
-                        FakeKubernetes.started(SPEC).ringText("garbage"),
+                        () -> FakeKubernetes.started(SPEC).ringText("garbage"),
                         List.of(),
                         "RingUnreadable"),
                 row(
                         "a member has another ring of the same epoch",
-                        FakeKubernetes.settled(SPEC).usesFork("demo-1"),
+                        () -> FakeKubernetes.settled(SPEC).usesFork("demo-1"),
                         List.of(),
                         "RingFork"),
                 row(
                         "quarantined claims: no pods are started on them",
-                        FakeKubernetes.justApplied(SPEC)
+                        () -> FakeKubernetes.justApplied(SPEC)
                                 .retainedClaim("demo-0", "")
                                 .claimLabel("demo-0", Labels.QUARANTINED, "2026"),
                         List.of(
@@ -244,11 +246,11 @@ class PlannerTest {
                         "QuarantinedVolume"),
                 row(
                         "a Service that somebody edited is applied again",
-                        FakeKubernetes.settled(SPEC).edit(Service.class, PlannerTest::withoutPorts),
+                        () -> FakeKubernetes.settled(SPEC).edit(Service.class, PlannerTest::withoutPorts),
                         List.of("Updated Service/demo-nodes", "Updated Service/demo")),
                 row(
                         "a StatefulSet that is larger than is wanted is shrunk: there are no pods yet that hold anything",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 5}")
                                 .objectsAsDesired()
                                 .withSpec(SPEC)
@@ -256,11 +258,11 @@ class PlannerTest {
                         List.of("ShrinkStatefulSet 5->3")),
                 row(
                         "a StatefulSet that somebody scaled down is applied again: the ring says how many",
-                        FakeKubernetes.settled(SPEC).edit(StatefulSet.class, set -> scaled(set, 2)),
+                        () -> FakeKubernetes.settled(SPEC).edit(StatefulSet.class, set -> scaled(set, 2)),
                         List.of("Updated StatefulSet/demo")),
                 row(
                         "what others add to an object is left alone",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .edit(
                                         StatefulSet.class,
                                         set -> new StatefulSetBuilder(set)
@@ -271,49 +273,53 @@ class PlannerTest {
                         List.of()),
                 row(
                         "more replicas: pods first",
-                        FakeKubernetes.settled(SPEC).withSpec("{replicas: 5}").rememberSpec(),
+                        () -> FakeKubernetes.settled(SPEC)
+                                .withSpec("{replicas: 5}")
+                                .rememberSpec(),
                         List.of("Updated PodDisruptionBudget/demo", "Updated StatefulSet/demo"),
                         "WaitingForMembers"),
                 row(
                         "fewer replicas: the ring first, by members that follow moves",
-                        allSupportMoves(FakeKubernetes.settled("{replicas: 4}")
+                        () -> allSupportMoves(FakeKubernetes.settled("{replicas: 4}")
                                 .withSpec("{replicas: 3}")
                                 .rememberSpec()),
                         List.of("AdvanceRing 2")),
                 row(
                         "fewer replicas, and members that know no moves: no ring, no pod is removed",
-                        FakeKubernetes.settled("{replicas: 4}")
+                        () -> FakeKubernetes.settled("{replicas: 4}")
                                 .withSpec("{replicas: 3}")
                                 .rememberSpec(),
                         List.of(),
                         "MovesNotFollowed Pod/demo-0"),
                 row(
                         "another factor: the ring; the budget follows it, not the spec",
-                        allSupportMoves(FakeKubernetes.settled(
+                        () -> allSupportMoves(FakeKubernetes.settled(
                                         "{replicas: 5, replicationFactor: 3, quorums: {read: 2, write: 2}}")
                                 .withSpec("{replicas: 5, replicationFactor: 5, quorums: {read: 2, write: 2}}")
                                 .rememberSpec()),
                         List.of("AdvanceRing 2")),
                 row(
                         "other quorums: the ring",
-                        allSupportMoves(FakeKubernetes.settled(SPEC)
+                        () -> allSupportMoves(FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, quorums: {read: 1, write: 3}}")
                                 .rememberSpec()),
                         List.of("AdvanceRing 2")),
                 row(
                         "another default level and another conflict policy make the next ring, and no pod restarts",
-                        FakeKubernetes.settled(SPEC).withSpec(OTHER_DEFAULTS).rememberSpec(),
+                        () -> FakeKubernetes.settled(SPEC)
+                                .withSpec(OTHER_DEFAULTS)
+                                .rememberSpec(),
                         List.of("AdvanceRing 2 defaultConsistency eventual -> quorum,"
                                 + " conflictResolution LastWriterWins -> Siblings")),
                 row(
                         "a resolver is named in the next ring",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, conflictResolution: Custom, resolver: carts}")
                                 .rememberSpec(),
                         List.of("AdvanceRing 2 conflictResolution LastWriterWins -> Custom carts")),
                 row(
                         "a member that is down does not hold the next ring up",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .withSpec(OTHER_DEFAULTS)
                                 .rememberSpec()
                                 .dead("demo-2"),
@@ -321,14 +327,14 @@ class PlannerTest {
                                 + " conflictResolution LastWriterWins -> Siblings")),
                 row(
                         "no next ring before each member that can be told has the present one",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .withSpec(OTHER_DEFAULTS)
                                 .rememberSpec()
                                 .forgetAcknowledgement("demo-2"),
                         List.of("PushRing demo-2")),
                 row(
                         "no next ring on the word of a minority",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .withSpec(OTHER_DEFAULTS)
                                 .rememberSpec()
                                 .dead("demo-1")
@@ -337,7 +343,7 @@ class PlannerTest {
                         "WaitingForMajority"),
                 row(
                         "other defaults and another factor: the first first",
-                        allSupportMoves(FakeKubernetes.settled(
+                        () -> allSupportMoves(FakeKubernetes.settled(
                                         "{replicas: 3, replicationFactor: 3, quorums: {read: 2, write: 2}}")
                                 .withSpec(
                                         "{replicas: 3, replicationFactor: 2, quorums: {read: 2, write: 2}, defaultConsistency: All}")
@@ -345,43 +351,43 @@ class PlannerTest {
                         List.of("AdvanceRing 2 defaultConsistency eventual -> all")),
                 row(
                         "a zone that gets no member is held",
-                        FakeKubernetes.settled("{replicas: 4, topology: {zones: [a, b, c]}}")
+                        () -> FakeKubernetes.settled("{replicas: 4, topology: {zones: [a, b, c]}}")
                                 .withSpec("{replicas: 4, topology: {zones: [a, b, c, d]}}")
                                 .rememberSpec(),
                         List.of(),
                         "ChangeHeld spec.topology.zones"),
                 row(
                         "a pod that lost its disk is held and not given the ring",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .forgetAcknowledgement("demo-1")
                                 .store("demo-1", "00000000deadbeef"),
                         List.of(),
                         "StoreLost Pod/demo-1"),
                 row(
                         "a pod whose clock is out of step is told",
-                        FakeKubernetes.settled(SPEC).clockSkewed("demo-1"),
+                        () -> FakeKubernetes.settled(SPEC).clockSkewed("demo-1"),
                         List.of(),
                         "ClockSkew Pod/demo-1"),
                 row(
                         "paused: nothing is done, whatever there is to do",
-                        FakeKubernetes.started("{replicas: 3, paused: true}"),
+                        () -> FakeKubernetes.started("{replicas: 3, paused: true}"),
                         List.of(),
                         "Paused"),
                 row(
                         "a cluster that is stopped sends its pods away, and touches neither ring nor claims",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, stopped: true}")
                                 .rememberSpec(),
                         List.of("StopPods 3"),
                         "Stopped"),
                 row(
                         "a claim that was deleted under its pod is told, and no eviction is allowed",
-                        FakeKubernetes.settled(SPEC).claim("demo-1", PlannerTest::deleted),
+                        () -> FakeKubernetes.settled(SPEC).claim("demo-1", PlannerTest::deleted),
                         List.of("Updated PodDisruptionBudget/demo"),
                         "ClaimDeleted PersistentVolumeClaim/data-demo-1"),
                 row(
                         "what somebody else owns is left as it is, and named",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .edit(Service.class, PlannerTest::withoutPorts)
                                 .edit(Service.class, service -> ownedBy(service, "Shop", "shop-uid")),
                         List.of(),
@@ -389,16 +395,16 @@ class PlannerTest {
                         "NameTaken Service/demo"),
                 row(
                         "what a KvCluster of that name left behind is not taken without a word",
-                        FakeKubernetes.settled(SPEC).edit(StatefulSet.class, PlannerTest::orphaned),
+                        () -> FakeKubernetes.settled(SPEC).edit(StatefulSet.class, PlannerTest::orphaned),
                         List.of(),
                         "NameTaken StatefulSet/demo"),
                 row(
                         "with a human's word it is",
-                        FakeKubernetes.settled(SPEC).edit(StatefulSet.class, set -> adopted(orphaned(set))),
+                        () -> FakeKubernetes.settled(SPEC).edit(StatefulSet.class, set -> adopted(orphaned(set))),
                         List.of("Updated StatefulSet/demo")),
                 row(
                         "a larger size: each claim is to grow",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, storage: {size: 20Gi}}")
                                 .rememberSpec(),
                         List.of(
@@ -407,7 +413,7 @@ class PlannerTest {
                                 "GrowVolume data-demo-2 10Gi->20Gi")),
                 row(
                         "the same size in other words is no growth",
-                        FakeKubernetes.settled("{replicas: 3, storage: {size: 1Gi}}")
+                        () -> FakeKubernetes.settled("{replicas: 3, storage: {size: 1Gi}}")
                                 .claim(
                                         "demo-0",
                                         claim -> new PersistentVolumeClaimBuilder(claim)
@@ -420,20 +426,20 @@ class PlannerTest {
                         List.of()),
                 row(
                         "another image: the template first, no pod before the controller knows it",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, image: 'node:2'}")
                                 .rememberSpec(),
                         List.of("Updated StatefulSet/demo"),
                         "TemplateNotApplied"),
                 row(
                         "another image, the template is known: one pod",
-                        FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, image: 'node:2'}")
                                 .objectsAsDesired(),
                         List.of("RestartPod demo-0")),
                 row(
                         "another image while the ring is missing: first the ring",
-                        allUseRing(
+                        () -> allUseRing(
                                 FakeKubernetes.settled(SPEC)
                                         .withSpec("{replicas: 3, image: 'node:2'}")
                                         .objectsAsDesired()
@@ -443,14 +449,14 @@ class PlannerTest {
                         "RingUnknown"),
                 row(
                         "a pod whose node is not heard of yet is no reason to push or to act",
-                        FakeKubernetes.settled(SPEC).liveness("demo-0", Liveness.UNKNOWN),
+                        () -> FakeKubernetes.settled(SPEC).liveness("demo-0", Liveness.UNKNOWN),
                         List.of()));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("table")
     void plans(String title, Row row) {
-        Plan plan = new Planner(PodSettings.of(IMAGE)).plan(row.world().observe());
+        Plan plan = new Planner(PodSettings.of(IMAGE)).plan(row.world().get().observe());
         assertThat(plan.steps().stream().map(PlannerTest::text)).isEqualTo(row.steps());
         assertThat(plan.waits().stream().map(wait -> text(wait, row.waits()))).isEqualTo(row.waits());
     }
@@ -458,8 +464,9 @@ class PlannerTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("table")
     void onlyTheLastStepMayRestartAPod(String title, Row row) {
-        List<Step> steps =
-                new Planner(PodSettings.of(IMAGE)).plan(row.world().observe()).steps();
+        List<Step> steps = new Planner(PodSettings.of(IMAGE))
+                .plan(row.world().get().observe())
+                .steps();
         assertThat(steps.subList(0, Math.max(0, steps.size() - 1))).noneMatch(step -> step instanceof Step.RestartPod);
     }
 
