@@ -106,6 +106,28 @@ class RaftLogTest {
         assertThat(text(load(P))).isEqualTo("nothing []");
     }
 
+    /** The scan at startup prunes compacted entries once a partition has more than about a thousand. */
+    @Test
+    void aLongLogKeepsEveryEntryAfterItsStart() throws StoreException {
+        int batch = 300;
+        int retained = 1_000;
+        long last = 0;
+        write(P, write("term 1", 0, 0));
+        while (last < 3_000) {
+            write(P, entries(Math.max(0, last - retained), last, numbered(last + 1, last + batch)));
+            last += batch;
+        }
+        long first = last - batch - retained + 1;
+
+        powerCut();
+
+        assertThat(text(load(P))).isEqualTo("term 1 " + first + List.of(numbered(first, last)));
+    }
+
+    private static String[] numbered(long first, long last) {
+        return LongStream.rangeClosed(first, last).mapToObj(Long::toString).toArray(String[]::new);
+    }
+
     private boolean exists(String segment) {
         return disk.list(LogFiles.DIRECTORY).stream().anyMatch(segment::endsWith);
     }
