@@ -72,6 +72,9 @@ final class OperatorGoneE2E {
                     .until(
                             () -> nodes.getFirst().put("key", "value", "consistency=strong"),
                             put -> put.status() == 200);
+            assertThat(nodes.getFirst().seesAllUp())
+                    .as("%s has returned, because its liveness probe restarted it", absent)
+                    .isFalse();
         } finally {
             target.resume(absent);
             target.startOperator();
