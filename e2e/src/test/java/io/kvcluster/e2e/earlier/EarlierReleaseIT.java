@@ -43,6 +43,7 @@ final class EarlierReleaseIT {
     private Release earlier;
     private Release current;
     private Members members;
+    private RingOperator operator;
     private List<Shell> shells;
     private Path acknowledged;
     /** The value of every existing key. */
@@ -75,17 +76,26 @@ final class EarlierReleaseIT {
                 Traffic traffic = Traffic.start(all.connect(), TrafficPlan.steady(TRAFFIC))) {
             all.restartWith(1, current);
             all.restartWith(2, current);
+            operator.pushAgain();
             check("upgraded");
+            assertThat(addressFileOfFirstMember()).contains("protocol:");
             for (int member = 0; member < Members.COUNT; member++) {
                 all.restartWith(member, earlier);
             }
             check("back");
+            assertThat(addressFileOfFirstMember())
+                    .as("versions from before the downgrade would mislead the next upgrade")
+                    .doesNotContain("protocol:");
             all.restartWith(0, current);
             strongWaitsForAllMembers();
             assertThat(traffic.stop().failures()).isEmpty();
             all.assertRunningWithoutErrors();
             assertStrongWritePreventsDowngrade();
         }
+    }
+
+    private String addressFileOfFirstMember() throws IOException {
+        return Files.readString(members.dataDirectory(0).resolve("peers.json"));
     }
 
     private void strongWaitsForAllMembers() {
@@ -118,7 +128,8 @@ final class EarlierReleaseIT {
         for (int member = 0; member < Members.COUNT; member++) {
             members.start(member, earlier);
         }
-        new RingOperator(members).firstRing(conflictResolution, Members.COUNT);
+        operator = new RingOperator(members);
+        operator.firstRing(conflictResolution, Members.COUNT);
         members.awaitAllUp();
         fill(conflictResolution.equals("Siblings"));
         check("before");

@@ -83,10 +83,14 @@ final class Members implements AutoCloseable {
                         "KV_ZONE", "zone-" + member,
                         "KV_ADDRESS", hostName(member),
                         "KV_BIND_ADDRESS", node.address().host(),
-                        "KV_DATA_DIR", folder.resolve(node.name()).toString(),
+                        "KV_DATA_DIR", dataDirectory(member).toString(),
                         "KV_PARTITIONS", Integer.toString(RingOperator.PARTITIONS)));
         program.environment().putAll(environment);
         processes[member] = program.start();
+    }
+
+    Path dataDirectory(int member) {
+        return folder.resolve(node(member).name());
     }
 
     /** Returns the member's address in the ring. */
@@ -118,7 +122,7 @@ final class Members implements AutoCloseable {
     /** Kills a member and gives it an empty data directory. */
     void loseDisk(int member) throws IOException, InterruptedException {
         kill9(member);
-        Path data = folder.resolve(node(member).name());
+        Path data = dataDirectory(member);
         Files.move(data, data.resolveSibling(node(member).name() + ".lost"));
     }
 

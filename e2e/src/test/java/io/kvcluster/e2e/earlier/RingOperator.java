@@ -149,15 +149,21 @@ final class RingOperator {
                         .toList()));
     }
 
+    /** Pushes the ring again, with the protocol versions that the members report now. */
+    void pushAgain() {
+        push(ring);
+    }
+
     private void push(Ring next) {
         PushRingRequest.Builder push = PushRingRequest.newBuilder().setRing(next.table());
         List<Integer> inRing = new ArrayList<>();
         for (int member = 0; member < Members.COUNT; member++) {
-            String storeId = status(member).getStoreId();
-            if (next.member(storeId).isPresent()) {
+            NodeStatus status = status(member);
+            if (next.member(status.getStoreId()).isPresent()) {
                 inRing.add(member);
                 push.addHints(AddressHint.newBuilder()
-                        .setStoreId(storeId)
+                        .setStoreId(status.getStoreId())
+                        .setProtocolMax(status.getProtocolMax())
                         .setAddress(members.node(member).address().host()));
             }
         }
