@@ -29,7 +29,9 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -232,12 +234,14 @@ class RespIT {
         }
     }
 
+    /** Checks the replies in the order of their arrival, because Lettuce may reorder commands when it reconnects. */
     @Test
     void pipelinedIncrementsCountExactlyAcrossARollingRestart() throws Exception {
         try (StatefulRedisConnection<String, String> connection =
                 lettuce.connect(RedisURI.create(nodes.address(0), PORT))) {
             RedisAsyncCommands<String, String> commands = connection.async();
-            List<CompletableFuture<Long>> replies = new ArrayList<>();
+            List<CompletableFuture<Void>> replies = new ArrayList<>();
+            Queue<Long> arrived = new ConcurrentLinkedQueue<>();
             FutureTask<Boolean> restarts = new FutureTask<>(() -> {
                 for (int node = 0; node < 3; node++) {
                     nodes.stop(node);
@@ -249,14 +253,16 @@ class RespIT {
             Thread.ofPlatform().start(restarts);
             while (!restarts.isDone()) {
                 IntStream.range(0, 50)
-                        .forEach(_ -> replies.add(commands.incr("rolling").toCompletableFuture()));
+                        .forEach(_ -> replies.add(
+                                commands.incr("rolling").toCompletableFuture().thenAccept(arrived::add)));
                 replies.get(Math.max(0, replies.size() - 100))
                         .handle((_, _) -> true)
                         .get(1, TimeUnit.MINUTES);
             }
             assertThat(restarts.get()).isTrue();
 
-            assertThat(replies.stream().map(CompletableFuture::join).toList())
+            replies.forEach(CompletableFuture::join);
+            assertThat(List.copyOf(arrived))
                     .isEqualTo(LongStream.rangeClosed(1, replies.size()).boxed().toList());
             assertThat(commands.get("rolling").get()).isEqualTo("" + replies.size());
         }
