@@ -1,5 +1,6 @@
 package io.kvcluster.node.rpc.grpc;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,12 +16,13 @@ final class LoopbackProxy implements AutoCloseable {
     private final AtomicInteger accepted = new AtomicInteger();
     private final AtomicInteger open = new AtomicInteger();
     private final int targetPort;
+    private final Thread acceptor;
     private volatile int silencedConnections;
     private volatile boolean refusing;
 
     LoopbackProxy(int targetPort) throws IOException {
         this.targetPort = targetPort;
-        Thread.ofVirtual().start(this::accept);
+        this.acceptor = Thread.ofVirtual().start(this::accept);
     }
 
     String address() {
@@ -83,9 +85,11 @@ final class LoopbackProxy implements AutoCloseable {
         }
     }
 
+    /** Waits for the accepting thread, because the kernel accepts connections until that thread wakes. */
     @Override
     public void close() throws IOException {
         listener.close();
+        Uninterruptibles.joinUninterruptibly(acceptor);
         for (Socket socket : sockets) {
             socket.close();
         }
