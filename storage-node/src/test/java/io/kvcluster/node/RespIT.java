@@ -16,7 +16,12 @@ import io.kvcluster.proto.kv.WatchResponse;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
-import io.lettuce.core.api.async.RedisAsyncCommands;
+import io.lettuce.core.codec.StringCodec;
+import io.lettuce.core.output.IntegerOutput;
+import io.lettuce.core.protocol.AsyncCommand;
+import io.lettuce.core.protocol.Command;
+import io.lettuce.core.protocol.CommandArgs;
+import io.lettuce.core.protocol.CommandType;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -234,12 +239,17 @@ class RespIT {
         }
     }
 
+    private static AsyncCommand<String, String, Long> increment(String key) {
+        StringCodec codec = StringCodec.UTF8;
+        return new AsyncCommand<>(
+                new Command<>(CommandType.INCR, new IntegerOutput<>(codec), new CommandArgs<>(codec).addKey(key)));
+    }
+
     /** Checks the replies in the order of their arrival, because Lettuce may reorder commands when it reconnects. */
     @Test
     void pipelinedIncrementsCountExactlyAcrossARollingRestart() throws Exception {
         try (StatefulRedisConnection<String, String> connection =
                 lettuce.connect(RedisURI.create(nodes.address(0), PORT))) {
-            RedisAsyncCommands<String, String> commands = connection.async();
             List<CompletableFuture<Void>> replies = new ArrayList<>();
             Queue<Long> arrived = new ConcurrentLinkedQueue<>();
             FutureTask<Boolean> restarts = new FutureTask<>(() -> {
@@ -252,9 +262,12 @@ class RespIT {
             });
             Thread.ofPlatform().start(restarts);
             while (!restarts.isDone()) {
-                IntStream.range(0, 50)
-                        .forEach(_ -> replies.add(
-                                commands.incr("rolling").toCompletableFuture().thenAccept(arrived::add)));
+                for (int i = 0; i < 50; i++) {
+                    // The callback is added first, so that it runs when the reply arrives.
+                    AsyncCommand<String, String, Long> increment = increment("rolling");
+                    replies.add(increment.thenAccept(arrived::add));
+                    connection.dispatch(increment);
+                }
                 replies.get(Math.max(0, replies.size() - 100))
                         .handle((_, _) -> true)
                         .get(1, TimeUnit.MINUTES);
@@ -264,7 +277,7 @@ class RespIT {
             replies.forEach(CompletableFuture::join);
             assertThat(List.copyOf(arrived))
                     .isEqualTo(LongStream.rangeClosed(1, replies.size()).boxed().toList());
-            assertThat(commands.get("rolling").get()).isEqualTo("" + replies.size());
+            assertThat(connection.sync().get("rolling")).isEqualTo("" + replies.size());
         }
     }
 }
