@@ -7,6 +7,7 @@ import static io.kvcluster.raft.ScriptedReplica.leader;
 import static io.kvcluster.raft.ScriptedReplica.position;
 import static io.kvcluster.raft.ScriptedReplica.stored;
 import static io.kvcluster.raft.ScriptedReplica.term;
+import static io.kvcluster.raft.ScriptedReplica.withCommitQuorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.raft.Message.ReplicaState;
@@ -21,8 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Who campaigns when, and which votes elect a leader after a data loss. */
 class ElectionTest {
     /** Entries commit on one replica, so an election needs every vote. */
-    private static final RaftMembers COMMIT_ON_ONE =
-            new RaftMembers(1, new VoterSet(List.of("a", "b", "c"), 1, Set.of()));
+    private static final RaftMembers COMMIT_ON_ONE = withCommitQuorum(1);
 
     private static boolean startsPreVote(Output output) {
         return !output.recipientsOf(Message.PreVote.class).isEmpty();
@@ -53,12 +53,12 @@ class ElectionTest {
 
     @Test
     void aChangeUnderTheSameEpochKeepsTheLeaderAndAppliesToQuorums() {
-        ScriptedReplica a = leader("a", new RaftMembers(1, new VoterSet(List.of("a", "b", "c"), 3, Set.of())));
+        ScriptedReplica a = leader("a", withCommitQuorum(3));
         a.propose(1);
         a.acknowledge("b");
         assertThat(a.raft.commitIndex()).isEqualTo(1);
 
-        a.step(new Event.MembershipChanged(new RaftMembers(1, new VoterSet(List.of("a", "b", "c"), 3, Set.of("c")))));
+        a.step(new Event.MembershipChanged(withCommitQuorum(3, "c")));
 
         assertThat(a.leads()).isTrue();
         assertThat(a.raft.commitIndex()).isEqualTo(2);

@@ -6,6 +6,7 @@ import static io.kvcluster.raft.ScriptedReplica.THREE;
 import static io.kvcluster.raft.ScriptedReplica.leader;
 import static io.kvcluster.raft.ScriptedReplica.stored;
 import static io.kvcluster.raft.ScriptedReplica.term;
+import static io.kvcluster.raft.ScriptedReplica.withCommitQuorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.raft.Message.ReplicaState;
@@ -24,10 +25,6 @@ class LeadershipTransferTest {
 
     private static List<String> successors(Output output) {
         return output.recipientsOf(Message.TimeoutNow.class);
-    }
-
-    private static RaftMembers withCommitQuorum(int quorum) {
-        return new RaftMembers(1, new VoterSet(List.of("a", "b", "c"), quorum, Set.of()));
     }
 
     @ParameterizedTest

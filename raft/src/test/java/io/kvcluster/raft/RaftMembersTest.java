@@ -22,8 +22,7 @@ class RaftMembersTest {
     })
     void quorumsFollowTheCommitQuorumAndIgnoreLostVoters(
             int commitQuorum, String lost, String available, boolean commits, boolean elects, boolean confirms) {
-        RaftMembers members =
-                new RaftMembers(1, new VoterSet(List.of("a", "b", "c"), commitQuorum, Set.of(lost.split(" "))));
+        RaftMembers members = ScriptedReplica.withCommitQuorum(commitQuorum, lost.split(" "));
 
         assertThat(members.canCommit(available::contains)).isEqualTo(commits);
         assertThat(members.canElect(available::contains)).isEqualTo(elects);

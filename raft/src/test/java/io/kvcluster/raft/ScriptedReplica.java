@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 
 /** One replica whose peers are played by the test. Its disk writes complete at once, unless the disk is stalled. */
 final class ScriptedReplica {
@@ -48,6 +49,11 @@ final class ScriptedReplica {
         this.raft = new Raft(self, CONFIG, new Random(1), members, stored);
         this.self = self;
         this.members = members;
+    }
+
+    /** Returns the members of {@link #THREE} with another commit quorum. */
+    static RaftMembers withCommitQuorum(int quorum, String... lost) {
+        return new RaftMembers(1, new VoterSet(List.of("a", "b", "c"), quorum, Set.of(lost)));
     }
 
     /** Returns a term of the first ring. */
