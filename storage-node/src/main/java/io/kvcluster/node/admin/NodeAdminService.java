@@ -89,9 +89,10 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
             respond(caller, response(Verdict.INVALID, error));
             return;
         }
-        addresses.updateHints(hints);
-        addresses.updateProtocols(request.getHintsList().stream()
-                .collect(Collectors.toMap(AddressHint::getStoreId, AddressHint::getProtocolMax, Math::min)));
+        addresses.update(
+                hints,
+                request.getHintsList().stream()
+                        .collect(Collectors.toMap(AddressHint::getStoreId, AddressHint::getProtocolMax, Math::min)));
         keeper.offer(request.getRing(), "the operator", decision -> respond(caller, response(decision)));
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ public final class AddressBook {
     private static final String PROTOCOL_KEY = "protocol:";
 
     private static final int MAX_FILE_BYTES = 512 * 1024;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String ownStoreId;
@@ -49,6 +51,10 @@ public final class AddressBook {
     private final Map<String, Integer> protocols = new TreeMap<>();
     private volatile Map<String, Integer> publishedProtocols = Map.of();
     private @Nullable Ring ring;
+
+    /** Set while the file is out of date. */
+    private Loop.@Nullable Timer retry;
+
     private volatile String ownAddress = "";
 
     /** @param targets called on {@code loop} with the stores to keep links with, whenever they change */
@@ -99,31 +105,29 @@ public final class AddressBook {
         publishTargets();
     }
 
-    /** Merges address hints, keyed by store ID. Hints for other stores are kept. Thread-safe. */
-    public void updateHints(Map<String, String> newer) {
-        Map<String, String> copy = new TreeMap<>(newer);
+    /**
+     * Merges the hints of one push, keyed by store ID. Hints for other stores are kept. Thread-safe.
+     *
+     * @param versions the newest protocol versions that the stores have reported to the operator; 0 is ignored
+     */
+    public void update(Map<String, String> addresses, Map<String, Integer> versions) {
+        Map<String, String> newHints = new TreeMap<>(addresses);
+        Map<String, Integer> newProtocols = new TreeMap<>(versions);
         loop.post(() -> {
             Map<String, String> before = new TreeMap<>(hints);
-            hints.putAll(copy);
+            hints.putAll(newHints);
             while (hints.size() > MAX_HINTS) {
                 hints.remove(hints.keySet().iterator().next());
             }
-            if (!hints.equals(before)) {
+            newProtocols.forEach(this::putProtocol);
+            boolean moved = !hints.equals(before);
+            if (moved || !protocols.equals(publishedProtocols)) {
                 ownAddress = hints.getOrDefault(ownStoreId, "");
-                persist();
-                publishTargets();
-            }
-        });
-    }
-
-    /** Records the newest protocol versions that stores have reported to the operator. Ignores 0. Thread-safe. */
-    public void updateProtocols(Map<String, Integer> byStoreId) {
-        Map<String, Integer> copy = new TreeMap<>(byStoreId);
-        loop.post(() -> {
-            copy.forEach(this::putProtocol);
-            if (!protocols.equals(publishedProtocols)) {
                 publishedProtocols = Map.copyOf(protocols);
                 persist();
+            }
+            if (moved) {
+                publishTargets();
             }
         });
     }
@@ -134,7 +138,7 @@ public final class AddressBook {
         }
     }
 
-    /** Returns the version from {@link #updateProtocols}, or 0 if there is none. Thread-safe. */
+    /** Returns the version from {@link #update}, or 0 if there is none. Thread-safe. */
     public int protocol(String storeId) {
         return publishedProtocols.getOrDefault(storeId, 0);
     }
@@ -145,14 +149,22 @@ public final class AddressBook {
     }
 
     private void persist() {
+        if (retry != null) {
+            retry.cancel();
+        }
         Map<String, String> entries = new TreeMap<>(hints);
         protocols.forEach((storeId, protocol) -> entries.put(PROTOCOL_KEY + storeId, protocol.toString()));
         try {
             file.replace(JSON.writeValueAsString(entries));
+            retry = null;
         } catch (JsonProcessingException bug) {
             throw new IllegalStateException(bug);
         } catch (IOException failed) {
-            log.warn("Failed to write address file {}: {}", FILE, failed.getMessage());
+            if (retry == null) {
+                log.warn("Failed to write address file {}, retrying: {}", FILE, failed.getMessage());
+            }
+            // The operator does not push unchanged hints again.
+            retry = loop.schedule(RETRY_NANOS, this::persist);
         }
     }
 

@@ -27,11 +27,13 @@ class AddressBookTest {
     private final SimWorld world = new SimWorld(1);
     private final SimLoop loop = new SimLoop(world, "keeper", 100);
     private final List<List<PeerTarget>> publishedTargets = new ArrayList<>();
+    private FaultyDisk disk;
     private AddressBook book;
 
     @BeforeEach
     void open() throws IOException {
-        book = new AddressBook(storeId("a"), new FileDisk(directory), loop, publishedTargets::add);
+        disk = new FaultyDisk(new FileDisk(directory), Integer.MAX_VALUE);
+        book = new AddressBook(storeId("a"), disk, loop, publishedTargets::add);
         book.open();
         world.runForMillis(1);
     }
@@ -42,7 +44,7 @@ class AddressBookTest {
     }
 
     private void hint(Map<String, String> hints) {
-        book.updateHints(hints);
+        book.update(hints, Map.of());
         world.runForMillis(1);
     }
 
@@ -109,8 +111,8 @@ class AddressBookTest {
     @Test
     void protocolsSurviveARestartUntilTheirStoresLeave() throws IOException {
         adopt("a", "b", "c");
-        book.updateProtocols(Map.of(storeId("b"), 14, storeId("c"), 14));
-        book.updateProtocols(Map.of(storeId("b"), 0, storeId("c"), 10));
+        book.update(Map.of(), Map.of(storeId("b"), 14, storeId("c"), 14));
+        book.update(Map.of(), Map.of(storeId("b"), 0, storeId("c"), 10));
         world.runForMillis(1);
 
         open();
@@ -127,9 +129,26 @@ class AddressBookTest {
     /** An earlier release reads the entry as the address of a store that has left, and removes it. */
     @Test
     void aProtocolIsStoredAsTextUnderAKeyThatIsNoStoreId() throws IOException {
-        book.updateProtocols(Map.of(storeId("b"), 14));
+        book.update(Map.of(), Map.of(storeId("b"), 14));
         world.runForMillis(1);
         assertThat(directory.resolve("peers.json")).hasContent("{\"protocol:" + storeId("b") + "\":\"14\"}");
+    }
+
+    @Test
+    void aFailedWriteIsRepeatedUntilItSucceeds() throws IOException {
+        disk.failAt = 0;
+        book.update(Map.of(storeId("a"), "127.0.0.1"), Map.of());
+        book.update(Map.of(storeId("a"), "127.0.0.7"), Map.of(storeId("b"), 14));
+        world.runForMillis(60_000);
+        assertThat(book.protocol(storeId("b"))).isEqualTo(14);
+
+        disk.failAt = Integer.MAX_VALUE;
+        world.runForMillis(60_000);
+        assertThat(disk.changes).containsOnlyOnce("rename peers.json.tmp peers.json");
+
+        open();
+        assertThat(book.ownAddress()).isEqualTo("127.0.0.7");
+        assertThat(book.protocol(storeId("b"))).isEqualTo(14);
     }
 
     @Test

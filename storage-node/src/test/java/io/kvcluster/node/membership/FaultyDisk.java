@@ -9,7 +9,7 @@ import java.util.List;
 
 /** A disk that records its mutations and fails all of them after the first {@code failAt}. */
 final class FaultyDisk extends ForwardingDisk {
-    private final int failAt;
+    int failAt;
     final List<String> changes = new ArrayList<>();
 
     FaultyDisk(Disk real, int failAt) {

@@ -58,7 +58,7 @@ class MembersWithoutGroupsTest {
         assertThat(script.get(coordinator, key, ConsistencyLevel.QUORUM)).isEmpty();
 
         for (int protocol : List.of(0, PeerProtocol.RAFT - 1)) {
-            StrongScript.core(coordinator).addresses().updateProtocols(Map.of(storeId, protocol));
+            StrongScript.core(coordinator).addresses().update(Map.of(), Map.of(storeId, protocol));
             script.cluster.world.runForMillis(1_000);
             assertThat(script.put(coordinator, key, "ada", ConsistencyLevel.STRONG))
                     .isInstanceOfSatisfying(Outcome.NotApplied.class, refused -> {
@@ -68,7 +68,7 @@ class MembersWithoutGroupsTest {
                     });
         }
 
-        StrongScript.core(coordinator).addresses().updateProtocols(Map.of(storeId, PeerProtocol.RAFT));
+        StrongScript.core(coordinator).addresses().update(Map.of(), Map.of(storeId, PeerProtocol.RAFT));
         script.await(
                 "the report has arrived",
                 () -> StrongScript.core(coordinator).groups().obstacle() == null);

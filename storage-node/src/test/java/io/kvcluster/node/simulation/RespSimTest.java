@@ -326,7 +326,7 @@ class RespSimTest {
         List<SimMachine> majority = script.othersThan(absent);
         Map<String, Integer> reported =
                 Map.of(StrongScript.core(absent).store().identity().storeIdText(), PeerProtocol.REDIS);
-        majority.forEach(each -> StrongScript.core(each).addresses().updateProtocols(reported));
+        majority.forEach(each -> StrongScript.core(each).addresses().update(Map.of(), reported));
         assertThat(run(script, "INCR a")).containsExactly("1");
 
         absent.takeOffline();
