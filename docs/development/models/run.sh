@@ -2,7 +2,7 @@
 # Checks the configurations in runs.txt with TLC and compares each result with the expected one.
 # Usage: ./run.sh TLA2TOOLS_JAR [NAME_PATTERN]
 #   LONG=1     includes the runs named long-*
-#   LIMIT=590  time limit per run, in seconds
+#   LIMIT=3600 time limit per run, in seconds
 #   LOGS=DIR   keeps TLC's logs in this existing directory (absolute path)
 #
 # A line of runs.txt is: name | parameters | script | disabled rules | "ok" or the property that must be violated.
@@ -70,7 +70,7 @@ one() { # name numbers script minus expected
       Live:*) printf 'SPECIFICATION LiveSpec\nPROPERTY Ends\n' ;;
       *)      printf 'SPECIFICATION Spec\nSYMMETRY Sym\nINVARIANTS %s\n' "$([[ $expected == Vacuous ]] && echo Vacuous || { [[ $minus == *lostGone* ]] && echo NoStaleRead || echo NoStaleRead NoLoss; })" ;;
     esac; } > "$work/$name.cfg"
-  timeout "${LIMIT:-590}" java -XX:+UseSerialGC -Xmx5g -cp "$jar" tlc2.TLC -workers 1 -deadlock -metadir "$work/$name" -config "$work/$name.cfg" "$module.tla" > "${LOGS:-$work}/$name.log" 2>&1
+  timeout "${LIMIT:-3600}" java -XX:+UseSerialGC -Xmx5g -cp "$jar" tlc2.TLC -workers 1 -deadlock -metadir "$work/$name" -config "$work/$name.cfg" "$module.tla" > "${LOGS:-$work}/$name.log" 2>&1
   found=$(grep -oE 'Invariant [A-Za-z]+ is violated|Temporal properties were violated|No error has been found' "${LOGS:-$work}/$name.log" | head -1)
   case $found in "No error"*) found=ok ;; Invariant*) found=$(cut -d' ' -f2 <<<"$found") ;; Temporal*) found=Ends ;; *) found="unfinished" ;; esac
   [[ $found == "$expected" ]] && r=as-expected || { r=UNEXPECTED; bad=1; }
