@@ -25,15 +25,13 @@ public final class BenchNodes {
 
     private BenchNodes() {}
 
-    /** Three members with the default partition count, the optimizing compiler, 512 MiB each, and no TLS. */
+    /** Three members with the default partition count and peer TLS, the optimizing compiler, and 512 MiB each. */
     public static Spec spec(String cluster) {
         Map<String, Object> container =
                 Map.of("name", Cluster.CONTAINER, "resources", Map.of("limits", Map.of("memory", "512Mi")));
         Spec spec = new Spec(Map.of(
                 "storage",
                 Map.of("size", "10Gi", "reclaim", "Delete"),
-                "security",
-                Map.of("peerTls", "Disabled"),
                 "podTemplate",
                 Map.of("spec", Map.of("containers", List.of(container)))));
         return marked(spec, cluster);

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,7 @@ final class SecurityBench {
         assertThat(!parts.contains("backup") || parts.size() == 1)
                 .as("the part backup runs alone, because the other parts leave Raft-owned keys")
                 .isTrue();
-        plain.apply(BenchNodes.spec(plain.name()));
+        plain.apply(BenchNodes.spec(plain.name()).with("security", Map.of("peerTls", "Disabled")));
         Spec secure = BenchNodes.spec(tls.name()).requiringAuthentication(List.of(user.rule()));
         tls.apply(secure);
         new SecuredCluster(plain).awaitStage(PeerTlsStage.OFF);
