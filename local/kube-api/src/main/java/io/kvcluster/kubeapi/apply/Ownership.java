@@ -7,7 +7,10 @@ import io.kvcluster.kubeapi.error.ApiError;
 import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 import io.kvcluster.kubeapi.schema.Schema;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -122,16 +125,30 @@ public record Ownership(ResourceKind kind, String manager, String subresource, S
                 && live instanceof ArrayNode list
                 && FieldDiff.granular(wanted, schema)
                 && FieldDiff.granular(list, schema)) {
-            Map<String, JsonNode> items = FieldDiff.elements(list, schema);
-            FieldDiff.elements(wanted, schema).forEach((element, item) -> {
-                JsonNode was = items.get(element);
-                items.put(element, was == null ? item : merge(was, item, schema.item()));
-            });
-            ArrayNode result = Json.array();
-            items.values().forEach(result::add);
-            return result;
+            return mergeItems(list, wanted, schema);
         }
         return config.deepCopy();
+    }
+
+    /** The applied items get the order of the configuration. The other items keep their relative order. */
+    private static ArrayNode mergeItems(ArrayNode live, ArrayNode config, Schema schema) {
+        Map<String, JsonNode> stored = FieldDiff.elements(live, schema);
+        Map<String, JsonNode> applied = FieldDiff.elements(config, schema);
+        Deque<String> pending = new ArrayDeque<>(applied.keySet());
+        List<String> order = new ArrayList<>();
+        for (String element : stored.keySet()) {
+            if (!applied.containsKey(element)) {
+                order.add(element);
+            } else if (pending.stream().filter(stored::containsKey).limit(1).anyMatch(element::equals)) {
+                while (pending.contains(element)) {
+                    order.add(pending.removeFirst());
+                }
+            }
+        }
+        order.addAll(pending);
+        Map<String, JsonNode> items = new HashMap<>(stored);
+        applied.forEach((element, item) -> items.merge(element, item, (was, now) -> merge(was, now, schema.item())));
+        return Json.array().addAll(order.stream().map(items::get).toList());
     }
 
     /**
