@@ -76,7 +76,7 @@ rbac:
   # renewed. See docs/guides/install.md.
   secrets: true
 
-# -- Resource requests and limits of the operator container. The defaults are enough for about 60 clusters of three pods
+# -- Resource requests and limits of the operator container. The defaults are enough for about 45 clusters of three pods
 # (see docs/results/scale.md).
 resources:
   requests: {cpu: 50m, memory: 256Mi}
