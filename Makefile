@@ -520,7 +520,7 @@ SUITE_overload = $(OVERLOAD) $(K8S) -De2e.saturation=true
 overload: jdk ## Overload the production configuration with 1 MiB values
 #> OVERLOAD_MEMORY=512Mi,default OVERLOAD_KEYS=1500000  memory limits in turn, and stored keys
 #> CALLERS=256 PHASE=20  callers, and seconds per level and protocol
-	$(OVERLOAD)
+	$(OVERLOAD) -De2e.local.equalCpuShares=$(if $(shell command -v setsid),true,false)
 
 MEMORY_MODE = Leaderless
 .PHONY: raft-memory

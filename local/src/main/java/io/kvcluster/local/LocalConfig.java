@@ -80,9 +80,4 @@ public record LocalConfig(
                 DEFAULT_GRACE,
                 false);
     }
-
-    /** Returns a copy with fault injection enabled. */
-    public LocalConfig withFaultInjection() {
-        return new LocalConfig(stateDirectory, ports, zones, java, images, operator, shutdownGrace, true);
-    }
 }

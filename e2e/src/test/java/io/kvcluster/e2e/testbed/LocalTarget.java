@@ -53,9 +53,15 @@ final class LocalTarget implements Target {
     private void start() {
         cluster = call(
                 "start of local mode",
-                () -> LocalCluster.start(
-                        LocalConfig.of(FOLDER, LocalConfig.Ports.FREE, List.of(nodes()), this::startedOperator)
-                                .withFaultInjection()));
+                () -> LocalCluster.start(new LocalConfig(
+                        FOLDER,
+                        LocalConfig.Ports.FREE,
+                        LocalConfig.DEFAULT_ZONES,
+                        CpuShares.java(FOLDER),
+                        List.of(nodes()),
+                        this::startedOperator,
+                        LocalConfig.DEFAULT_GRACE,
+                        /* faultInjection= */ true)));
         injected.clear();
         client = cluster.client();
     }
