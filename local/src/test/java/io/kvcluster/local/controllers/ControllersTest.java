@@ -145,15 +145,18 @@ class ControllersTest {
                         .asInt(0))
                 .isZero();
         confirmDeletion("s-0");
-        await().until(() -> exists(BuiltInKinds.POD, "s-0") && image("s-0").equals("i:2"));
+        await().until(() -> image("s-0").equals("i:2"));
         await().until(() -> Json.at(get(BuiltInKinds.STATEFUL_SET, "s"), "status", "updatedReplicas")
                         .asInt(0)
                 == 1);
     }
 
+    /** Returns an empty string if the pod is missing. The controller can delete it at any time, so it is read once. */
     private String image(String pod) {
-        return Json.text(
-                Json.at(get(BuiltInKinds.POD, pod), "spec", "containers").path(0), "image");
+        return api.resources()
+                .find(BuiltInKinds.POD, "default", pod)
+                .map(found -> found.at("/spec/containers/0/image").asText())
+                .orElse("");
     }
 
     @Test
@@ -166,7 +169,7 @@ class ControllersTest {
                         .asInt(0)
                 == 2);
         setTemplateImage("i:2");
-        await().until(() -> exists(BuiltInKinds.POD, "s-1") && image("s-1").equals("i:2"));
+        await().until(() -> image("s-1").equals("i:2"));
         assertThat(image("s-0")).isEqualTo("i:1");
     }
 
