@@ -128,7 +128,7 @@ docs: jdk ## Regenerate the reference pages in docs/reference
 
 .PHONY: test
 test: linux jdk ## Run the static checks, unit and integration tests, and short scenarios
-	MAVEN_OPTS="-XX:TieredStopAtLevel=1 $$MAVEN_OPTS" build/checked $(MVN) verify -T1C -De2e.strong.seconds=10
+	MAVEN_OPTS="-XX:TieredStopAtLevel=1 $$MAVEN_OPTS" build/failed-tests build/checked $(MVN) verify -T1C -De2e.strong.seconds=10
 
 # Maven must also build the modules that MODULE depends on. This file excludes their tests.
 OTHER_TESTS = $(CURDIR)/target/other-tests.txt
