@@ -170,6 +170,7 @@ class RedisProgramTest {
         return {1, 'a\\0b', false, {ok='fine'}, 2.9, nil, 7} | `*5 :1 $3 a\0b $-1 +fine :2`
         redis.call('set', KEYS[1], 1798500000.125) return redis.call('get', KEYS[1]) | $14 1798500000.125
         return redis.pcall('hget', KEYS[1]).err ~= nil | :1
+        local t = {} for i = 1, 7991 do t[i] = KEYS[1] end return redis.call('exists', unpack(t)) | :0
         return redis.sha1hex('') | $40 da39a3ee5e6b4b0d3255bfef95601890afd80709
         return cjson.encode(cjson.decode('{"a":[1.5,null,"\\\\u00e9\\255/"]}')) | `$24 {"a":[1.5,null,"\303\251\377\\/"]}`
         return select(2, pcall(error, {err='X y'})) | $3 X y
@@ -196,6 +197,7 @@ class RedisProgramTest {
         local function f() pcall(f) pcall(f) end f() | instructions
         local t = {} for i = 1, 1e9 do t[i] = ('x'):rep(1000) .. i end | memory
         pcall(string.rep, 'x', 1e9) return 1 | memory
+        pcall(redis.call, 'exists', unpack({}, 1, 7992)) | 7993 arguments to a function, more than the limit of 7992
         cjson.decode('[' .. ('{},'):rep(1e6) .. '1]') | memory
         local s, t = ('x'):rep(1e6), {} for i = 1, 100 do t[i] = s end return t | passes more
         local t = {} for i = 1, 60 do t = {t, t} end return cjson.encode(t) | passes more""")

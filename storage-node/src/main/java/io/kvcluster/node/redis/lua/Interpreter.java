@@ -28,6 +28,9 @@ public final class Interpreter {
     private static final long INSTRUCTIONS = 10_000_000;
     private static final int INSTRUCTIONS_PER_HOOK = 1_000;
 
+    /** A call's stack holds 8,000 values, and {@link LuaState#growStack} needs eight of them. */
+    private static final int MAX_ARGUMENTS = 7_992;
+
     /** A state that is larger after a run is discarded, with its garbage and its compiled scripts. */
     private static final long KEPT_BYTES = 2 << 20;
 
@@ -210,6 +213,11 @@ public final class Interpreter {
         inLua = false;
         try {
             checkLimits();
+            int arguments = lua.top();
+            if (arguments > MAX_ARGUMENTS) {
+                throw new ScriptLimitException(
+                        "passes " + arguments + " arguments to a function, more than the limit of " + MAX_ARGUMENTS);
+            }
             boolean succeeded = true;
             try {
                 lua.growStack();
