@@ -17,7 +17,7 @@ VERSION := $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
 COMMIT = $(shell git describe --always --dirty --abbrev=8 --exclude='*' 2> /dev/null)
 STAMP = -Dbuild.suffix=$(addprefix +,$(COMMIT)) -Dmaven.jar.forceCreation=true
 
-COMMON_TARGETS = run test-unit fmt check test docs e2e images install bench
+COMMON_TARGETS = run test-unit fmt check test test-tier2 docs e2e images install bench
 
 # Help syntax: "##@ Heading", "target: ## Description", and "#> VARIABLE=example  meaning" (two spaces) below a target.
 .PHONY: help help-all
@@ -114,7 +114,7 @@ fmt: jdk ## Format the sources
 
 .PHONY: check
 check: jdk ## Compile with static checks and verify formatting, without tests
-	build/checked $(MVN) verify -DskipTests -Derrorprone.warnings=
+	build/checked all $(MVN) verify -DskipTests -Derrorprone.warnings=
 
 .PHONY: crds
 crds: jdk ## Regenerate the CRD from the Java records
@@ -126,20 +126,23 @@ docs: jdk ## Regenerate the reference pages in docs/reference
 
 ##@ Test
 
-.PHONY: test
-test: linux jdk ## Run the static checks, unit and integration tests, and short scenarios
-	MAVEN_OPTS="-XX:TieredStopAtLevel=1 $$MAVEN_OPTS" build/failed-tests build/checked $(MVN) verify -T1C -De2e.strong.seconds=10
-
-# Maven must also build the modules that MODULE depends on. This file excludes their tests.
-OTHER_TESTS = $(CURDIR)/target/other-tests.txt
+SELECTION = $(if $(MODULE),'MODULE=$(MODULE)') $(if $(FEATURE),'FEATURE=$(FEATURE)') $(if $(TEST),'TEST=$(TEST)')
 
 .PHONY: test-unit
 test-unit: jdk ## Run only the fast unit tests
 #> MODULE=storage-node  only the module in this directory
-#> TEST=HistoryTest  only these tests (Class or Class#method), even if tagged slow
-	@mkdir -p target; find . -path '*/src/test/java/*Test.java' -not -path './$(MODULE:/=)/src/*' | sed 's|.*/src/test/java/||' > $(OTHER_TESTS)
-	$(MVN) test $(if $(MODULE),-pl $(MODULE) -am -Dsurefire.excludesFile=$(OTHER_TESTS)) \
-	  $(if $(TEST),'-Dtest=$(TEST)' $(ALL_TAGS) -Dsurefire.failIfNoSpecifiedTests=false,'-Dtest.groups.excluded=slow | lengthy | timing')
+#> TEST=HistoryTest  only these tests (Class or Class#method), of any tier
+	@MVN=$(MVN) build/test unit $(SELECTION)
+
+.PHONY: test
+test: linux jdk ## Run the first tier: static checks, unit and integration tests, and short scenarios
+	@MVN=$(MVN) build/test 1 $(SELECTION)
+
+.PHONY: test-tier2
+test-tier2: linux jdk ## Run the second tier: simulations, planted faults and more scenarios (needs kubectl)
+#> MODULE=storage-node  only the module in this directory
+#> FEATURE=transaction  only the tests of backup, link, security, transaction or watch
+	@MVN=$(MVN) build/test 2 $(SELECTION)
 
 .PHONY: mutation
 mutation: jdk ## Run PIT mutation tests; requires 80%, and 85% for Raft (target/mutation)

@@ -110,13 +110,17 @@
     <!-- "+COMMIT" in images, archives and installations. -->
     <build.suffix/>
     <!--
-      JUnit tags select the tier of a test, in every module. jqwik properties need net.jqwik.api.Tag.
+      JUnit tags select the tier of a test, in every module.
         no tag   "make test", and "make test-unit" if Surefire runs the test
         slow     "make test", but not "make test-unit"
+        tier2    "make test-tier2", which CI runs after "make test"
         lengthy  only "make e2e": long or repeated runs
-        timing   only "make bench-timing": assertions on wall-clock time
+        timing   only "make bench SUITE=timing": assertions on wall-clock time
     -->
-    <test.groups.excluded>lengthy | timing</test.groups.excluded>
+    <test.groups.excluded>tier2 | lengthy | timing</test.groups.excluded>
+    <!-- A named test is in only one of the modules that are built. The make targets fail if it is in none. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
   </properties>
 
   <dependencyManagement>
@@ -320,35 +324,54 @@
   </build>
 
   <profiles>
-    <!-- Error Prone and NullAway, for "make test" and "make check". They make compilation several times slower. -->
+    <!-- Error Prone and NullAway on the product's sources (build/checked). They make compilation several times slower. -->
     <profile>
       <id>checks</id>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.warnings} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:ReferenceEquality:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:DefaultCharset:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:ThreadPriorityCheck:OFF</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-              </annotationProcessorPaths>
-            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.warnings} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:ReferenceEquality:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:DefaultCharset:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:ThreadPriorityCheck:OFF</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths>
+                    <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                    <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                  </annotationProcessorPaths>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Error Prone on the sources of the tests. -->
+    <profile>
+      <id>test-checks</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
             <executions>
               <execution>
                 <id>default-testCompile</id>
                 <configuration>
-                  <compilerArgs combine.self="override">
+                  <compilerArgs>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne ${errorprone.warnings} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:OFF</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.warnings} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.*</arg>
                   </compilerArgs>
+                  <annotationProcessorPaths>
+                    <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                  </annotationProcessorPaths>
                 </configuration>
               </execution>
             </executions>
@@ -373,7 +396,7 @@
     <profile>
       <id>mutation</id>
       <properties>
-        <!-- PIT copies Surefire's excluded tags. Lengthy tests count towards the score. -->
+        <!-- PIT copies Surefire's excluded tags. Tests of all tiers count towards the score. -->
         <test.groups.excluded>timing</test.groups.excluded>
       </properties>
       <build>

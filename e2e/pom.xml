@@ -12,7 +12,7 @@
   <properties>
     <!-- local, kubernetes or k3s -->
     <e2e.target>local</e2e.target>
-    <test.groups.excluded>chaos | experiment | lengthy | timing</test.groups.excluded>
+    <test.groups.excluded>chaos | experiment | tier2 | lengthy | timing</test.groups.excluded>
     <!-- "-DskipTests -De2e.skip=false" runs only the scenarios; "-De2e.skip=true" runs everything else. -->
     <skipTests>false</skipTests>
     <e2e.skip>${skipTests}</e2e.skip>

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows that the simulation and the transcripts detect a broken Raft. */
-@Tag("slow")
+@Tag("tier2")
 class RaftFaultTest {
     @ParameterizedTest
     @EnumSource

@@ -33,6 +33,7 @@ class RaftSimulationTest {
     }
 
     @Test
+    @Tag("tier2")
     void dataLossOnAnyReplicasLosesNoAcknowledgedEntryBeforeAForcedRecovery() {
         List<RaftSimulation.Result> results = LongStream.rangeClosed(1, 300)
                 .parallel()

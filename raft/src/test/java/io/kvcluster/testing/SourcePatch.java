@@ -91,6 +91,15 @@ public final class SourcePatch {
         }
     }
 
+    /**
+     * Checks the patch against the source text without compiling it.
+     *
+     * @throws IllegalStateException if a fragment does not occur exactly once
+     */
+    public void checkText() {
+        patchedSources();
+    }
+
     private Map<String, String> patchedSources() {
         Map<String, String> sources = new LinkedHashMap<>();
         for (Edit edit : edits) {

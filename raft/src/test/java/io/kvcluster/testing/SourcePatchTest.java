@@ -1,6 +1,7 @@
 package io.kvcluster.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,12 @@ class SourcePatchTest {
     void aPatchMustMatchExactlyOnce() {
         assertThatThrownBy(() -> patch("41 + 1", "7").apply(Answer::get)).hasMessageContaining("has 0 occurrences");
         assertThatThrownBy(() -> patch("Answer", "Reply").apply(Answer::get)).hasMessageContaining("has 2 occurrences");
+    }
+
+    @Test
+    void theTextIsCheckedWithoutCompiling() {
+        assertThatThrownBy(patch("41 + 1", "7")::checkText).hasMessageContaining("has 0 occurrences");
+        assertThatNoException().isThrownBy(patch("40 + 2", "not Java")::checkText);
     }
 
     @Test

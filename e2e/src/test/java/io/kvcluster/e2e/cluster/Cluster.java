@@ -71,7 +71,7 @@ public final class Cluster {
     public static Cluster shared(Target target) {
         Cluster cluster = new Cluster(target, SHARED);
         if (cluster.find().isEmpty()) {
-            cluster.apply(Spec.of(target));
+            cluster.apply(Spec.shared(target));
         }
         cluster.awaitSettled();
         return cluster;

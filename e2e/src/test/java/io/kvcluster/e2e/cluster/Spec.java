@@ -24,6 +24,11 @@ public record Spec(Map<String, Object> fields) {
         return target.zones().size() < 2 ? spec : spec.with("topology", Map.of("zones", target.zones()));
     }
 
+    /** The spec of {@link Cluster#shared}, which serves every API. */
+    public static Spec shared(Target target) {
+        return of(target).with("resp", Map.of("scripts", true));
+    }
+
     /** One pod with replication factor 1. */
     public static Spec single(Target target) {
         return of(target).without("topology").with("replicas", 1).with("replicationFactor", 1);

@@ -33,7 +33,7 @@ final class FirstClusterE2E {
     void aNewClusterBecomesAvailableAndDescribesItself() {
         Cluster cluster = new Cluster(target, Cluster.SHARED);
         long begin = System.nanoTime();
-        cluster.apply(Spec.of(target));
+        cluster.apply(Spec.shared(target));
         cluster.awaitAvailable();
         Duration taken = Duration.ofNanos(System.nanoTime() - begin);
         Results.of("first-cluster", target)

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -406,6 +407,8 @@ class LinkLifeCycleTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("link")
     void theWholeLifeCycleWritesTheSameRingsWhereverTheOperatorCrashes() {
         ClusterSimulator undisturbed = lifeCycle(Integer.MAX_VALUE);
         List<String> rings = undisturbed.written().stream().map(Ring::hash).toList();

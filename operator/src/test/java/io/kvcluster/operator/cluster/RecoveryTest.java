@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The forced recovery, from the offer in the status to the rebuilt cluster. */
@@ -70,6 +71,7 @@ class RecoveryTest {
     }
 
     @Test
+    @Tag("tier2")
     void rebuildSurvivesOperatorCrashAtAnyWrite() {
         for (int writes = 0; ; writes++) {
             ClusterSimulator stage = settledOnCurrentRelease(THREE)

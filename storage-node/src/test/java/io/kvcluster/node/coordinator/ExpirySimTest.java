@@ -41,6 +41,7 @@ class ExpirySimTest {
     }
 
     @Test
+    @Tag("tier2")
     void withoutTheWriteBackAViolationIsFound() {
         long violations = PlantedFault.SKIP_WRITE_BACK.apply(() -> LongStream.range(0, SEEDS)
                 .filter(seed -> !new Run(seed).resurrected().isEmpty())

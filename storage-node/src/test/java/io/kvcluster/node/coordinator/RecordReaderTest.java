@@ -50,7 +50,7 @@ class RecordReaderTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("tier2")
     void aReadWithoutTheLocalRecordIsDetected() {
         Throwable failure = PlantedFault.READ_OMITS_SLOW_LOCAL_RECORD.apply(
                 () -> catchThrowable(this::theResultIncludesTheLocalRecordIfTheOtherReplicasRespondFirst));

@@ -26,6 +26,7 @@ class WriteBackSimTest {
     }
 
     @Test
+    @Tag("tier2")
     void withoutTheWriteBackTheValueDisappears() {
         assertThat(PlantedFault.SKIP_WRITE_BACK.apply(WriteBackSimTest::valuesFoundWithoutTheFirstReplica))
                 .isZero();

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,7 @@ class LinkRenewalTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "b", "a b"})
+    @Tag("tier2")
     void messagesStayInOrderAndNoRequestFails(String outdated) {
         for (int seed = 0; seed < 20; seed++) {
             start(seed);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,6 +28,7 @@ class PeerFaultsTest {
     private final Map<String, Integer> outcomes = new HashMap<>();
 
     @Test
+    @Tag("tier2")
     void everyRequestGetsOneOutcomeAndNotSentRequestsNeverArrive() {
         for (int seed = 0; seed < SEEDS; seed++) {
             run(seed);

@@ -22,6 +22,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -201,6 +202,7 @@ class RedisProgramTest {
         cjson.decode('[' .. ('{},'):rep(1e6) .. '1]') | memory
         local s, t = ('x'):rep(1e6), {} for i = 1, 100 do t[i] = s end return t | passes more
         local t = {} for i = 1, 60 do t = {t, t} end return cjson.encode(t) | passes more""")
+    @Tag("tier2")
     void aLimitCannotBeCaughtAndDiscardsTheWrites(String script, String limit) {
         assertThat(eval("redis.call('set', KEYS[1], 'v') " + script))
                 .startsWith("INVALID_OPERATION")

@@ -233,6 +233,7 @@ class RepairSimTest {
 
     /** No node restarts, so the hints are the only record of the missed writes. */
     @Test
+    @Tag("tier2")
     void detectsInjectedLossOfHints() {
         assertThat(equalAfterAPartition(NodeComponents.PRODUCTION)).isTrue();
         assertThat(PlantedFault.DROP_HINTS.apply(() -> equalAfterAPartition(NodeComponents.PRODUCTION)))
@@ -273,6 +274,7 @@ class RepairSimTest {
     /** Routine sessions are ten minutes apart. */
     @ParameterizedTest(name = "{0} new keys per second beside {1} permanent ones")
     @CsvSource({"1000, 0, true", "100, 0, false", "300, 16000, false"})
+    @Tag("tier2")
     void collectsEarlyOnlyIfManyOfTheKeysExpire(int keysPerSecond, int permanent, boolean early) {
         RepairCluster cluster = new RepairCluster(5, 3).start();
         cluster.load(cluster.machine(0), "permanent-", 0, permanent, 1);

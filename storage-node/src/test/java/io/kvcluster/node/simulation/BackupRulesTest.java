@@ -84,6 +84,8 @@ class BackupRulesTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("backup")
     void theLengthOfAChainDoesNotDependOnItsAge() throws IOException {
         BackupScript backup = new BackupScript(LONG_HOLD);
         Map<Key, String> written = new HashMap<>();
@@ -190,6 +192,8 @@ class BackupRulesTest {
 
     /** Followers learn of a commit late, so each round finds the release among their unapplied entries. */
     @Test
+    @Tag("tier2")
+    @Tag("backup")
     void roundsDoNotPromoteAReleasedKeyAgain() {
         BackupScript backup = new BackupScript(LONG_HOLD);
         WatchScript cluster = backup.cluster;
@@ -368,7 +372,8 @@ class BackupRulesTest {
     }
 
     @Test
-    @Tag("lengthy")
+    @Tag("tier2")
+    @Tag("backup")
     void aBackupFailsIfTheArchiveLacksALiveKey() {
         BackupScript backup = new BackupScript(LONG_HOLD);
         WatchScript cluster = backup.cluster;
@@ -390,7 +395,8 @@ class BackupRulesTest {
     }
 
     @Test
-    @Tag("lengthy")
+    @Tag("tier2")
+    @Tag("backup")
     void aBackupFailsIfTheArchiveHasADeleteThatTheClusterLost() {
         BackupScript backup = new BackupScript(LONG_HOLD);
         WatchScript cluster = backup.cluster;
@@ -453,7 +459,8 @@ class BackupRulesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("faults")
-    @Tag("lengthy")
+    @Tag("tier2")
+    @Tag("backup")
     void theScriptDetectsTheFault(FaultScript script) {
         script.assertDetected();
     }

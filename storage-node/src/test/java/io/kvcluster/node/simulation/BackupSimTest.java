@@ -6,7 +6,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Archiving under all faults, with moves, mode changes and Raft groups. See {@link BackupSimulation} for the checks. */
-@Tag("slow")
+@Tag("tier2")
+@Tag("backup")
 class BackupSimTest {
     @Test
     void recoveryPointsAreLinearizableAndTheArchiveCatchesUp() {

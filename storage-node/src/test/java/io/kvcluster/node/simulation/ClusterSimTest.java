@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Simulates whole clusters. Every guarantee must hold under every fault, and every planted fault must be detected. */
-@Tag("slow")
+@Tag("tier2")
 class ClusterSimTest {
     private static final int SEEDS = 200;
 

@@ -20,7 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One script for each way in which a link or an archive can be reported as safe when it is not. */
-@Tag("slow")
+@Tag("tier2")
+@Tag("backup")
+@Tag("link")
 class DisasterRulesTest {
     private static final Key KEY = LinkScript.KEY;
     private static final ConsistencyLevel QUORUM = ConsistencyLevel.QUORUM;

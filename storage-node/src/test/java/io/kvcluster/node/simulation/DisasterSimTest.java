@@ -6,7 +6,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random disasters of two linked clusters with archives. See {@link StatusCheck} for the checks. */
-@Tag("slow")
+@Tag("tier2")
+@Tag("backup")
+@Tag("link")
 class DisasterSimTest {
     @Test
     void theStatusAgreesWithTheData() {

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -42,6 +43,7 @@ class DriftingClocksTest {
     }
 
     @Test
+    @Tag("tier2")
     void detectsTimestampsFromAnUncorrectedClock() {
         assertThatThrownBy(() -> MoveFault.STAMP_BY_THE_OWN_CLOCK.planted.apply(
                         () -> runWithDrift(DAYS, MoveFault.STAMP_BY_THE_OWN_CLOCK)))

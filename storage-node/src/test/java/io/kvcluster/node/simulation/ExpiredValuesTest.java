@@ -36,6 +36,8 @@ class ExpiredValuesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"QUORUM", "STRONG"})
+    @Tag("tier2")
+    @Tag("link")
     void fullDisksRecoverDuringALinkOutage(ConsistencyLevel level) {
         LinkScript link = LinkScript.linked(3, 3, List.of());
         List<Key> keys = IntStream.range(0, MORE_THAN_FIT)

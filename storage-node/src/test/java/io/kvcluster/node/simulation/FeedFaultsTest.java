@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each script of {@link FeedRulesTest} must fail, at the expected assertion, when its rule is removed. */
-@Tag("lengthy")
+@Tag("tier2")
+@Tag("watch")
 class FeedFaultsTest {
     static Stream<Arguments> faults() {
         return Stream.of(

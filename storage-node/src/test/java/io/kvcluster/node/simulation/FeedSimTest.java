@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watches under all faults, with moves, mode changes and Raft groups. See {@link SimWatcher} for the checks. */
-@Tag("slow")
+@Tag("tier2")
+@Tag("watch")
 class FeedSimTest {
     private static final int SEEDS = 70;
     private static final int MANY_SEEDS = 2_000;

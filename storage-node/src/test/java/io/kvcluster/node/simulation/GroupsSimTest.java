@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Raft groups and leaderless quorums operate on the same keys, under all faults. */
-@Tag("slow")
+@Tag("tier2")
 class GroupsSimTest {
     private static final int SEEDS = 200;
     private static final int MOVING_SEEDS = 60;
@@ -91,7 +91,7 @@ class GroupsSimTest {
 
     /** Detection needs a power loss after the failed fsync, and a page that no later batch rewrote. */
     @Test
-    @Tag("lengthy")
+    @Tag("tier2")
     void detectsARetriedFsync() {
         long known = 640;
         assertThat(SimRuns.detectsFault(
@@ -111,7 +111,7 @@ class GroupsSimTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"QUORUMS_WRITE_BACK_OWNED_KEYS", "FORGET_FENCES"})
-    @Tag("lengthy")
+    @Tag("tier2")
     void detectsThePlantedFault(GroupFault fault) {
         assertThat(fault.isDetected(2 * SEEDS))
                 .as("a seed detects that " + fault + " violates a guarantee")

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A store drains a replica that it no longer owns before dropping it, and the drain always finishes. */
@@ -223,6 +224,7 @@ class HandOverSimTest {
      * conclude that they had missed a repair and discard their data.
      */
     @Test
+    @Tag("tier2")
     void theWatermarkOfAStoreThatLeftStaysAsItWas() {
         SimPlan.RepairPlan eager = new SimPlan.RepairPlan(50, 100, 3 * 3_600_000, 100);
         MoveScript script = new MoveScript(3, 2, 1, 2, eager, MoveFault.NONE);

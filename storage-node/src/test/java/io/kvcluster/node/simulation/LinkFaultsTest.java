@@ -7,7 +7,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each script of a link's safety rule must fail, at the expected assertion, when the rule is removed. */
-@Tag("lengthy")
+@Tag("tier2")
+@Tag("link")
 class LinkFaultsTest {
     static Stream<FaultScript> replication() {
         LinkRulesTest test = new LinkRulesTest();

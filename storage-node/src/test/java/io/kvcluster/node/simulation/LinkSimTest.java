@@ -6,7 +6,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two linked clusters under all faults. See {@link LinkEnding} for the checks. */
-@Tag("slow")
+@Tag("tier2")
+@Tag("link")
 class LinkSimTest {
 
     @Test

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Switches between leaderless and single-leader mode and changes the write quorum, under load and with all faults. */
-@Tag("lengthy")
+@Tag("tier2")
 class ModesSimTest {
     private static final int SEEDS = 60;
     /** Each planted fault must be detected within this many seeds. */

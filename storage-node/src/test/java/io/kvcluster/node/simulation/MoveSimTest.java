@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Members join, leave and lose their disks under load. Every guarantee must hold, every move must finish, and every
  * planted fault must be detected.
  */
-@Tag("slow")
+@Tag("tier2")
 class MoveSimTest {
     private static final long SEEDS = 60;
     /** Each planted fault must be detected within this many seeds. */
@@ -52,7 +52,7 @@ class MoveSimTest {
                 "FENCE_THE_OLD_SET_ONLY",
                 "COPY_NOTHING_THAT_IS_FENCED"
             })
-    @Tag("lengthy")
+    @Tag("tier2")
     void detectsThePlantedFault(MoveFault fault) {
         assertThat(fault.planted.apply(
                         () -> SimRuns.detectsFault(SEEDS_PER_FAULT, seed -> MovingSimulation.run(seed, fault, false))))

@@ -6,7 +6,7 @@ import io.kvcluster.node.PlantedFault;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
+@Tag("tier2")
 class PromotionSimTest {
     private static final int SEEDS = 12;
     private static final SimRuns.Kind KIND = SimRuns.Kind.PROMOTION;

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Service returns after power loss, log damage, lost majorities, full disks and quorum changes. */
-@Tag("lengthy")
+@Tag("tier2")
 class RecoverySimTest {
     private static final int SEEDS = 84;
 

@@ -363,7 +363,8 @@ class RestoreRulesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("faults")
-    @Tag("lengthy")
+    @Tag("tier2")
+    @Tag("backup")
     void theScriptDetectsTheFault(FaultScript script) {
         script.assertDetected();
     }

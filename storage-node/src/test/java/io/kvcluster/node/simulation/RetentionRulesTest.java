@@ -294,7 +294,8 @@ class RetentionRulesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("faults")
-    @Tag("lengthy")
+    @Tag("tier2")
+    @Tag("backup")
     void theScriptDetectsTheFault(FaultScript script) {
         script.assertDetected();
     }

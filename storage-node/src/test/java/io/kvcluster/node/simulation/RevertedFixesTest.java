@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each scripted regression test must fail when its fix is reverted. */
-@Tag("slow")
+@Tag("tier2")
 class RevertedFixesTest {
     @Test
     void aMoveThatIgnoresAnIncompleteReplica() {

@@ -64,6 +64,7 @@ class TwoDisksFullTest {
     /** Writes continue while the disks fill, so some are sent before the coordinator knows of it. */
     @ParameterizedTest(name = "single-leader write quorum {0}, level {1}")
     @CsvSource({"0, EVENTUAL", "0, ALL", "0, STRONG", "2, QUORUM"})
+    @Tag("tier2")
     void aPutInFlightNamesTheCauseAndIsRefusedOnlyIfItLeftNoTrace(int write, ConsistencyLevel level) {
         StrongScript strong = StrongScript.of(3, write, NodeSetup.DEFAULT);
         SimMachine free = strong.leader();

@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scripts for the rules of transactions in several partitions. {@link TxnFaultsTest} removes each rule. */
@@ -113,6 +114,8 @@ class TwoPhaseRulesTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("transaction")
     void aLockedKeyIsNotReleasedAndHoldsTheWatermark() {
         TwoPhaseScript two = new TwoPhaseScript();
         Side side = two.participant;

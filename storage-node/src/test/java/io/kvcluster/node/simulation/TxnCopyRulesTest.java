@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scripts for the rules that keep transactions whole in archives and linked clusters. {@link TxnFaultsTest} removes each rule. */
@@ -99,6 +100,9 @@ class TxnCopyRulesTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("transaction")
+    @Tag("backup")
     void entriesThatAnArchiverMissedLeaveAGap() {
         TwoPhaseScript two = archived();
         long since = millis(two.script);

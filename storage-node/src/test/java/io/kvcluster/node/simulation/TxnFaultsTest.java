@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each script for a rule of transactions must fail, at the expected assertion, when its rule is removed. */
-@Tag("lengthy")
+@Tag("tier2")
+@Tag("transaction")
 class TxnFaultsTest {
     static Stream<Arguments> faults() {
         return Stream.of(

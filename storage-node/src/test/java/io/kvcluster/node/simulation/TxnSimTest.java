@@ -14,6 +14,8 @@ class TxnSimTest {
     private static final SimRuns.Kind KIND = SimRuns.Kind.TXN;
 
     @Test
+    @Tag("tier2")
+    @Tag("transaction")
     void transactionsStaySerializableUnderFaults() {
         SimRuns runs = SimRuns.of(KIND, SimRuns.FIRST_SEED, SEEDS, seed -> KIND.run(seed, false), _ -> {});
 

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compaction reclaims space without losing or resurrecting data, including across crashes. */
@@ -97,6 +98,7 @@ class StoreCompactionTest {
 
     /** The writes need six times the base compaction rate. Compaction must speed up before the log grows too large. */
     @Test
+    @Tag("tier2")
     void compactionRateFollowsWriteRate() throws StoreException {
         int keys = 600;
         StoreConfig slow = SimulatedStore.config(new Durability.Fsync(), new CompactionBounds(50, 512 << 10));
@@ -317,6 +319,7 @@ class StoreCompactionTest {
     // --- randomized restarts and power cuts ---
 
     @Test
+    @Tag("tier2")
     void nothingIsLostOrResurrectedAcrossRestartsAndPowerCuts() {
         int cuts = 0;
         long removed = 0;

@@ -340,6 +340,7 @@ class StoreDiskTest {
     }
 
     @Test
+    @Tag("tier2")
     void diskFailuresThatAreHoursApartDoNotAddUp() throws StoreException {
         for (int failure = 0; failure < 5; failure++) {
             SimulatedStore node = SimulatedStore.openReady(disk);
