@@ -407,6 +407,11 @@ public enum PlantedFault {
         return patch.apply(task);
     }
 
+    /** See {@link SourcePatch#checkText}. */
+    void checkText() {
+        patch.checkText();
+    }
+
     private static SourcePatch ringPatch(String className, String original, String replacement) {
         return SourcePatch.replacing("io.kvcluster.ring." + className, original, replacement);
     }

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster is destroyed under load, and restored from its archive. */
 @Scenario
 @Tag(Scenario.BACKUP)
+@Tag(Scenario.TIER_2)
 final class RestoreE2E {
     private final Target target;
 

@@ -20,7 +20,6 @@ final class VersionTest {
             docs/guides/java.md; <version>(.*)</version>; false
             examples/java-client/pom.xml; <kvcluster.version>(.*)</; false
             examples/spring-boot/pom.xml; <kvcluster.version>(.*)</; false
-            e2e/store-comparison/pom.xml; ^  <version>(.*)</; false
             """)
     void repeatsTheVersion(String file, String pattern, boolean withoutSnapshot) throws IOException {
         String version = matches("pom.xml", "^  <version>(.*)</").getFirst();

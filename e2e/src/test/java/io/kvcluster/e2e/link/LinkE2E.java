@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The life cycle of a link without faults. Each step builds on the previous ones, so that the clusters start only once. */
 @Scenario
 @Tag(Scenario.LINK)
+@Tag(Scenario.TIER_2)
 final class LinkE2E {
     private static final List<String> PREFIXES = List.of(Regions.MULTI_WRITER_PREFIX);
     private static final String QUORUM = "consistency=quorum";

@@ -2,12 +2,12 @@ package io.kvcluster.e2e.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.RespClient;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
-import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /** A cluster through kubectl alone. */
 @Scenario
 @Tag(Ability.NEEDS_KUBECTL)
+@Tag(Scenario.TIER_2)
 final class KubectlE2E {
     private final Target target;
     private final Cluster cluster;

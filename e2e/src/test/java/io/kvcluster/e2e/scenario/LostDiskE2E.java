@@ -19,6 +19,7 @@ import io.kvcluster.history.HistoryChecker.CheckResults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * before its transfer completes.
  */
 @Scenario
+@Tag(Scenario.TIER_2)
 final class LostDiskE2E {
     private static final Duration LIMIT = Duration.ofMinutes(6);
     private static final int PARTITIONS = 32;

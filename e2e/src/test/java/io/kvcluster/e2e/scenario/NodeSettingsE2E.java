@@ -11,10 +11,12 @@ import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The documented node settings take effect through the pod template. */
 @Scenario
+@Tag(Scenario.TIER_2)
 final class NodeSettingsE2E {
     private final Target target;
 

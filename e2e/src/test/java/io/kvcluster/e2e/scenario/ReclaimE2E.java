@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks which objects remain after a KvCluster is deleted. */
 @Scenario
+@Tag(Scenario.TIER_2)
 final class ReclaimE2E {
     private static final int KEYS = 50;
 

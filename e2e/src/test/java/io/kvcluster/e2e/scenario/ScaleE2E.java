@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * read may be stale.
  */
 @Scenario
+@Tag(Scenario.TIER_2)
 final class ScaleE2E {
     private static final Duration LIMIT = Duration.ofMinutes(6);
 

@@ -76,6 +76,7 @@ final class ScriptsE2E {
     }
 
     @Test
+    @Tag(Scenario.TIER_2)
     void exportImportAndExportGiveIdenticalFiles() throws IOException {
         Cluster cluster = new Cluster(target, "scripts");
         cluster.apply(Spec.single(target).with("partitions", 8).with("conflictResolution", "Siblings"));

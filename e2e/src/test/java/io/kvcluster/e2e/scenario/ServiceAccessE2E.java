@@ -32,11 +32,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that reach a Service or one forwarded port, but not the pods. */
 @Scenario
+@Tag(Scenario.TIER_2)
 final class ServiceAccessE2E {
     private static final int KEYS = 12;
 

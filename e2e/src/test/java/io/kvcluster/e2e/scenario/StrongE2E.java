@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Ability.NEEDS_KILL_9)
 @Tag(Ability.NEEDS_PAUSE)
 @Tag(Timing.TAG)
+@Tag(Scenario.TIER_2)
 final class StrongE2E {
     private static final long DEFAULT_SECONDS = 30;
     private static final Duration QUIET = Duration.ofSeconds(2);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster without {@code spec.security} starts with strict peer TLS, serves today's clients, and is then protected under load. */
 @Scenario
 @Tag(Scenario.SECURITY)
+@Tag(Scenario.TIER_2)
 final class ClientAuthMigrationE2E {
     private static final String REJECTIONS = "kvstore_auth_rejections_total";
     private static final String QUORUM = "consistency=quorum";

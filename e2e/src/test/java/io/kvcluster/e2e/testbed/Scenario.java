@@ -13,7 +13,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(TargetSession.class)
 @Tag("scenario")
 public @interface Scenario {
-    /** Tag of long or repeated scenarios. {@code make e2e} and runs on Kubernetes include them; {@code make test} does not. */
+    /** Tag of scenarios that start their own cluster or need kubectl. {@code make test-tier2} runs them. */
+    String TIER_2 = "tier2";
+
+    /** Tag of long or repeated scenarios. Only {@code make e2e} and runs on Kubernetes include them. */
     String LENGTHY = "lengthy";
 
     // Tags of features, which FEATURE selects.

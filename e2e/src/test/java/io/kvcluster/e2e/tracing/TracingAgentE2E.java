@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every key and value in this test contains {@link #SECRET}, which must not appear in any exported byte. */
+@Tag(Scenario.TIER_2)
 final class TracingAgentE2E {
     private static final String SECRET = "s3cr3t";
     private static final String HOST = "127.90.79.1";

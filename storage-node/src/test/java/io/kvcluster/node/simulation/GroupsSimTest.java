@@ -91,7 +91,6 @@ class GroupsSimTest {
 
     /** Detection needs a power loss after the failed fsync, and a page that no later batch rewrote. */
     @Test
-    @Tag("tier2")
     void detectsARetriedFsync() {
         long known = 640;
         assertThat(SimRuns.detectsFault(
@@ -111,7 +110,6 @@ class GroupsSimTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"QUORUMS_WRITE_BACK_OWNED_KEYS", "FORGET_FENCES"})
-    @Tag("tier2")
     void detectsThePlantedFault(GroupFault fault) {
         assertThat(fault.isDetected(2 * SEEDS))
                 .as("a seed detects that " + fault + " violates a guarantee")

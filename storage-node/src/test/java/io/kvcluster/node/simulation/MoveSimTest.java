@@ -52,7 +52,6 @@ class MoveSimTest {
                 "FENCE_THE_OLD_SET_ONLY",
                 "COPY_NOTHING_THAT_IS_FENCED"
             })
-    @Tag("tier2")
     void detectsThePlantedFault(MoveFault fault) {
         assertThat(fault.planted.apply(
                         () -> SimRuns.detectsFault(SEEDS_PER_FAULT, seed -> MovingSimulation.run(seed, fault, false))))
