@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.hash.Hashing;
+import io.kvcluster.testing.Inputs;
+import io.kvcluster.testing.Property;
 import java.util.stream.IntStream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,13 +36,15 @@ class PartitionerTest {
     }
 
     @Property
-    void anotherImplementationGivesTheSameHash(@ForAll byte[] key) {
+    void anotherImplementationGivesTheSameHash(Inputs inputs) {
+        byte[] key = inputs.bytes(0, 255);
         assertThat(Partitioner.hash(key))
                 .isEqualTo(Hashing.murmur3_128().hashBytes(key).asLong());
     }
 
     @Property
-    void everyKeyHasAPartitionAndTwiceAsManyPartitionsSplitItInTwo(@ForAll byte[] key) {
+    void everyKeyHasAPartitionAndTwiceAsManyPartitionsSplitItInTwo(Inputs inputs) {
+        byte[] key = inputs.bytes(0, 255);
         for (int partitions = 8; partitions < 1024; partitions *= 2) {
             int partition = Partitioner.partition(key, partitions);
             assertThat(partition).isBetween(0, partitions - 1);

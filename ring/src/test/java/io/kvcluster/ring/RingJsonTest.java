@@ -8,18 +8,15 @@ import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Partition;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.testing.Inputs;
+import io.kvcluster.testing.Property;
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RingJsonTest {
+    private static final String ASCII = Inputs.characters('\0', '\177');
     private static final String EIGHT = """
             {"replicas": [0,1,2], "read": 2, "write": 2, "changedEpoch": 1},
             {"replicas": [1,2,0], "read": 2, "write": 2, "changedEpoch": 1},
@@ -63,7 +60,8 @@ class RingJsonTest {
     }
 
     @Property(tries = 300)
-    void anyTableReadsBackAndItsHashIgnoresItsHash(@ForAll("tables") RingTable table) throws Exception {
+    void anyTableReadsBackAndItsHashIgnoresItsHash(Inputs inputs) throws Exception {
+        RingTable table = table(inputs);
         RingTable.Builder back = RingTable.newBuilder();
         JsonFormat.parser().merge(RingJson.write(table), back);
 
@@ -73,8 +71,11 @@ class RingJsonTest {
                 .isEqualTo(RingJson.hash(table.toBuilder().setHash("x").build()));
     }
 
-    @Property(tries = 300)
-    void anotherTableHasAnotherHash(@ForAll("tables") RingTable one, @ForAll("tables") RingTable other) {
+    @Property(tries = 500)
+    void anotherTableHasAnotherHash(Inputs inputs) {
+        RingTable one = table(inputs);
+        // Independent tables are almost never equal or nearly equal.
+        RingTable other = inputs.oneOf(table(inputs), table(inputs), withOneFieldCleared(one, inputs));
         assertThat(RingJson.hash(one).equals(RingJson.hash(other)))
                 .isEqualTo(one.toBuilder()
                         .clearHash()
@@ -82,8 +83,9 @@ class RingJsonTest {
                         .equals(other.toBuilder().clearHash().build()));
     }
 
-    @Property
-    void noTextMakesTheReaderThrow(@ForAll String garbage) {
+    @Property(tries = 2000)
+    void noTextMakesTheReaderThrow(Inputs inputs) {
+        String garbage = inputs.string(inputs.oneOf(Inputs.ALL_CHARACTERS, ASCII), 0, 255);
         assertThat(RingJson.read(garbage)).isInstanceOf(RingCheck.Invalid.class);
     }
 
@@ -145,57 +147,58 @@ class RingJsonTest {
         return ((RingCheck.Invalid) RingJson.read(json)).message();
     }
 
-    @Provide
-    Arbitrary<RingTable> tables() {
-        Arbitrary<String> text =
-                Arbitraries.strings().ascii().ofMaxLength(12).edgeCases(edges -> edges.add("\"\\\n\u0000\u2028ü€😀</"));
-        Arbitrary<Member> members = Combinators.combine(
-                        text,
-                        text,
-                        text,
-                        Arbitraries.integers(),
-                        Arbitraries.integers(),
-                        Arbitraries.integers().between(0, 9))
-                .as((name, store, zone, index, incarnation, state) -> Member.newBuilder()
-                        .setName(name)
-                        .setStoreId(store)
-                        .setZone(zone)
-                        .setDatacenter(name)
-                        .setAddress(store)
-                        .setIndex(index)
-                        .setIncarnation(incarnation)
-                        .setStateValue(state)
-                        .build());
-        Arbitrary<Partition> partitions = Combinators.combine(
-                        Arbitraries.integers().list().ofMaxSize(7), Arbitraries.integers(), Arbitraries.longs())
-                .as((replicas, quorum, epoch) -> Partition.newBuilder()
-                        .addAllReplicas(replicas)
-                        .setRead(quorum)
-                        .setWrite(quorum)
-                        .setChangedEpoch(epoch)
-                        .build());
-        return Combinators.combine(
-                        text,
-                        Arbitraries.longs(),
-                        members.list().ofMaxSize(3),
-                        partitions.list().ofMaxSize(3),
-                        text,
-                        Arbitraries.of(true, false))
-                .as((cluster, epoch, m, p, hash, withDefaults) -> {
-                    RingTable.Builder table = RingTable.newBuilder()
-                            .setCluster(cluster)
-                            .setClusterId(hash)
-                            .setPreviousHash(cluster)
-                            .setEpoch(epoch)
-                            .setHash(hash)
-                            .setModeValue(epoch.intValue() & 3)
-                            .addAllMembers(m)
-                            .addAllPartitions(p);
-                    if (withDefaults) {
-                        table.setDefaults(
-                                Defaults.newBuilder().setConsistency(hash).setFsyncIntervalMillis(epoch.intValue()));
-                    }
-                    return table.build();
-                });
+    private static RingTable table(Inputs inputs) {
+        String cluster = text(inputs);
+        String hash = text(inputs);
+        long epoch = inputs.anyLong();
+        RingTable.Builder table = RingTable.newBuilder()
+                .setCluster(cluster)
+                .setClusterId(hash)
+                .setPreviousHash(cluster)
+                .setEpoch(epoch)
+                .setHash(hash)
+                .setModeValue((int) epoch & 3)
+                .addAllMembers(inputs.list(0, 3, () -> member(inputs)))
+                .addAllPartitions(inputs.list(0, 3, () -> partition(inputs)));
+        if (inputs.random().nextBoolean()) {
+            table.setDefaults(Defaults.newBuilder().setConsistency(hash).setFsyncIntervalMillis((int) epoch));
+        }
+        return table.build();
+    }
+
+    private static Member member(Inputs inputs) {
+        String name = text(inputs);
+        String store = text(inputs);
+        return Member.newBuilder()
+                .setName(name)
+                .setStoreId(store)
+                .setZone(text(inputs))
+                .setDatacenter(name)
+                .setAddress(store)
+                .setIndex(inputs.anyInt())
+                .setIncarnation(inputs.anyInt())
+                .setStateValue(inputs.intBetween(0, 9))
+                .build();
+    }
+
+    private static Partition partition(Inputs inputs) {
+        int quorum = inputs.anyInt();
+        return Partition.newBuilder()
+                .addAllReplicas(inputs.list(0, 7, inputs::anyInt))
+                .setRead(quorum)
+                .setWrite(quorum)
+                .setChangedEpoch(inputs.anyLong())
+                .build();
+    }
+
+    private static String text(Inputs inputs) {
+        return inputs.random().nextInt(10) == 0 ? "\"\\\n\u0000\u2028ü€😀</" : inputs.string(ASCII, 0, 12);
+    }
+
+    private static RingTable withOneFieldCleared(RingTable table, Inputs inputs) {
+        var fields = RingTable.getDescriptor().getFields();
+        return table.toBuilder()
+                .clearField(fields.get(inputs.random().nextInt(fields.size())))
+                .build();
     }
 }

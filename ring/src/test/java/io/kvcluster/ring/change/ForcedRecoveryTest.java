@@ -8,6 +8,7 @@ import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.ring.EpochRule;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
+import io.kvcluster.testing.Property;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,8 +17,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class ForcedRecoveryTest {
@@ -147,7 +146,7 @@ class ForcedRecoveryTest {
 
     /** Any replication factor, quorums and mode; losses during any phase of a move; further recoveries during the rebuild. */
     @Property(tries = 300)
-    void theRebuildFinishesAndNoPartitionIsTakenFromItsSurvivors(@ForAll long seed) {
+    void theRebuildFinishesAndNoPartitionIsTakenFromItsSurvivors(long seed) {
         Random random = new Random(seed);
         int zones = random.nextInt(4);
         DesiredRingState first = anySpec(random, 7);

@@ -6,6 +6,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.EpochRule;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.testing.Property;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,8 +14,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 
 /**
  * Applies random desired states, outages and disk losses. Every ring must be a valid successor, no step may skip its
@@ -24,7 +23,7 @@ class RingMachinePropertyTest {
     private static final MoveLimits LIMITS = new MoveLimits(2, 3);
 
     @Property(tries = 60)
-    void everyStepIsLegalAndRebalanceTerminates(@ForAll long seed) {
+    void everyStepIsLegalAndRebalanceTerminates(long seed) {
         Random random = new Random(seed);
         int zones = random.nextInt(4);
         int factor = 2 + random.nextInt(2);

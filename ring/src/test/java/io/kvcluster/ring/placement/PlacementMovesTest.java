@@ -1,7 +1,9 @@
 package io.kvcluster.ring.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.kvcluster.testing.Property;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -9,8 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a changed placement keeps the rules and moves as few replicas as possible. */
@@ -56,7 +56,7 @@ class PlacementMovesTest {
     }
 
     @Property(tries = 300)
-    void theRulesHoldAfterEveryChange(@ForAll long seed) {
+    void theRulesHoldAfterEveryChange(long seed) {
         Random random = new Random(seed);
         Cluster cluster = random(random, 12, 8, 16, 64);
         List<List<Integer>> current = cluster.placed();
@@ -131,13 +131,11 @@ class PlacementMovesTest {
      * time. The minimum is taken over the placements that keep the rules and have the same total per zone.
      */
     @Property(tries = 100)
-    void noPlacementThatKeepsTheRulesMovesFewer(@ForAll long seed) {
+    void noPlacementThatKeepsTheRulesMovesFewer(long seed) {
         Random random = new Random(seed);
         Cluster before = random(random, 5, 8);
         Cluster after = changed(before, random);
-        if (after.candidates().size() > 6) {
-            return;
-        }
+        assumeTrue(after.candidates().size() <= 6);
         List<List<Integer>> current = before.placed();
         Placement.Placed placed = after.place(current);
         int fewest = fewestMoves(after, current, placed.target());

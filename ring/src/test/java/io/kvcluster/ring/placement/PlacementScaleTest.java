@@ -2,6 +2,8 @@ package io.kvcluster.ring.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.testing.Inputs;
+import io.kvcluster.testing.Property;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -9,9 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 /** Checks the placement properties while clusters of 3 to 60 members in 1 to 6 zones grow and shrink. */
@@ -19,12 +18,11 @@ class PlacementScaleTest {
     private static final int PARTITIONS = 128;
 
     @Property(tries = 200)
-    void placementStaysValidAndMinimalAsMembersChange(
-            @ForAll @IntRange(min = 3, max = 60) int members,
-            @ForAll @IntRange(min = 1, max = 6) int zones,
-            @ForAll @IntRange(min = 1, max = 5) int factor,
-            @ForAll long seed) {
-        Random random = new Random(seed);
+    void placementStaysValidAndMinimalAsMembersChange(Inputs inputs) {
+        int members = inputs.intBetween(3, 60);
+        int zones = inputs.intBetween(1, 6);
+        int factor = inputs.intBetween(1, 5);
+        Random random = inputs.random();
         int copies = Math.min(factor, members);
         List<Candidate> before = candidates(0, members, zones);
         Placement.Placed first = place(before, List.of(), copies);

@@ -2,8 +2,9 @@ package io.kvcluster.ring.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.testing.Inputs;
+import io.kvcluster.testing.Property;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,18 +13,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.Tuple;
 import org.junit.jupiter.api.Test;
 
 /** Property tests of the placement rules. */
 class PlacementTest {
     private static final int EQUAL_WEIGHTS = 1;
+    private static final int UNEQUAL_WEIGHTS = 5;
 
     record Case(List<Candidate> candidates, int factor, int partitions) {
         Placement.Placed place() {
@@ -39,7 +34,8 @@ class PlacementTest {
     }
 
     @Property(tries = 400)
-    void everyPartitionHasItsNumberOfDistinctCandidates(@ForAll("cases") Case given) {
+    void everyPartitionHasItsNumberOfDistinctCandidates(Inputs inputs) {
+        Case given = anyCase(inputs, EQUAL_WEIGHTS);
         List<Integer> known = given.candidates().stream().map(Candidate::index).toList();
         List<List<Integer>> target = given.place().target();
 
@@ -56,7 +52,8 @@ class PlacementTest {
      * make the spread more even.
      */
     @Property(tries = 400)
-    void zonesAreAsDistinctAsTheyCanBe(@ForAll("cases") Case given) {
+    void zonesAreAsDistinctAsTheyCanBe(Inputs inputs) {
+        Case given = anyCase(inputs, EQUAL_WEIGHTS);
         Map<Integer, String> zoneOf = new HashMap<>();
         given.candidates().forEach(c -> zoneOf.put(c.index(), c.zone()));
         Map<String, List<Candidate>> zones = given.zones();
@@ -80,7 +77,8 @@ class PlacementTest {
     }
 
     @Property(tries = 400)
-    void loadsAreWithinOneOfTheFairShareOfTheZone(@ForAll("weighted") Case given) {
+    void loadsAreWithinOneOfTheFairShareOfTheZone(Inputs inputs) {
+        Case given = anyCase(inputs, UNEQUAL_WEIGHTS);
         Map<Integer, Integer> loads = loads(given.place().target());
         given.zones().forEach((zone, members) -> {
             int total = members.stream()
@@ -97,7 +95,8 @@ class PlacementTest {
 
     /** Zones of the same size hold the same number of replicas, apart from rounding. */
     @Property(tries = 400)
-    void equalZonesCarryEqualLoads(@ForAll("cases") Case given) {
+    void equalZonesCarryEqualLoads(Inputs inputs) {
+        Case given = anyCase(inputs, EQUAL_WEIGHTS);
         Map<Integer, Integer> loads = loads(given.place().target());
         Map<Integer, List<Integer>> totalsBySize = new HashMap<>();
         given.zones()
@@ -114,7 +113,8 @@ class PlacementTest {
     }
 
     @Property(tries = 400)
-    void primariesAreEven(@ForAll("weighted") Case given) {
+    void primariesAreEven(Inputs inputs) {
+        Case given = anyCase(inputs, UNEQUAL_WEIGHTS);
         List<List<Integer>> target = given.place().target();
         Map<Integer, Integer> loads = loads(target);
         Map<Integer, Integer> primaries = new HashMap<>();
@@ -125,7 +125,8 @@ class PlacementTest {
     }
 
     @Property(tries = 400)
-    void distinctReplicaSetsAreFewAndCounted(@ForAll("weighted") Case given) {
+    void distinctReplicaSetsAreFewAndCounted(Inputs inputs) {
+        Case given = anyCase(inputs, UNEQUAL_WEIGHTS);
         Placement.Placed placed = given.place();
         long distinct = placed.target().stream().map(HashSet::new).distinct().count();
 
@@ -137,9 +138,10 @@ class PlacementTest {
     }
 
     @Property(tries = 400)
-    void theOrderOfTheInputDoesNotMatter(@ForAll("weighted") Case given, @ForAll long seed) {
+    void theOrderOfTheInputDoesNotMatter(Inputs inputs) {
+        Case given = anyCase(inputs, UNEQUAL_WEIGHTS);
         List<Candidate> shuffled = new ArrayList<>(given.candidates());
-        Collections.shuffle(shuffled, new Random(seed));
+        Collections.shuffle(shuffled, inputs.random());
 
         assertThat(new Case(shuffled, given.factor(), given.partitions()).place())
                 .isEqualTo(given.place());
@@ -192,33 +194,18 @@ class PlacementTest {
         return ((Placement.Unplaceable) Placement.place(candidates, List.of(), factor, partitions)).reason();
     }
 
-    @Provide
-    Arbitrary<Case> cases() {
-        return cases(EQUAL_WEIGHTS);
+    private static Case anyCase(Inputs inputs, int maxWeight) {
+        List<Candidate> candidates;
+        do {
+            List<Integer> zoneSizes = inputs.list(1, 6, () -> inputs.intBetween(1, 10));
+            candidates =
+                    candidates(zoneSizes.stream().mapToInt(Integer::intValue).toArray());
+        } while (candidates.size() < 3);
+        int factor = inputs.intBetween(1, Math.min(7, candidates.size()));
+        return new Case(weigh(candidates, maxWeight, inputs.random()), factor, inputs.oneOf(8, 16, 64, 256));
     }
 
-    @Provide
-    Arbitrary<Case> weighted() {
-        return cases(5);
-    }
-
-    private static Arbitrary<Case> cases(int maxWeight) {
-        Arbitrary<int[]> zoneSizes = Arbitraries.integers()
-                .between(1, 10)
-                .array(int[].class)
-                .ofMinSize(1)
-                .ofMaxSize(6)
-                .filter(sizes -> Arrays.stream(sizes).sum() >= 3);
-        Arbitrary<Integer> partitions = Arbitraries.of(8, 16, 64, 256);
-        return Combinators.combine(zoneSizes, partitions, Arbitraries.longs())
-                .as(Tuple::of)
-                .flatMap(t -> Arbitraries.integers()
-                        .between(1, Math.min(7, Arrays.stream(t.get1()).sum()))
-                        .map(factor -> new Case(weigh(candidates(t.get1()), maxWeight, t.get3()), factor, t.get2())));
-    }
-
-    private static List<Candidate> weigh(List<Candidate> candidates, int maxWeight, long seed) {
-        Random random = new Random(seed);
+    private static List<Candidate> weigh(List<Candidate> candidates, int maxWeight, Random random) {
         return candidates.stream()
                 .map(c -> new Candidate(c.index(), c.zone(), 1 + random.nextInt(maxWeight)))
                 .toList();
