@@ -2,46 +2,44 @@ package io.kvcluster.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.testing.Inputs;
+import io.kvcluster.testing.Property;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.statistics.Statistics;
+import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
 class LinearizabilityPropertyTest {
     private final Linearizability linearizability = new Linearizability();
 
     @Property(tries = 4000)
-    void agreesWithReferenceCheckerOnRandomOperations(@ForAll long seed, @ForAll @IntRange(min = 1, max = 8) int size) {
-        assertAgreesWithReferenceChecker(randomOperations(new Random(seed), size));
+    void agreesWithReferenceCheckerOnRandomOperations(Inputs inputs) {
+        int size = inputs.intBetween(1, 8);
+        assertAgreesWithReferenceChecker(randomOperations(inputs.random(), size));
     }
 
     @Property(tries = 4000)
-    void agreesWithReferenceCheckerOnAtomicTrafficWithOneAlteredRead(@ForAll long seed) {
+    void agreesWithReferenceCheckerOnAtomicTrafficWithOneAlteredRead(long seed) {
         Random random = new Random(seed);
         List<Operation> operations = new RegisterTraffic(random).onOneKey("k", 3, 1 + random.nextInt(4), 0.2, 0.3);
         assertAgreesWithReferenceChecker(withOneReadAltered(operations, random));
     }
 
     @Property(tries = 500)
-    void acceptsAtomicTraffic(@ForAll long seed) {
+    void acceptsAtomicTraffic(long seed) {
         Random random = new Random(seed);
         List<Operation> operations = new RegisterTraffic(random).onOneKey("k", 8, 40, 0.05, 0.2);
         assertThat(linearizability.check(new History(operations))).isInstanceOf(Verdict.Holds.class);
     }
 
     @Property(tries = 1000)
-    void explanationsAreThemselvesNotLinearizableAndSmall(@ForAll long seed) {
+    void explanationsAreThemselvesNotLinearizableAndSmall(long seed) {
         Random random = new Random(seed);
         List<Operation> operations = withOneReadAltered(
                 new RegisterTraffic(random).onOneKey("k", 3, 1 + random.nextInt(4), 0.2, 0.3), random);
         if (linearizability.check(new History(operations)) instanceof Verdict.Violated(List<Violation> violations)) {
             Violation violation = violations.getFirst();
-            Statistics.label("anomaly").collect(violation.anomaly());
             if (violation.anomaly() != Anomaly.VALUE_FROM_NOWHERE) {
                 assertThat(NaiveRegister.isLinearizable(violation.operations()))
                         .as(violation.toString())
@@ -52,15 +50,14 @@ class LinearizabilityPropertyTest {
 
     /** The histories include compare-and-set operations. Most of them are not linearizable. */
     @Property(tries = 4000)
-    void compareAndSetCheckAcceptsEveryLinearizableHistory(
-            @ForAll long seed, @ForAll @IntRange(min = 2, max = 8) int size) {
-        Random random = new Random(seed);
+    void compareAndSetCheckAcceptsEveryLinearizableHistory(Inputs inputs) {
+        int size = inputs.intBetween(2, 8);
+        Random random = inputs.random();
         List<Operation> operations = randomOperations(random, size).stream()
                 .map(operation -> random.nextBoolean() ? asCompareAndSet(operation, random, size) : operation)
                 .toList();
         boolean right = NaiveRegister.isLinearizable(operations);
         boolean accepted = new CompareAndSet().check(new History(operations)).holds();
-        Statistics.label("has an order, accepted").collect(right, accepted);
         assertThat(accepted || !right).as(operations.toString()).isTrue();
     }
 
@@ -79,7 +76,6 @@ class LinearizabilityPropertyTest {
 
     private void assertAgreesWithReferenceChecker(List<Operation> operations) {
         boolean expected = NaiveRegister.isLinearizable(operations);
-        Statistics.label("linearizable").collect(expected);
         assertThat(linearizability.check(new History(operations)).holds())
                 .as(operations.toString())
                 .isEqualTo(expected);

@@ -2,13 +2,8 @@ package io.kvcluster.operator.resources;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.AlphaChars;
-import net.jqwik.api.constraints.CharRange;
-import net.jqwik.api.constraints.Chars;
-import net.jqwik.api.constraints.NumericChars;
-import net.jqwik.api.constraints.StringLength;
+import io.kvcluster.testing.Inputs;
+import io.kvcluster.testing.Property;
 import org.junit.jupiter.api.Test;
 
 class NamesTest {
@@ -36,9 +31,9 @@ class NamesTest {
      * are limited to 63 characters.
      */
     @Property(tries = 500)
-    void everyNameIsADnsLabelThatFitsTheRevisionSuffix(
-            @ForAll @AlphaChars @NumericChars @Chars({'-', '_', '.'}) @StringLength(min = 1, max = 63) String zone,
-            @ForAll @CharRange(from = 'a', to = 'z') @StringLength(min = 1, max = 30) String cluster) {
+    void everyNameIsADnsLabelThatFitsTheRevisionSuffix(Inputs inputs) {
+        String zone = inputs.string("-_." + Inputs.LETTERS + Inputs.characters('0', '9'), 1, 63);
+        String cluster = inputs.string(Inputs.characters('a', 'z'), 1, 30);
         String name = Names.statefulSet(cluster, zone);
         assertThat(name).matches("[a-z]([-a-z0-9]*[a-z0-9])?").hasSizeLessThanOrEqualTo(63 - 11);
         assertThat(Names.pod(name, 255)).hasSizeLessThanOrEqualTo(63);

@@ -10,19 +10,14 @@ import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.StoreException;
+import io.kvcluster.testing.Inputs;
+import io.kvcluster.testing.Property;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.Tuple;
 
 /** The store behaves like a persistent map for any sequence of operations and restarts, with either index type. */
 class StoreTwinPropertyTest {
@@ -52,29 +47,28 @@ class StoreTwinPropertyTest {
         record Compare(int page) implements Step {}
     }
 
-    @Provide
-    Arbitrary<List<Step>> steps() {
-        Arbitrary<Integer> partitions = Arbitraries.integers().between(0, SimulatedStore.PARTITIONS - 1);
-        Arbitrary<Integer> keys = Arbitraries.integers().between(0, KEYS - 1);
-        Arbitrary<Integer> counts = Arbitraries.integers().between(1, 20);
-        Arbitrary<Step> step = Arbitraries.frequencyOf(
-                Tuple.of(
-                        12,
-                        Combinators.combine(
-                                        partitions, keys, Arbitraries.integers().between(0, 6_000))
-                                .as(Step.Put::new)),
-                Tuple.of(4, Combinators.combine(partitions, keys, counts).as(Step.Burst::new)),
-                Tuple.of(1, partitions.map(Step.Drop::new)),
-                Tuple.of(2, Combinators.combine(partitions, keys).as(Step.Collect::new)),
-                Tuple.of(2, Arbitraries.integers().between(1, 5).map(Step.Wait::new)),
-                Tuple.of(1, Arbitraries.of(new Step.GracefulRestart())),
-                Tuple.of(1, Arbitraries.of(new Step.Kill())),
-                Tuple.of(2, counts.map(Step.Compare::new)));
-        return step.list().ofMaxSize(60);
+    private static List<Step> steps(Inputs inputs) {
+        return inputs.list(0, 60, () -> step(inputs));
+    }
+
+    private static Step step(Inputs inputs) {
+        int partition = inputs.intBetween(0, SimulatedStore.PARTITIONS - 1);
+        int key = inputs.intBetween(0, KEYS - 1);
+        return switch (inputs.random().nextInt(25)) {
+            case 0, 1, 2, 3 -> new Step.Burst(partition, key, inputs.intBetween(1, 20));
+            case 4 -> new Step.Drop(partition);
+            case 5, 6 -> new Step.Collect(partition, key);
+            case 7, 8 -> new Step.Wait(inputs.intBetween(1, 5));
+            case 9 -> new Step.GracefulRestart();
+            case 10 -> new Step.Kill();
+            case 11, 12 -> new Step.Compare(inputs.intBetween(1, 20));
+            default -> new Step.Put(partition, key, inputs.intBetween(0, 6_000));
+        };
     }
 
     @Property(tries = 150)
-    void matchesModelOnASimulatedDisk(@ForAll("steps") List<Step> steps) throws Exception {
+    void matchesModelOnASimulatedDisk(Inputs inputs) throws Exception {
+        List<Step> steps = steps(inputs);
         SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(steps.hashCode()));
         Run run = new Run(disk, SimulatedStore.SMALL_MEMTABLES, disk::onProcessExit);
         steps.forEach(run::step);
@@ -82,7 +76,8 @@ class StoreTwinPropertyTest {
     }
 
     @Property(tries = 8)
-    void matchesModelOnARealDisk(@ForAll("steps") List<Step> steps) throws Exception {
+    void matchesModelOnARealDisk(Inputs inputs) throws Exception {
+        List<Step> steps = steps(inputs);
         Path directory = Files.createTempDirectory("store-twin");
         try {
             NonLockingDisk disk = new NonLockingDisk(new FileDisk(directory));

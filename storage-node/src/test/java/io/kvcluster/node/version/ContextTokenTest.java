@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
+import io.kvcluster.testing.Property;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class ContextTokenTest {
@@ -142,7 +141,7 @@ class ContextTokenTest {
     }
 
     @Property
-    void anyContextReadsBackAndGarbageIsRefused(@ForAll long seed) {
+    void anyContextReadsBackAndGarbageIsRefused(long seed) {
         RandomVersions random = new RandomVersions(seed);
         Context context = random.large().context();
         assertThat(decode(ContextToken.encode(CLUSTER, KEY, context), Long.MAX_VALUE))

@@ -3,14 +3,13 @@ package io.kvcluster.node.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvcluster.testing.Property;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class HlcClockTest {
@@ -157,7 +156,7 @@ class HlcClockTest {
 
     /** Each try runs 100 random events: wall clock changes, messages, reservations and restarts. */
     @Property
-    void timestampsIncreaseAcrossRestarts(@ForAll long seed) {
+    void timestampsIncreaseAcrossRestarts(long seed) {
         Random random = new Random(seed);
         wall = NOW;
         long durable = 0;
@@ -208,8 +207,10 @@ class HlcClockTest {
      * or restart.
      */
     @Property
-    void timestampsAreUniqueAcrossStores(@ForAll long seed) {
+    void timestampsAreUniqueAcrossStores(long seed) {
         Random random = new Random(seed);
+        // Some tries start late enough to renew their reservations.
+        wall = NOW + random.nextLong(-HlcClock.RESERVE_MILLIS, HlcClock.RESERVE_MILLIS);
         int stores = 2 + random.nextInt(4);
         int firstIndex = random.nextInt(STEP - stores);
         HlcClock[] clocks = new HlcClock[stores];

@@ -3,11 +3,10 @@ package io.kvcluster.node.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.version.ConflictPolicy.MetaMerge;
+import io.kvcluster.testing.Property;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 
 /**
  * The algebraic laws that convergence depends on, for arbitrary valid records. Each try checks 100 triples, 100,000 in
@@ -36,12 +35,12 @@ class MergeLawsTest {
     }
 
     @Property
-    void mergeIsCommutative(@ForAll long seed) {
+    void mergeIsCommutative(long seed) {
         forAll(seed, (policy, a, b, c) -> assertThat(policy.merge(a, b)).isEqualTo(policy.merge(b, a)));
     }
 
     @Property
-    void mergeIsAssociative(@ForAll long seed) {
+    void mergeIsAssociative(long seed) {
         forAll(
                 seed,
                 (policy, a, b, c) ->
@@ -49,7 +48,7 @@ class MergeLawsTest {
     }
 
     @Property
-    void mergeIsIdempotent(@ForAll long seed) {
+    void mergeIsIdempotent(long seed) {
         forAll(seed, (policy, a, b, c) -> {
             assertThat(join(policy, a, a)).isEqualTo(policy.view(a));
             KeyRecord merged = join(policy, a, b);
@@ -59,7 +58,7 @@ class MergeLawsTest {
     }
 
     @Property
-    void emptyRecordIsMergeIdentity(@ForAll long seed) {
+    void emptyRecordIsMergeIdentity(long seed) {
         forAll(seed, (policy, a, b, c) -> {
             if (!a.siblings().isEmpty() || policy == ConflictPolicy.SIBLINGS) {
                 assertThat(join(policy, a, KeyRecord.EMPTY)).isEqualTo(policy.view(a));
@@ -68,7 +67,7 @@ class MergeLawsTest {
     }
 
     @Property
-    void lawsHoldWhenDotsAreReused(@ForAll long seed) {
+    void lawsHoldWhenDotsAreReused(long seed) {
         RandomVersions random = new RandomVersions(seed);
         for (ConflictPolicy policy : POLICIES) {
             for (int i = 0; i < TRIPLES / POLICIES.size(); i++) {
@@ -99,7 +98,7 @@ class MergeLawsTest {
     }
 
     @Property
-    void lastWriterWinsOrdersByOwnershipThenByDot(@ForAll long seed) {
+    void lastWriterWinsOrdersByOwnershipThenByDot(long seed) {
         RandomVersions random = new RandomVersions(seed);
         for (int i = 0; i < TRIPLES; i++) {
             KeyRecord a = random.record();
@@ -126,7 +125,7 @@ class MergeLawsTest {
 
     /** An update is lost if the writer of the winning record had not seen it. */
     @Property
-    void discardedCountsLostUpdatesOnly(@ForAll long seed) {
+    void discardedCountsLostUpdatesOnly(long seed) {
         forAll(seed, (policy, a, b, c) -> {
             ConflictPolicy.Merged merged = policy.merge(a, b);
             Set<Dot> lost = new HashSet<>();
@@ -143,12 +142,12 @@ class MergeLawsTest {
     }
 
     @Property
-    void metadataMergeAgreesWithFullMerge(@ForAll long seed) {
+    void metadataMergeAgreesWithFullMerge(long seed) {
         forAll(seed, (policy, current, incoming, c) -> sameAsFullMerge(policy, current, incoming));
     }
 
     @Property
-    void metadataMergeAgreesWithFullMergeWhenDotsAreReused(@ForAll long seed) {
+    void metadataMergeAgreesWithFullMergeWhenDotsAreReused(long seed) {
         RandomVersions random = new RandomVersions(seed);
         for (ConflictPolicy policy : POLICIES) {
             for (int i = 0; i < TRIPLES / POLICIES.size(); i++) {
@@ -181,7 +180,7 @@ class MergeLawsTest {
     }
 
     @Property
-    void digestsAreEqualExactlyForEqualRecords(@ForAll long seed) {
+    void digestsAreEqualExactlyForEqualRecords(long seed) {
         forAll(seed, (policy, a, b, c) -> {
             assertThat(a.digest()).isEqualTo(a.meta().digest());
             assertThat(a.digest() == b.digest()).isEqualTo(a.equals(b));
@@ -189,7 +188,7 @@ class MergeLawsTest {
     }
 
     @Property
-    void contextsAreSetsOfDotsThatGrow(@ForAll long seed) {
+    void contextsAreSetsOfDotsThatGrow(long seed) {
         RandomVersions random = new RandomVersions(seed);
         for (int i = 0; i < TRIPLES; i++) {
             Context a = random.context();

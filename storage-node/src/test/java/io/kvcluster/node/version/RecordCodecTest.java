@@ -3,11 +3,10 @@ package io.kvcluster.node.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvcluster.testing.Property;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,7 +54,7 @@ class RecordCodecTest {
     }
 
     @Property
-    void recordsAndMetadataReadBack(@ForAll long seed) {
+    void recordsAndMetadataReadBack(long seed) {
         RandomVersions random = new RandomVersions(seed);
         for (int i = 0; i < 20; i++) {
             KeyRecord record = i % 2 == 0 ? random.large() : random.record();
@@ -68,7 +67,7 @@ class RecordCodecTest {
     }
 
     @Property
-    void rejectsTruncatedInputAndTrailingBytes(@ForAll long seed) {
+    void rejectsTruncatedInputAndTrailingBytes(long seed) {
         byte[] bytes = RecordCodec.encode(new RandomVersions(seed).large());
         for (int length = 0; length < bytes.length; length += 1 + bytes.length / 50) {
             byte[] cut = Arrays.copyOf(bytes, length);
@@ -84,7 +83,7 @@ class RecordCodecTest {
      * MalformedRecordException}.
      */
     @Property
-    void damagedBytesAreRefusedOrAreAnotherRecord(@ForAll long seed) {
+    void damagedBytesAreRefusedOrAreAnotherRecord(long seed) {
         RandomVersions random = new RandomVersions(seed);
         for (int i = 0; i < 50; i++) {
             KeyRecord record = random.record();
@@ -97,7 +96,7 @@ class RecordCodecTest {
     }
 
     @Property
-    void garbageIsRefused(@ForAll long seed) {
+    void garbageIsRefused(long seed) {
         RandomVersions random = new RandomVersions(seed);
         int accepted = 0;
         for (int i = 0; i < 50; i++) {

@@ -2,6 +2,7 @@ package io.kvcluster.node.version;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.testing.Property;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -10,8 +11,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 
 /**
  * Checks dotted version vectors against a model that uses explicit sets of dots. Three replicas write and delete with
@@ -58,7 +57,7 @@ class SiblingsModelTest {
     }
 
     @Property
-    void siblingsMatchSetOfDotsModel(@ForAll long seed) {
+    void siblingsMatchSetOfDotsModel(long seed) {
         Random random = new Random(seed);
         List<State> replicas = new ArrayList<>(List.of(State.NEW, State.NEW, State.NEW));
         List<State> past = new ArrayList<>(replicas);

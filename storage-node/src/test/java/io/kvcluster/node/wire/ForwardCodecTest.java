@@ -16,20 +16,19 @@ import io.kvcluster.proto.kv.Failure;
 import io.kvcluster.proto.kv.PutRequest;
 import io.kvcluster.proto.peer.ForwardAnswer;
 import io.kvcluster.proto.peer.ForwardRequest;
+import io.kvcluster.testing.Inputs;
+import io.kvcluster.testing.Property;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 class ForwardCodecTest {
     private static final long DEADLINE = Long.MAX_VALUE - 3;
 
     @Property(tries = 300)
-    void aCommandArrivesAsItWasSentAndIsMarkedForwarded(@ForAll("commands") Command sent) throws Exception {
+    void aCommandArrivesAsItWasSentAndIsMarkedForwarded(Inputs inputs) throws Exception {
+        Command sent = command(inputs);
         Command arrived = ForwardCodec.decode(
                 ForwardRequest.parseFrom(ForwardCodec.encode(sent).toByteArray()), DEADLINE);
         assertThat(arrived.request().forwarded()).isTrue();
@@ -41,7 +40,8 @@ class ForwardCodecTest {
     }
 
     @Property(tries = 300)
-    void anOutcomeRoundTrips(@ForAll("outcomes") Outcome given) throws Exception {
+    void anOutcomeRoundTrips(Inputs inputs) throws Exception {
+        Outcome given = outcome(inputs);
         Outcome arrived = ForwardCodec.decode(
                 ForwardAnswer.parseFrom(ForwardCodec.encode(given).toByteArray()));
         assertThat(arrived).usingRecursiveComparison().isEqualTo(given);
@@ -117,68 +117,56 @@ class ForwardCodecTest {
         assertThat(ForwardCodec.decode(answer)).isEqualTo(new Outcome.Unknown(Reason.INTERNAL, "new trouble"));
     }
 
-    @Provide
-    Arbitrary<Command> commands() {
-        var key = bytes(1, Limits.KEY_BYTES).map(Key::of);
-        var level = Arbitraries.of(
+    private static Command command(Inputs inputs) {
+        Key key = Key.of(inputs.bytes(1, Limits.KEY_BYTES));
+        ConsistencyLevel level = inputs.random().nextInt(5) == 0
+                ? null
+                : inputs.oneOf(
                         ConsistencyLevel.LOCAL,
                         ConsistencyLevel.ONE,
                         ConsistencyLevel.EVENTUAL,
                         ConsistencyLevel.QUORUM,
-                        ConsistencyLevel.ALL)
-                .injectNull(0.2);
-        var deadline = Arbitraries.longs();
-        var id = Arbitraries.strings().withCharRange('!', '~').ofMaxLength(Limits.REQUEST_ID_CHARACTERS);
-        var context = bytes(0, 200);
-        return Arbitraries.oneOf(
-                Combinators.combine(key, level, deadline, id)
-                        .as((k, l, d, i) -> (Command) new Command.Get(k, new RequestContext(l, d, i, false, null))),
-                Combinators.combine(
-                                key,
-                                bytes(0, 5_000),
-                                context,
-                                Arbitraries.longs().between(0, RequestRules.MAX_TTL_MILLIS),
-                                level,
-                                deadline,
-                                id)
-                        .as((k, v, c, ttl, l, d, i) ->
-                                (Command) new Command.Put(k, v, c, ttl, new RequestContext(l, d, i, false, null))),
-                Combinators.combine(key, context, level, deadline, id).as((k, c, l, d, i) ->
-                        (Command) new Command.Delete(k, c, new RequestContext(l, d, i, false, null))));
+                        ConsistencyLevel.ALL);
+        String id = inputs.string(Inputs.characters('!', '~'), 0, Limits.REQUEST_ID_CHARACTERS);
+        var request = new RequestContext(level, inputs.anyLong(), id, false, null);
+        byte[] context = inputs.bytes(0, 200);
+        return switch (inputs.random().nextInt(3)) {
+            case 0 -> new Command.Get(key, request);
+            case 1 ->
+                new Command.Put(
+                        key,
+                        inputs.bytes(0, 5_000),
+                        context,
+                        inputs.longBetween(0, RequestRules.MAX_TTL_MILLIS),
+                        request);
+            default -> new Command.Delete(key, context, request);
+        };
     }
 
-    @Provide
-    Arbitrary<Outcome> outcomes() {
-        var service = Combinators.combine(
-                        Arbitraries.strings().alpha().ofMaxLength(10),
-                        Arbitraries.of(ConsistencyLevel.class),
-                        Arbitraries.integers().between(0, 7),
-                        Arbitraries.longs().greaterOrEqual(1))
-                .as(Outcome.ServingInfo::new);
-        var version = Combinators.combine(Arbitraries.longs(), bytes(0, 100))
-                .as((v, value) -> new Outcome.Version(v, value, false));
-        var siblings = Combinators.combine(version.list().ofMaxSize(4), Arbitraries.of(true, false))
-                .as((list, tombstone) -> {
-                    if (!tombstone || list.isEmpty()) {
-                        return list;
-                    }
-                    var more = new java.util.ArrayList<>(list);
-                    more.addFirst(new Outcome.Version(Long.MAX_VALUE, new byte[0], true));
-                    return more;
-                });
-        var reason = Arbitraries.of(Reason.class).filter(r -> r != Reason.NOT_FOUND);
-        var message = Arbitraries.strings().ofMaxLength(30).map(text -> text.replaceAll("\\p{Cs}", ""));
-        return Arbitraries.oneOf(
-                Combinators.combine(Arbitraries.longs(), bytes(0, 50), service)
-                        .as((v, c, s) -> (Outcome) new Outcome.Applied(v, c, s)),
-                Combinators.combine(siblings, bytes(0, 50), service)
-                        .as((v, c, s) -> (Outcome) new Outcome.Read(v, c, s)),
-                Combinators.combine(reason, Arbitraries.of(true, false), message)
-                        .as((r, again, m) -> (Outcome) new Outcome.NotApplied(r, again, m)),
-                Combinators.combine(reason, message).as((r, m) -> (Outcome) new Outcome.Unknown(r, m)));
+    private static Outcome outcome(Inputs inputs) {
+        var service = new Outcome.ServingInfo(
+                inputs.string(Inputs.LETTERS, 0, 10),
+                inputs.oneOf(ConsistencyLevel.values()),
+                inputs.intBetween(0, 7),
+                inputs.longBetween(1, Long.MAX_VALUE));
+        Reason reason = inputs.oneOf(Arrays.stream(Reason.values())
+                .filter(r -> r != Reason.NOT_FOUND)
+                .toArray(Reason[]::new));
+        String message = inputs.string(Inputs.ALL_CHARACTERS, 0, 30).replaceAll("\\p{Cs}", "");
+        return switch (inputs.random().nextInt(4)) {
+            case 0 -> new Outcome.Applied(inputs.anyLong(), inputs.bytes(0, 50), service);
+            case 1 -> new Outcome.Read(siblings(inputs), inputs.bytes(0, 50), service);
+            case 2 -> new Outcome.NotApplied(reason, inputs.random().nextBoolean(), message);
+            default -> new Outcome.Unknown(reason, message);
+        };
     }
 
-    private static Arbitrary<byte[]> bytes(int least, int most) {
-        return Arbitraries.bytes().array(byte[].class).ofMinSize(least).ofMaxSize(most);
+    private static List<Outcome.Version> siblings(Inputs inputs) {
+        List<Outcome.Version> siblings = new ArrayList<>(
+                inputs.list(0, 4, () -> new Outcome.Version(inputs.anyLong(), inputs.bytes(0, 100), false)));
+        if (!siblings.isEmpty() && inputs.random().nextBoolean()) {
+            siblings.addFirst(new Outcome.Version(Long.MAX_VALUE, new byte[0], true));
+        }
+        return siblings;
     }
 }

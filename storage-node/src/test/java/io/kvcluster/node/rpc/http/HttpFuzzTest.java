@@ -5,19 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.RpcFixture;
+import io.kvcluster.testing.Inputs;
+import io.kvcluster.testing.Property;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
 import java.util.Set;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.Tag;
-import net.jqwik.api.lifecycle.AfterContainer;
-import net.jqwik.api.lifecycle.BeforeContainer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Fuzzes the HTTP server. Every response must have a documented status and no stack trace, no input may cause an
@@ -35,42 +31,53 @@ class HttpFuzzTest {
     private static int requestCount;
     private static int unanswered;
 
-    @BeforeContainer
+    @BeforeAll
     static void start() throws Exception {
         node = new RpcFixture();
     }
 
-    @AfterContainer
+    @AfterAll
     static void stop() throws Exception {
         node.close();
-        assertThat(unanswered)
-                .as("requests without a response, out of " + requestCount)
-                .isLessThan(requestCount / 20);
+        // A replayed try or a run with few tries is too small a sample.
+        if (requestCount >= 100) {
+            assertThat(unanswered)
+                    .as("requests without a response, out of " + requestCount)
+                    .isLessThan(requestCount / 20);
+        }
     }
 
     @Property(tries = 400)
-    void anyPathAndQueryIsAnswered(@ForAll("targets") String target, @ForAll("methods") String method)
-            throws Exception {
+    void anyPathAndQueryIsAnswered(Inputs inputs) throws Exception {
+        String target = target(inputs);
+        String method =
+                inputs.oneOf("GET", "PUT", "DELETE", "POST", "HEAD", "OPTIONS", "TRACE", "CONNECT", "PATCH", "X");
         sendAndCheck(method + " " + target + " HTTP/1.1\r\nContent-Length: 0", new byte[0]);
     }
 
     @Property(tries = 400)
-    void anyBodyIsAnswered(@ForAll("bodies") byte[] body, @ForAll("bodyPaths") String path) throws Exception {
+    void anyBodyIsAnswered(Inputs inputs) throws Exception {
+        byte[] body = body(inputs);
+        String path = inputs.oneOf("PUT /kv/a", "POST /batch", "PUT /kv/a?consistency=quorum", "DELETE /kv/a");
         sendAndCheck(path + " HTTP/1.1\r\nContent-Length: " + body.length, body);
     }
 
     @Property(tries = 200)
-    void anyChunksAreAnswered(@ForAll("bodies") byte[] body) throws Exception {
+    void anyChunksAreAnswered(Inputs inputs) throws Exception {
+        byte[] body = body(inputs);
         sendAndCheck("PUT /kv/a HTTP/1.1\r\nTransfer-Encoding: chunked", body);
     }
 
     @Property(tries = 300)
-    void anyHeaderIsAnswered(@ForAll("headerNames") String name, @ForAll("texts") String value) throws Exception {
+    void anyHeaderIsAnswered(Inputs inputs) throws Exception {
+        String name = headerName(inputs);
+        String value = headerValue(inputs);
         sendAndCheck("GET /kv/a HTTP/1.1\r\n" + name + ": " + value, new byte[0]);
     }
 
     @Property(tries = 300)
-    void theServerSurvivesArbitraryBytes(@ForAll byte[] bytes) throws Exception {
+    void theServerSurvivesArbitraryBytes(Inputs inputs) throws Exception {
+        byte[] bytes = inputs.bytes(0, 255);
         try (RawHttp http = new RawHttp(node.http.port())) {
             http.sendBytes(bytes);
             http.sendBytes("\r\n\r\n".getBytes(ISO_8859_1));
@@ -109,14 +116,8 @@ class HttpFuzzTest {
         }
     }
 
-    @Provide
-    Arbitrary<String> methods() {
-        return Arbitraries.of("GET", "PUT", "DELETE", "POST", "HEAD", "OPTIONS", "TRACE", "CONNECT", "PATCH", "X");
-    }
-
-    @Provide
-    Arbitrary<String> targets() {
-        var start = Arbitraries.of(
+    private static String target(Inputs inputs) {
+        String start = inputs.oneOf(
                 "/",
                 "/kv/",
                 "/kv/a?",
@@ -128,55 +129,45 @@ class HttpFuzzTest {
                 "*",
                 "//",
                 "/kv/a?consistency=");
-        var rest = Arbitraries.strings()
-                .withCharRange('!', '~')
-                .withChars('%', '%', '%', '/', '&', '=', '+', '#', '?', '\u00e9', '\u0000')
-                .ofMaxLength(60);
-        return Combinators.combine(start, rest).as(String::concat);
+        return start + inputs.string("%%%/&=+#?" + Inputs.characters('!', '~') + "\u00e9\u0000", 0, 60);
     }
 
-    @Provide
-    Arbitrary<String> bodyPaths() {
-        return Arbitraries.of("PUT /kv/a", "POST /batch", "PUT /kv/a?consistency=quorum", "DELETE /kv/a");
+    private static byte[] body(Inputs inputs) {
+        return inputs.random().nextBoolean()
+                ? inputs.bytes(0, 200)
+                : String.join("", inputs.list(0, 20, () -> bodyPart(inputs))).getBytes(ISO_8859_1);
     }
 
-    @Provide
-    Arbitrary<byte[]> bodies() {
-        var random = Arbitraries.bytes().array(byte[].class).ofMaxSize(200);
-        var nearlyJson = Arbitraries.of(
-                        "{",
-                        "}",
-                        "[",
-                        "]",
-                        ":",
-                        ",",
-                        "\"value\"",
-                        "\"operations\"",
-                        "\"type\"",
-                        "\"PUT\"",
-                        "\"key\"",
-                        "\"a\"",
-                        "\"\\ud800\"",
-                        "1e999",
-                        "null",
-                        "true",
-                        "-",
-                        "\"context\"",
-                        "\"encoding\"",
-                        "\"base64\"",
-                        "5\r\n",
-                        "\r\n",
-                        "0\r\n\r\n",
-                        "ffffffffff\r\n")
-                .list()
-                .ofMaxSize(20)
-                .map(parts -> String.join("", parts).getBytes(ISO_8859_1));
-        return Arbitraries.oneOf(random, nearlyJson);
+    private static String bodyPart(Inputs inputs) {
+        return inputs.oneOf(
+                "{",
+                "}",
+                "[",
+                "]",
+                ":",
+                ",",
+                "\"value\"",
+                "\"operations\"",
+                "\"type\"",
+                "\"PUT\"",
+                "\"key\"",
+                "\"a\"",
+                "\"\\ud800\"",
+                "1e999",
+                "null",
+                "true",
+                "-",
+                "\"context\"",
+                "\"encoding\"",
+                "\"base64\"",
+                "5\r\n",
+                "\r\n",
+                "0\r\n\r\n",
+                "ffffffffff\r\n");
     }
 
-    @Provide
-    Arbitrary<String> headerNames() {
-        return Arbitraries.of(
+    private static String headerName(Inputs inputs) {
+        return inputs.oneOf(
                 "Accept",
                 "Content-Type",
                 "Content-Length",
@@ -192,12 +183,11 @@ class HttpFuzzTest {
                 "X");
     }
 
-    @Provide
-    Arbitrary<String> texts() {
-        return Arbitraries.oneOf(
-                Arbitraries.strings().withCharRange(' ', '~').ofMaxLength(40),
-                Arbitraries.strings().withCharRange('\u0000', '\u00ff').ofMaxLength(20),
-                Arbitraries.of(
+    private static String headerValue(Inputs inputs) {
+        return inputs.oneOf(
+                inputs.string(Inputs.characters(' ', '~'), 0, 40),
+                inputs.string(Inputs.characters('\u0000', '\u00ff'), 0, 20),
+                inputs.oneOf(
                         "close", "chunked", "100-continue", "gzip", "5", "-5", "h2c", "*/*;q=2", "application/json"));
     }
 }
