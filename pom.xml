@@ -78,7 +78,6 @@
     <json-schema-validator.version>2.0.0</json-schema-validator.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <jqwik.version>1.10.1</jqwik.version>
     <awaitility.version>4.3.0</awaitility.version>
     <lincheck.version>3.7</lincheck.version>
     <byte-buddy.version>1.18.3</byte-buddy.version>
@@ -166,7 +165,6 @@
       <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json-schema-validator.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.cronutils</groupId><artifactId>cron-utils</artifactId><version>${cron-utils.version}</version></dependency>
-      <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><version>${lincheck.version}</version></dependency>
       <!-- Lincheck and AssertJ depend on different versions. -->
@@ -421,7 +419,7 @@
                   <jvmArg>--enable-native-access=ALL-UNNAMED</jvmArg>
                   <jvmArg>--sun-misc-unsafe-memory-access=allow</jvmArg>
                   <!-- Fewer tries, because each property runs once per mutant that it covers. -->
-                  <jvmArg>-Djqwik.tries.default=20</jvmArg>
+                  <jvmArg>-Dproperty.maxTries=20</jvmArg>
                 </jvmArgs>
               </configuration>
             </plugin>
