@@ -32,6 +32,7 @@
     <module>local/kube-api</module>
     <module>local</module>
     <module>e2e</module>
+    <module>e2e/store-comparison</module>
   </modules>
 
   <properties>
@@ -42,7 +43,7 @@
     <javaoperatorsdk.version>5.5.0</javaoperatorsdk.version>
     <fabric8.version>7.9.0</fabric8.version>
     <grpc.version>1.86.0</grpc.version>
-    <netty.version>4.2.17.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- The newest generator available. Its stubs work with later gRPC versions. -->
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
     <protobuf-maven-plugin.version>3.10.2</protobuf-maven-plugin.version>
@@ -57,16 +58,16 @@
     <protobuf.version>4.37.1</protobuf.version>
     <!-- Generated code needs a runtime of at least this version, also in programs that use the Java client. -->
     <protoc.version>4.33.2</protoc.version>
-    <lz4.version>1.16.0</lz4.version>
+    <lz4.version>1.17.1</lz4.version>
     <kotlin.version>2.5.0</kotlin.version>
     <eclipse-collections.version>10.4.0</eclipse-collections.version>
     <prometheus.version>1.10.0</prometheus.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-agent.version>2.34.0</opentelemetry-agent.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.7</aws-sdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <nimbus.version>10.10</nimbus.version>
+    <nimbus.version>10.11.1</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <lua.version>1.0.0</lua.version>
     <jedis.version>8.0.2</jedis.version>
