@@ -411,9 +411,11 @@ publish: ## Push and sign the images and the chart of a tagged commit, and draft
 
 GRYPE ?= grype
 .PHONY: scan
-scan: image-inputs ## Check the libraries of both images for known vulnerabilities (needs Grype)
+scan: images ## Check both images for known vulnerabilities (needs Docker and Grype)
 	$(GRYPE) sbom:storage-node/target/sbom.cdx.json --fail-on high
 	$(GRYPE) sbom:operator/target/sbom.cdx.json --fail-on high
+	$(GRYPE) $(NODE_IMAGE) --only-fixed --fail-on high
+	$(GRYPE) $(OPERATOR_IMAGE) --only-fixed --fail-on high
 
 ##@ End-to-end tests
 

@@ -19,7 +19,7 @@ jobs:
         with: {distribution: temurin, java-version: "25", cache: maven}
       # Each run simulates the next 1,000 seeds.
       - run: make release-check STAGES=${{ matrix.stage }} FIRST=${{ github.run_number }}000
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: ${{ matrix.stage }}
@@ -28,11 +28,11 @@ jobs:
             e2e/target/failures
   scan:
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25", cache: maven}
-      - uses: anchore/scan-action/download-grype@v6
+      - uses: anchore/scan-action/download-grype@v7
         id: grype
       - run: make scan GRYPE=${{ steps.grype.outputs.cmd }}

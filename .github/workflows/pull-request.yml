@@ -16,7 +16,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25", cache: maven}
-      - run: make test
+      - run: .ci/run
   k3d:
     runs-on: ubuntu-24.04
     timeout-minutes: 240
@@ -30,7 +30,7 @@ jobs:
           go install github.com/k3d-io/k3d/v5@v5.8.3
           echo "$(go env GOPATH)/bin" >> "$GITHUB_PATH"
       - run: make e2e-k3d
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with: {name: k3d-failures, path: e2e/target/failures}
   macos:
