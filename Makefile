@@ -255,12 +255,6 @@ bench-large: package ## Measure restart, index size and GC pauses with millions 
 #> BENCH="restart expiry pauses"  parts to run
 	@build/bench-large $(BENCH)
 
-.PHONY: bench-watch
-bench-watch: comparison-classes ## Measure the latency and the cost of watches (docs/results/costs.md)
-#> BENCH="throughput latency idle"  parts to run
-#> OTHER=DIR  a built checkout without watches, as the baseline for throughput
-	@OTHER=$(OTHER) build/bench-watch $(BENCH)
-
 BACKUP_PARTS = throughput restore
 BACKUP_BENCH_throughput = ThroughputBench
 BACKUP_BENCH_restore = RestoreBench
@@ -271,13 +265,6 @@ bench-backup: linux jdk ## Measure the cost of archiving and the speed of a rest
 #> KEYS=1000000  restore: number of keys
 	$(E2E) -q '-Dit.test=$(foreach part,$(or $(BACKUP_PARTS),none),$(or $(BACKUP_BENCH_$(part)),$(error BACKUP_PARTS has "$(part)", but each part must be throughput or restore)),)' \
 	  -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)' '-De2e.bench.keys=$(KEYS)'
-
-.PHONY: bench-archive-age
-bench-archive-age: linux node-classes ## Measure retention and restore of an old archive (docs/results/costs.md)
-#> MINIO=PATH  use this MinIO server binary instead of S3Proxy
-	@$(NODE_JAVA) -Xmx4g io.kvcluster.node.simulation.AgedArchive
-	@$(NODE_JAVA) -Xmx4g io.kvcluster.node.simulation.AgedArchive storage-node/target/aged-archive
-	$(E2E) -q -Dit.test=ArchiveAgeBench -Dfailsafe.failIfNoSpecifiedTests=false '-De2e.minio=$(MINIO)'
 
 .PHONY: bench-regions
 bench-regions: linux jdk ## Measure linked and stretched clusters with a 50 ms round trip (docs/results/costs.md)
@@ -299,26 +286,12 @@ bench-security: linux jdk ## Measure the cost of TLS and tokens (docs/results/co
 	$(E2E) -q -Dit.test=SecurityBench -Dfailsafe.failIfNoSpecifiedTests=false -DargLine=-Xms1g \
 	  '-De2e.bench.parts=$(SECURITY_PARTS)' '-De2e.bench.warm=$(WARM)' '-De2e.bench.round=$(ROUND)'
 
-.PHONY: bench-growth
-bench-growth: package ## Measure CPU time at 3 to 9 nodes and 10k to 1M keys (cli/target/growth)
-#> BENCH="600 20 30"  op/s per node, seconds of warm-up per node and of measurement
-	@build/bench-growth $(BENCH)
-
 NODE_JAVA = $(JAVA_HOME)/bin/java -Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
 	  -Dtest.log=OFF -cp "storage-node/target/test-classes:storage-node/target/classes:$$(cat storage-node/target/sim.classpath)"
 
 .PHONY: node-classes
 node-classes: jdk
 	@$(MVN) -q test-compile dependency:build-classpath -pl storage-node -am -Dmdep.outputFile=target/sim.classpath
-
-STORE_BENCH = appends records overwrites
-STORE_BENCH_DIRECTORY ?= $(CURDIR)/storage-node/target/store-bench
-
-.PHONY: bench-store
-bench-store: node-classes ## Benchmark the storage engine: appends, startup and compaction
-#> STORE_BENCH="overwrites"  any of appends, records, overwrites
-	@for what in $(STORE_BENCH); do rm -rf $(STORE_BENCH_DIRECTORY); \
-	  $(NODE_JAVA) io.kvcluster.node.storage.StoreBench $(STORE_BENCH_DIRECTORY) $$what || exit 1; done; rm -rf $(STORE_BENCH_DIRECTORY)
 
 .PHONY: bench-micro
 bench-micro: node-classes ## Run the JMH microbenchmarks

@@ -20,8 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -217,19 +215,6 @@ public final class Bucket implements AutoCloseable {
         return s3.listObjectsV2Paginator(request -> request.bucket(NAME)).contents().stream()
                 .filter(object -> !object.key().endsWith("/"))
                 .collect(Collectors.toMap(S3Object::key, S3Object::size));
-    }
-
-    /** Uploads the entries of a ZIP file to a new bucket, and returns their number. */
-    int upload(String bucket, Path file) throws IOException {
-        s3.createBucket(request -> request.bucket(bucket));
-        try (ZipFile zip = new ZipFile(file.toFile())) {
-            for (ZipEntry entry : Collections.list(zip.entries())) {
-                s3.putObject(
-                        request -> request.bucket(bucket).key(PREFIX + "/" + entry.getName()),
-                        RequestBody.fromBytes(zip.getInputStream(entry).readAllBytes()));
-            }
-            return zip.size();
-        }
     }
 
     /** Flips one bit in the middle of the largest object, and returns the last segment of its key. */

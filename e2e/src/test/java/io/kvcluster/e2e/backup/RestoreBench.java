@@ -141,7 +141,7 @@ final class RestoreBench {
     }
 
     /** Waits until {@code status.restore} meets the condition or the restore has completed. */
-    static JsonNode awaitProgress(Cluster cluster, Predicate<JsonNode> condition) {
+    private static JsonNode awaitProgress(Cluster cluster, Predicate<JsonNode> condition) {
         return await("the restore proceeds")
                 .atMost(LIMIT)
                 .pollDelay(Duration.ZERO)
@@ -152,7 +152,7 @@ final class RestoreBench {
                 });
     }
 
-    static void assertSample(Cluster cluster, int count, IntFunction<String> expected) {
+    private static void assertSample(Cluster cluster, int count, IntFunction<String> expected) {
         try (KvClient client = cluster.connect()) {
             new Random(1)
                     .ints(SAMPLED_KEYS, 0, count)
@@ -166,7 +166,7 @@ final class RestoreBench {
         }
     }
 
-    static double secondsSince(long nanos) {
+    private static double secondsSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e9;
     }
 }

@@ -15,19 +15,19 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Connects to a kvcluster with the credentials directory in KV_CREDENTIALS, or in plaintext if that is not set. */
-public final class ClusterAccess {
+final class ClusterAccess {
     private static final String DIRECTORY = System.getenv().getOrDefault("KV_CREDENTIALS", "");
 
     private ClusterAccess() {}
 
-    public static KvClientConfig config(List<String> nodes) {
+    static KvClientConfig config(List<String> nodes) {
         KvClientConfig config = KvClientConfig.of(nodes.stream()
                 .map(node -> Address.parse(node, KvClientConfig.DEFAULT_PORT))
                 .toArray(Address[]::new));
         return DIRECTORY.isEmpty() ? config : config.withCredentials(Path.of(DIRECTORY));
     }
 
-    public static NettyChannelBuilder channel(String host) {
+    static NettyChannelBuilder channel(String host) {
         if (DIRECTORY.isEmpty()) {
             return NettyChannelBuilder.forAddress(host, KvClientConfig.DEFAULT_PORT).usePlaintext();
         }

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /** An archive in memory, which can be switched off. */
 public final class MemoryArchive implements Archive {
     private final TreeMap<String, byte[]> objects = new TreeMap<>();
-    private long gets;
     private @Nullable IOException failure;
     private Predicate<String> unlisted = _ -> false;
     private Predicate<String> refusesPut = _ -> false;
@@ -42,10 +41,6 @@ public final class MemoryArchive implements Archive {
         unlisted = names;
     }
 
-    public long gets() {
-        return gets;
-    }
-
     /** The objects by name. Tests may modify them. */
     public Map<String, byte[]> objects() {
         return objects;
@@ -69,7 +64,6 @@ public final class MemoryArchive implements Archive {
     @Override
     public byte[] get(String name, long offset, int length) throws IOException {
         checkAvailable();
-        gets++;
         byte[] content = objects.get(name);
         if (content == null) {
             throw new NoSuchFileException(name);

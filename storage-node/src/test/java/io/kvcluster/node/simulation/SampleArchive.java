@@ -105,7 +105,7 @@ final class SampleArchive {
         zip(backup.archive.objects(), Path.of(args[0]));
     }
 
-    static void zip(Map<String, byte[]> objects, Path file) throws IOException {
+    private static void zip(Map<String, byte[]> objects, Path file) throws IOException {
         try (ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
             for (Map.Entry<String, byte[]> object : objects.entrySet()) {
                 zip.putNextEntry(new ZipEntry(object.getKey()));

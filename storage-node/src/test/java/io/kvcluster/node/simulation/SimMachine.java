@@ -109,7 +109,7 @@ final class SimMachine {
         this.name = name;
         this.clock = new SimClock(cluster.world);
         clock.offsetMillis(
-                cluster.setup.restore().map(RestoreScript.Source::clockMillis).orElse(cluster.run.startMillis)
+                cluster.setup.restore().map(RestoreScript.Source::clockMillis).orElse(SimClock.START_MILLIS)
                         - SimClock.START_MILLIS);
         int drift = cluster.plan.driftPerMillion();
         clock.driftPerMillion(drift == 0 ? 0 : cluster.random.nextInt(-drift, drift + 1));

@@ -13,9 +13,6 @@ final class SimRun {
     final Set<Mark> marks = EnumSet.noneOf(Mark.class);
     Optional<String> violation = Optional.empty();
 
-    /** The wall-clock time at which virtual time starts. */
-    long startMillis = SimClock.START_MILLIS;
-
     /** Multiplies the sizes of segments and memtables, for a run with many keys. */
     int sizeFactor = 1;
 
