@@ -18,7 +18,7 @@ final class CostReport {
         return String.format(
                 Locale.ROOT,
                 """
-                - Command: `make bench-operator OPERATOR_COST="%d %d %s"`
+                - Command: `make bench SUITE=operator BENCH="%d %d %s"`
                 - Hardware: %s, %d cores
                 - Method: %d s of warm-up before the first measurement, then %d s measured per cluster count
                 """,

@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The driver of {@code build/bench-start}. Starts fresh clusters one after another and puts each under full load as
+ * The driver of {@code bench/start}. Starts fresh clusters one after another and puts each under full load as
  * soon as it is ready. One process generates all load, so only the servers are cold. The first cluster warms up this
  * process and is not counted.
  *

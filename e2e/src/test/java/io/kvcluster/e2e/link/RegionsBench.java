@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Runs the selected parts of {@code make bench-regions}. See docs/results/costs.md. */
+/** Runs the selected parts of {@code make bench SUITE=regions}. See docs/results/costs.md. */
 @Scenario
 final class RegionsBench {
     private static final List<String> PARTS = List.of("lag", "sync", "cpu", "stretched");
@@ -34,7 +34,7 @@ final class RegionsBench {
         for (String part : parts) {
             if (!PARTS.contains(part)) {
                 throw new IllegalArgumentException(
-                        "REGIONS_PARTS has '" + part + "', but each part must be one of " + PARTS);
+                        "BENCH has '" + part + "', but each part must be one of " + PARTS);
             }
         }
         if (parts.stream().anyMatch(part -> !part.equals("stretched"))) {

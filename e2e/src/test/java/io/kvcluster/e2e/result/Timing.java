@@ -11,11 +11,11 @@ import java.util.Locale;
 
 /**
  * Records a wall-clock measurement together with its limit. A missed limit never fails the test, because it depends on the load of the machine.
- * Each measurement is printed as a table row and appended to the file {@code e2e.timing.file}, if set. {@code make bench-timing} prints that
+ * Each measurement is printed as a table row and appended to the file {@code e2e.timing.file}, if set. {@code make bench SUITE=timing} prints that
  * file and fails if a row says {@code MISSED}.
  */
 public final class Timing {
-    /** Every test that calls this class must have this tag, or {@code make bench-timing} does not run it. */
+    /** Every test that calls this class must have this tag, or {@code make bench SUITE=timing} does not run it. */
     public static final String TAG = "records-timing";
 
     private Timing() {}

@@ -59,7 +59,7 @@ final class SecurityBench {
         List<String> parts = Settings.text("bench.parts")
                 .map(text -> List.of(text.strip().split(" +")))
                 .orElse(PARTS.subList(0, 3));
-        assertThat(parts).as("SECURITY_PARTS").isSubsetOf(PARTS);
+        assertThat(parts).as("BENCH").isSubsetOf(PARTS);
         assertThat(!parts.contains("backup") || parts.size() == 1)
                 .as("the part backup runs alone, because the other parts leave Raft-owned keys")
                 .isTrue();

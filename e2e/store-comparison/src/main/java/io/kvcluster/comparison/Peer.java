@@ -44,7 +44,7 @@ interface Peer extends AutoCloseable {
     }
 
     /**
-     * @param name a STORE of build/bench-peers
+     * @param name a STORE of bench/peers
      * @param addresses comma-separated node addresses
      */
     static Peer of(String name, String addresses) {

@@ -84,7 +84,7 @@ public final class PeerBench {
                         stores.stream().anyMatch(store -> store.workload().isSized())
                                 ? "A row with a number of keys uses that many uniformly chosen UUID keys and the stated value size instead.\n"
                                 : "")
-                .append(stores.stream().anyMatch(store -> !table(store).isEmpty()) ? "`build/bench-peers --help` describes the named workloads.\n" : "")
+                .append(stores.stream().anyMatch(store -> !table(store).isEmpty()) ? "`bench/peers --help` describes the named workloads.\n" : "")
                 .append("The stores are measured in alternation. Each figure is the median of ")
                 .append(runs)
                 .append(" rounds. CPU time is per operation.\n\n")

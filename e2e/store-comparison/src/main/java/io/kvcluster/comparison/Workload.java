@@ -7,7 +7,7 @@ import java.util.UUID;
 /**
  * The keys of one contender, and its mix of two operations.
  *
- * @param name the text after the @ of a contender, as listed by {@code build/bench-peers --help}
+ * @param name the text after the @ of a contender, as listed by {@code bench/peers --help}
  * @param keys the number of keys that are loaded first
  * @param share the fraction of the operations that are {@code first}
  */

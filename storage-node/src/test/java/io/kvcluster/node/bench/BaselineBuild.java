@@ -30,7 +30,7 @@ final class BaselineBuild {
     double cpuRatio(String benchmark) {
         try {
             if (classPath == null) {
-                classPath = run(List.of("build/baseline-classpath", baselineFile.toString()));
+                classPath = run(List.of("bench/lib/baseline-classpath", baselineFile.toString()));
             }
             double[] ratios = new double[PAIRS];
             for (int pair = 0; pair < PAIRS; pair++) {

@@ -20,7 +20,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
 /**
- * Compares CPU time and allocation per operation with a committed baseline file ("make bench-regression"). Speed varies
+ * Compares CPU time and allocation per operation with a committed baseline file ("make bench SUITE=regression"). Speed varies
  * between machines and over time, so CPU time is normalized by {@link CalibrationBench} from the same run. The
  * calibration does not account for differences in memory, kernel or disk. A benchmark that exceeds the limit is therefore
  * measured again, in alternation with the {@link BaselineBuild}, and that result decides.
@@ -46,7 +46,7 @@ public final class Regression {
         Path file = Path.of(arguments[0]);
         boolean write = arguments.length > 1 && arguments[1].equals("write");
         if (!write && !Files.exists(file)) {
-            System.out.println(file + " does not exist: \"make bench-regression KEEP=write\" makes it");
+            System.out.println(file + " does not exist: \"make bench SUITE=regression KEEP=write\" makes it");
             System.exit(2);
         }
         Map<String, Cost> now = measure();
