@@ -278,21 +278,6 @@ E2E = $(MVN) verify -pl e2e -am -DskipTests -De2e.skip=false -De2e.require=$(REQ
 # The kubectl binary and the API server's audit log.
 KUBECTL ?=
 AUDIT_LOG ?=
-# Commands that stop and start the API server, and that kill the process of {pod} in {namespace} without using the API server.
-API_DOWN ?=
-API_UP ?=
-KILL9 ?=
-# Commands that inject and remove faults on the machine {node} that hosts {pod}; see e2e/README.md. A fault without commands is not injected.
-PARTITION ?=
-PARTITION_OUT ?=
-PARTITION_IN ?=
-SLOW ?=
-HEAL ?=
-FILL_DISK ?=
-FREE_DISK ?=
-CLOCK ?=
-NODE_KILL ?=
-NODE_START ?=
 # This machine's address as pods reach it, for the S3 server and the link proxy, and a storage class with ReadWriteMany volumes.
 S3_HOST ?=
 SHARED_STORAGE_CLASS ?=
@@ -311,10 +296,7 @@ SCENARIOS = $(E2E) '-Dtest.groups.excluded=timing | chaos | experiment' -De2e.ku
 ON_KUBERNETES = '-Dgroups=scenario$(if $(FEATURE), & $(FEATURE))'
 K8S = -De2e.target=kubernetes -De2e.kubeconfig=$(KUBECONFIG) -De2e.s3.host=$(S3_HOST) -De2e.operator.node=$(OPERATOR_NODE) \
 	  -De2e.operatorImage=$(OPERATOR_IMAGE) -De2e.nodeImage=$(NODE_IMAGE) -De2e.chart=$(CURDIR)/helm/kvcluster \
-	  '-De2e.hook.apiDown=$(API_DOWN)' '-De2e.hook.apiUp=$(API_UP)' '-De2e.hook.kill9=$(KILL9)' \
-	  '-De2e.hook.partition=$(PARTITION)' '-De2e.hook.partitionOut=$(PARTITION_OUT)' '-De2e.hook.partitionIn=$(PARTITION_IN)' \
-	  '-De2e.hook.slow=$(SLOW)' '-De2e.hook.heal=$(HEAL)' '-De2e.hook.fillDisk=$(FILL_DISK)' '-De2e.hook.freeDisk=$(FREE_DISK)' \
-	  '-De2e.hook.clock=$(CLOCK)' '-De2e.hook.nodeKill=$(NODE_KILL)' '-De2e.hook.nodeStart=$(NODE_START)'
+	  '-De2e.faults=$(abspath $(FAULTS))'
 
 .PHONY: e2e
 e2e: e2e-lengthy e2e-scenarios e2e-redis ## Run all local scenarios and the lengthy tests of all modules
@@ -412,7 +394,8 @@ SUITE = scenarios
 OTHER_NODE_IMAGE ?=
 .PHONY: e2e-k8s
 e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
-#> KUBECONFIG=FILE  Kubernetes to use; e2e/README.md lists the fault commands
+#> KUBECONFIG=FILE  Kubernetes to use
+#> FAULTS=FILE  its fault commands
 #> OPERATOR_IMAGE= NODE_IMAGE=  images available on its machines
 #> S3_HOST=ADDRESS SHARED_STORAGE_CLASS=NAME  also run the backup and link outage scenarios
 #> EARLIER_TAG=b0fcee6 CURL_IMAGE=IMAGE  also run the upgrades (which need images tagged 1c97c0a2 too), and ServiceAccount tokens

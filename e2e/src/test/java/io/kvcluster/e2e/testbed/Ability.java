@@ -17,7 +17,7 @@ public enum Ability {
     /** Kill the operator's process, which is then restarted. */
     KILL_OPERATOR("set e2e.local.operator=process, or let the tests install the operator"),
     /** Stop and start the API server. Kills and pauses still work while it is down. */
-    STOP_API_SERVER("set API_DOWN, API_UP and KILL9"),
+    STOP_API_SERVER("set apiDown, apiUp and kill9 in the FAULTS file"),
     /** Stop all components gracefully, and restart them on their existing data. */
     RESTART_EVERYTHING("local mode only"),
     /** Read the API server's audit log, while the operator runs with the chart's RBAC permissions. */
@@ -25,17 +25,17 @@ public enum Ability {
     /** Run kubectl. */
     KUBECTL("set KUBECTL"),
     /** Isolate a node from all other nodes, and reconnect it. Clients may or may not still reach it. */
-    PARTITION("set PARTITION and HEAL"),
+    PARTITION("set partition and heal in the FAULTS file"),
     /** Drop either the outgoing or the incoming peer traffic of a node. */
-    ONE_WAY_PARTITION("set PARTITION_IN, PARTITION_OUT and HEAL"),
+    ONE_WAY_PARTITION("set partitionIn, partitionOut and heal in the FAULTS file"),
     /** Delay all traffic between a node and its peers. */
-    SLOW_LINK("set SLOW and HEAL"),
+    SLOW_LINK("set slow and heal in the FAULTS file"),
     /** Fill a node's disk, and free it again. */
-    FULL_DISK("set FILL_DISK and FREE_DISK"),
+    FULL_DISK("set fillDisk and freeDisk in the FAULTS file"),
     /** Offset a node's clock. */
-    CLOCK_OFFSET("set CLOCK"),
+    CLOCK_OFFSET("set clock in the FAULTS file"),
     /** Stop a pod's machine, and restart it with its disk. */
-    NODE_LOSS("set NODE_KILL and NODE_START"),
+    NODE_LOSS("set nodeKill and nodeStart in the FAULTS file"),
     /** Cut the power of machines, so that they lose unsynced writes, and damage the log on a volume. */
     DISK_FAULTS("local mode only"),
     /** Provision a ReadWriteMany volume. */

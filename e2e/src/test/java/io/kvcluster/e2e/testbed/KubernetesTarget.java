@@ -39,6 +39,7 @@ class KubernetesTarget implements Target {
     private final PodAccess access;
     private final PodShell shell;
     private final List<String> zones;
+    private final FaultCommands faultCommands = Settings.faultCommands();
     private final NodeHooks hooks;
     private final ActiveFaults active = new ActiveFaults();
 
@@ -56,7 +57,7 @@ class KubernetesTarget implements Target {
                 .build();
         this.access = new PodAccess(this::client, Settings.portForward());
         this.shell = new PodShell(client, namespace());
-        this.hooks = new NodeHooks(this::machineOf, namespace(), Settings::hook, active);
+        this.hooks = new NodeHooks(this::machineOf, namespace(), faultCommands::hook, active);
         this.zones = Settings.zones().orElseGet(() -> zonesOf(client));
         client.namespaces()
                 .resource(new NamespaceBuilder()
@@ -99,9 +100,9 @@ class KubernetesTarget implements Target {
         if (Settings.text("curlImage").isPresent()) {
             abilities.add(Ability.CURL_POD);
         }
-        if (hook("apiDown").isPresent()
-                && hook("apiUp").isPresent()
-                && hook("kill9").isPresent()) {
+        if (faultCommands.hook("apiDown").isPresent()
+                && faultCommands.hook("apiUp").isPresent()
+                && faultCommands.hook("kill9").isPresent()) {
             abilities.add(Ability.STOP_API_SERVER);
         }
         abilities.addAll(hooks.abilities());
@@ -213,7 +214,7 @@ class KubernetesTarget implements Target {
     @Override
     public boolean kill9(String pod) {
         active.removed("resume " + pod);
-        Optional<Hook> hook = hook("kill9");
+        Optional<Hook> hook = faultCommands.hook("kill9");
         if (hook.isPresent()) {
             try {
                 hook.get().run(Map.of("pod", pod, "namespace", namespace()));
@@ -231,7 +232,7 @@ class KubernetesTarget implements Target {
     @Override
     public void pause(String pod) {
         active.injected("resume " + pod, () -> resume(pod));
-        hook("pause")
+        faultCommands.hook("pause")
                 .ifPresentOrElse(
                         hook -> hook.run(Map.of("pod", pod, "namespace", namespace())),
                         () -> shell.signalOrThrow(pod, "STOP"));
@@ -239,7 +240,7 @@ class KubernetesTarget implements Target {
 
     @Override
     public void resume(String pod) {
-        hook("resume")
+        faultCommands.hook("resume")
                 .ifPresentOrElse(
                         hook -> hook.run(Map.of("pod", pod, "namespace", namespace())),
                         () -> shell.signalOrThrow(pod, "CONT"));
@@ -336,12 +337,12 @@ class KubernetesTarget implements Target {
     @Override
     public void stopApiServer() {
         active.injected("startApiServer", this::startApiServer);
-        hook("apiDown").orElseThrow().run(Map.of());
+        faultCommands.hook("apiDown").orElseThrow().run(Map.of());
     }
 
     @Override
     public void startApiServer() {
-        hook("apiUp").orElseThrow().run(Map.of());
+        faultCommands.hook("apiUp").orElseThrow().run(Map.of());
         await("API server").atMost(patience()).until(this::isApiServerUp);
         active.removed("startApiServer");
     }
@@ -381,10 +382,6 @@ class KubernetesTarget implements Target {
         } catch (KubernetesClientException _) {
             return false;
         }
-    }
-
-    private static Optional<Hook> hook(String fault) {
-        return Settings.hook(fault);
     }
 
     private static List<String> zonesOf(KubernetesClient client) {

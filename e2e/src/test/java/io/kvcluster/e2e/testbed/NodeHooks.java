@@ -134,7 +134,7 @@ final class NodeHooks {
         all.put("namespace", namespace);
         all.put("node", nodeOf.get(pod));
         hooks.apply(hook)
-                .orElseThrow(() -> new IllegalStateException("e2e.hook." + hook + " is not given"))
+                .orElseThrow(() -> new IllegalStateException("the FAULTS file has no command for " + hook))
                 .run(all);
     }
 }

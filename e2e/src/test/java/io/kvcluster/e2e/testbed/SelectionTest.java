@@ -21,13 +21,13 @@ class SelectionTest {
                     .isPresent();
         }
         assertThat(output)
-                .containsExactly("e2e omitted Full: the target lacks full-disk (set FILL_DISK and FREE_DISK)");
+                .containsExactly("e2e omitted Full: the target lacks full-disk (set fillDisk and freeDisk in the FAULTS file)");
     }
 
     @Test
     void aMissingRequiredAbilityFailsTheRun() {
         assertThatThrownBy(() -> new Selection(ABILITIES, List.of("s3", "partition"), true, output::add))
-                .hasMessage("REQUIRE is not met: the target lacks partition (set PARTITION and HEAL)");
+                .hasMessage("REQUIRE is not met: the target lacks partition (set partition and heal in the FAULTS file)");
     }
 
     @Test

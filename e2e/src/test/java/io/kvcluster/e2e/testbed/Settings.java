@@ -64,9 +64,8 @@ public final class Settings {
         return System.getProperty("it.test") != null;
     }
 
-    /** Returns the command configured for a fault. */
-    static Optional<Hook> hook(String fault) {
-        return text("hook." + fault).map(Hook::new);
+    static FaultCommands faultCommands() {
+        return text("faults").map(Path::of).map(FaultCommands::read).orElse(FaultCommands.NONE);
     }
 
     /**
