@@ -9,7 +9,7 @@ import io.kvcluster.e2e.testbed.Target;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code make drills}: the recovery drills of the chaos suite, without its main run. */
+/** The recovery drills of the chaos suite, without its main run. */
 @Scenario
 @Tag("chaos")
 @Tag(Ability.NEEDS_DISK_FAULTS)

@@ -36,16 +36,23 @@ final class LocalTarget implements Target {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
     private final ActiveFaults active = new ActiveFaults();
+    private final boolean operatorIsProcess;
     private LocalCluster cluster;
     private KubernetesClient client;
-    /** The in-process operator. With {@code e2e.local.operator=process}, {@link #program} is used instead. */
+    /** The in-process operator. If it is a separate process, {@link #program} is used instead. */
     private Operator operator;
 
     private OperatorProgram program;
     /** For each pod, the active entries of its fault file. */
     private final Map<String, Map<String, String>> injected = new HashMap<>();
 
-    LocalTarget() {
+    /** @param killsOperator whether the operator is a separate process if {@code e2e.local.operator} is not set */
+    LocalTarget(boolean killsOperator) {
+        operatorIsProcess = switch (Settings.text("local.operator").orElse(killsOperator ? "process" : "inside")) {
+            case "inside" -> false;
+            case "process" -> true;
+            default -> throw new IllegalArgumentException("e2e.local.operator must be inside or process");
+        };
         delete(FOLDER);
         start();
     }
@@ -78,7 +85,7 @@ final class LocalTarget implements Target {
     }
 
     private AutoCloseable startedOperator(KubernetesClient access) {
-        if (isOperatorSeparateProcess()) {
+        if (operatorIsProcess) {
             program = OperatorProgram.start(
                     CHECKOUT,
                     FOLDER.resolve("kubeconfig").toAbsolutePath(),
@@ -111,14 +118,6 @@ final class LocalTarget implements Target {
                         CA_ROTATION_CLIENT_WAIT));
     }
 
-    private static boolean isOperatorSeparateProcess() {
-        return switch (Settings.text("local.operator").orElse("inside")) {
-            case "inside" -> false;
-            case "process" -> true;
-            default -> throw new IllegalArgumentException("e2e.local.operator must be inside or process");
-        };
-    }
-
     @Override
     public String name() {
         return "local";
@@ -145,7 +144,7 @@ final class LocalTarget implements Target {
                 Ability.THREE_ZONES,
                 Ability.SATURATION,
                 Ability.LOCAL_MODE);
-        if (isOperatorSeparateProcess()) {
+        if (operatorIsProcess) {
             abilities.add(Ability.KILL_OPERATOR);
         }
         if (Settings.text("kubectl").isPresent()) {
@@ -369,7 +368,7 @@ final class LocalTarget implements Target {
     @Override
     public Optional<URI> operatorConsole() {
         return Optional.of(
-                isOperatorSeparateProcess()
+                operatorIsProcess
                         ? program.console()
                         : URI.create("http://127.0.0.1:" + operator.httpPort()));
     }
@@ -391,7 +390,7 @@ final class LocalTarget implements Target {
 
     @Override
     public boolean isOperatorReady() {
-        return isOperatorSeparateProcess() ? program.isHealthy() : operator != null;
+        return operatorIsProcess ? program.isHealthy() : operator != null;
     }
 
     @Override

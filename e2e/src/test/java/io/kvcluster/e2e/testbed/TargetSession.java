@@ -57,12 +57,12 @@ final class TargetSession implements ParameterResolver, ExecutionCondition, Afte
     }
 
     private static Target target(ExtensionContext context) {
-        return context.getRoot().getStore(SESSION).computeIfAbsent(Target.class, _ -> open(), Target.class);
+        return context.getRoot().getStore(SESSION).computeIfAbsent(Target.class, _ -> open(context), Target.class);
     }
 
-    private static Target open() {
+    private static Target open(ExtensionContext firstScenario) {
         return switch (Settings.target()) {
-            case "local" -> new LocalTarget();
+            case "local" -> new LocalTarget(Settings.scenariosAreNamed() && firstScenario.getTags().contains(Ability.NEEDS_KILL_OPERATOR));
             case "kubernetes" -> KubernetesTarget.open();
             case "k3s" -> K3sTarget.start();
             default ->
