@@ -19,17 +19,12 @@ VERSION := $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
 COMMIT = $(shell git describe --always --dirty --abbrev=8 --exclude='*' 2> /dev/null)
 STAMP = -Dbuild.suffix=$(addprefix +,$(COMMIT)) -Dmaven.jar.forceCreation=true
 
-COMMON_TARGETS = run test-unit fmt check test test-tier2 docs e2e images install bench
-
 # Help syntax: "##@ Heading", "target: ## Description", and "#> VARIABLE=example  meaning" (two spaces) below a target.
 help:
-	@for target in $(COMMON_TARGETS); do printf '  %-10s %s\n' $$target "$$(sed -n "s/^$$target:.*## //p" Makefile)"; done
-	@echo; echo '"make help-all" lists every target with its variables.'
+	@build/help run test-unit fmt check test test-tier2 docs e2e images install bench
 
 help-all:
-	@awk '/^##@ / { printf "\n%s\n", substr($$0, 5) } \
-	  /^[a-z0-9-]+:.*## / { printf "  %-18s %s\n", substr($$0, 1, index($$0, ":") - 1), substr($$0, index($$0, "## ") + 3) } \
-	  /^#> / { split(substr($$0, 4), part, "  "); printf "  %-18s   %s: %s\n", "", part[1], part[2] }' $(MAKEFILE_LIST)
+	@build/help
 
 # Lets a target that names its tests run them regardless of their tags. pom.xml defines the tags.
 ALL_TAGS = -Dtest.groups.excluded=
@@ -47,25 +42,17 @@ jdk:
 	@for jar in $(wildcard $(foreach program,cli local operator storage-node,$(program)/target/$(program).jar)); do \
 	  cp -p $$jar $$jar.$$$$ && mv $$jar.$$$$ $$jar || exit 1; done
 
-# Prints only module names and errors, so that the progress is visible. A short build is faster without the C2 compiler.
-define build
-@[ -f local/target/local.jar ] || echo "The first build downloads about 250 MB of libraries."
-@set -o pipefail; MAVEN_OPTS="-XX:TieredStopAtLevel=1 $$MAVEN_OPTS" $(MVN) package -T1C -DskipTests -Dstyle.color=never $(1) | \
-  awk '/^\[INFO\] Building .*\[[0-9]+\/[0-9]+\]$$/ { print "building " $$3, $$NF; fflush() } /^\[ERROR\]/ { print; fflush() }'
-@build/kv-cache
-endef
-
 # Only kv, local mode, the operator and the node.
 PROGRAMS = -Dmaven.test.skip=true -Dmaven.source.skip=true -pl cli,local,storage-node -am
 programs: jdk
-	$(call build,$(PROGRAMS))
+	@build/package $(MVN) $(PROGRAMS)
 
 stamped-programs: jdk
-	$(call build,$(PROGRAMS) $(STAMP))
+	@build/package $(MVN) $(PROGRAMS) $(STAMP)
 
 # Also the examples and the test classes, which the benchmarks use.
 package: jdk
-	$(call build)
+	@build/package $(MVN)
 
 linux:
 	@[ "$$(uname -s)" = Linux ] || { echo "local mode requires Linux, but this is $$(uname -s). Use the development container (docs/guides/local.md), or install the chart on Kubernetes." >&2; exit 1; }
@@ -143,15 +130,13 @@ torture: jdk ## Run the storage crash tests at full length (100 kills)
 SEEDS ?= 1000
 FIRST ?= 1
 KIND = STILL,GROUPS,MOVING,MOVING_GROUPS,MODES,RECOVERY,FEED,BACKUP,LINK,PROMOTION,TXN,DISASTER
-SIM_CLASSPATH = storage-node/target/test-classes:storage-node/target/classes:$$(cat storage-node/target/sim.classpath)
 
 sim: jdk ## Run deterministic cluster simulations
 #> SEEDS=1000 FIRST=1  number of seeds, and the first seed
 #> KIND=GROUPS,LINK  only these simulations; docs/results/simulation.md lists them
 #> KIND=GROUPS SEED=41  replay one seed with its trace
-	@$(MVN) -q test-compile dependency:build-classpath -pl storage-node -am -Dmdep.outputFile=target/sim.classpath
-	@$(JAVA_HOME)/bin/java -Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.log=OFF \
-	  -cp "$(SIM_CLASSPATH)" io.kvcluster.node.simulation.SimRuns $(KIND) $(if $(filter command line,$(origin SEED)),SEED $(SEED),SEEDS $(SEEDS) $(FIRST))
+	@MVN=$(MVN) build/test-main storage-node io.kvcluster.node.simulation.SimRuns $(KIND) \
+	  $(if $(filter command line,$(origin SEED)),SEED $(SEED),SEEDS $(SEEDS) $(FIRST))
 
 console-check: jdk ## Test the console in Chromium (screenshots in operator/target/console)
 	$(call need,CHROMIUM,chromium)
@@ -182,13 +167,10 @@ bench: jdk ## Run a benchmark; bench/README.md lists the suites and their variab
 IMAGE_TAG ?= dev
 # Unless the caller names the images, they also get the tag that the chart uses by default.
 chart_tag = $(if $(filter kvcluster/$(1):dev,$(2)),-t kvcluster/$(1):$(VERSION:-SNAPSHOT=))
-# Any builder that accepts Docker's arguments: docker, buildah bud, podman, nerdctl.
 IMAGE_BUILD ?= docker build
 OPERATOR_IMAGE ?= kvcluster/operator:$(IMAGE_TAG)
 NODE_IMAGE ?= kvcluster/storage-node:$(IMAGE_TAG)
 TAG_VALUES = --set image.tag=$(IMAGE_TAG),nodeImage.tag=$(IMAGE_TAG)
-# Replaces the JRE image that the Dockerfiles pin.
-BASE_IMAGE ?=
 IMAGE_ARGS = $(if $(BASE_IMAGE),--build-arg BASE_IMAGE=$(BASE_IMAGE))
 
 # Each image contains a CycloneDX SBOM, built as target/sbom.cdx.json in its module.
@@ -202,7 +184,7 @@ image-inputs: jdk
 
 images: image-inputs ## Build the operator and storage node images
 #> IMAGE_TAG=next  tag of both images, instead of dev and the chart's version
-#> IMAGE_BUILD="docker build"  build command
+#> IMAGE_BUILD="docker build"  or buildah bud, podman build, nerdctl build
 #> BASE_IMAGE=IMAGE  replaces the JRE base image
 	$(IMAGE_BUILD) $(IMAGE_ARGS) -f Dockerfile.operator -t $(OPERATOR_IMAGE) $(call chart_tag,operator,$(OPERATOR_IMAGE)) .
 	$(IMAGE_BUILD) $(IMAGE_ARGS) -f Dockerfile.node -t $(NODE_IMAGE) $(call chart_tag,storage-node,$(NODE_IMAGE)) .
