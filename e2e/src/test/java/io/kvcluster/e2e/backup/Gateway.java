@@ -19,10 +19,8 @@ final class Gateway implements AutoCloseable {
     private final Set<String> sessionTokens = ConcurrentHashMap.newKeySet();
 
     Gateway(String host, int serverPort) {
-        this.proxy = new TcpProxy(
-                host,
-                serverPort,
-                _ -> new TcpProxy.Taps(this::forwardRequest, this::forwardResponse));
+        this.proxy =
+                new TcpProxy(host, serverPort, () -> new TcpProxy.Taps(this::forwardRequest, this::forwardResponse));
     }
 
     int port() {

@@ -29,7 +29,7 @@ final class HoldingProxy implements AutoCloseable {
         this.proxy = new TcpProxy(
                 InetAddress.getLoopbackAddress().getHostAddress(),
                 serverPort,
-                _ -> new TcpProxy.Taps(new Upstream(), new Downstream()));
+                () -> new TcpProxy.Taps(new Upstream(), new Downstream()));
     }
 
     int port() {

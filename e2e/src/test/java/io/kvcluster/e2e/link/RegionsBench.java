@@ -33,8 +33,7 @@ final class RegionsBench {
     void measure() throws IOException {
         for (String part : parts) {
             if (!PARTS.contains(part)) {
-                throw new IllegalArgumentException(
-                        "BENCH has '" + part + "', but each part must be one of " + PARTS);
+                throw new IllegalArgumentException("BENCH has '" + part + "', but each part must be one of " + PARTS);
             }
         }
         if (parts.stream().anyMatch(part -> !part.equals("stretched"))) {

@@ -232,7 +232,8 @@ class KubernetesTarget implements Target {
     @Override
     public void pause(String pod) {
         active.injected("resume " + pod, () -> resume(pod));
-        faultCommands.hook("pause")
+        faultCommands
+                .hook("pause")
                 .ifPresentOrElse(
                         hook -> hook.run(Map.of("pod", pod, "namespace", namespace())),
                         () -> shell.signalOrThrow(pod, "STOP"));
@@ -240,7 +241,8 @@ class KubernetesTarget implements Target {
 
     @Override
     public void resume(String pod) {
-        faultCommands.hook("resume")
+        faultCommands
+                .hook("resume")
                 .ifPresentOrElse(
                         hook -> hook.run(Map.of("pod", pod, "namespace", namespace())),
                         () -> shell.signalOrThrow(pod, "CONT"));

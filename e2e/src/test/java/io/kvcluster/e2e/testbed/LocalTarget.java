@@ -368,9 +368,7 @@ final class LocalTarget implements Target {
     @Override
     public Optional<URI> operatorConsole() {
         return Optional.of(
-                operatorIsProcess
-                        ? program.console()
-                        : URI.create("http://127.0.0.1:" + operator.httpPort()));
+                operatorIsProcess ? program.console() : URI.create("http://127.0.0.1:" + operator.httpPort()));
     }
 
     @Override

@@ -21,13 +21,15 @@ class SelectionTest {
                     .isPresent();
         }
         assertThat(output)
-                .containsExactly("e2e omitted Full: the target lacks full-disk (set fillDisk and freeDisk in the FAULTS file)");
+                .containsExactly(
+                        "e2e omitted Full: the target lacks full-disk (set fillDisk and freeDisk in the FAULTS file)");
     }
 
     @Test
     void aMissingRequiredAbilityFailsTheRun() {
         assertThatThrownBy(() -> new Selection(ABILITIES, List.of("s3", "partition"), true, output::add))
-                .hasMessage("REQUIRE is not met: the target lacks partition (set partition and heal in the FAULTS file)");
+                .hasMessage(
+                        "REQUIRE is not met: the target lacks partition (set partition and heal in the FAULTS file)");
     }
 
     @Test

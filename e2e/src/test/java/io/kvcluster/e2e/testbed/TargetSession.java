@@ -62,7 +62,9 @@ final class TargetSession implements ParameterResolver, ExecutionCondition, Afte
 
     private static Target open(ExtensionContext firstScenario) {
         return switch (Settings.target()) {
-            case "local" -> new LocalTarget(Settings.scenariosAreNamed() && firstScenario.getTags().contains(Ability.NEEDS_KILL_OPERATOR));
+            case "local" ->
+                new LocalTarget(
+                        Settings.scenariosAreNamed() && firstScenario.getTags().contains(Ability.NEEDS_KILL_OPERATOR));
             case "kubernetes" -> KubernetesTarget.open();
             case "k3s" -> K3sTarget.start();
             default ->

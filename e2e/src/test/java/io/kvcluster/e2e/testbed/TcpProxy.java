@@ -20,7 +20,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +60,7 @@ public final class TcpProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final Supplier<Optional<InetSocketAddress>> destination;
     private final long delayNanos;
-    private final Function<Socket, Taps> taps;
+    private final Supplier<Taps> taps;
     private final ExecutorService threads = Executors.newCachedThreadPool(THREADS);
 
     // Guarded by this.
@@ -73,11 +72,11 @@ public final class TcpProxy implements AutoCloseable {
      * @param roundTrip half of it is added in each direction
      */
     public TcpProxy(String host, Supplier<Optional<InetSocketAddress>> destination, Duration roundTrip) {
-        this(host, destination, roundTrip, _ -> new Taps(Tap.TRANSPARENT, Tap.TRANSPARENT));
+        this(host, destination, roundTrip, () -> new Taps(Tap.TRANSPARENT, Tap.TRANSPARENT));
     }
 
-    /** @param taps receives the socket of each client */
-    public TcpProxy(String host, int loopbackPort, Function<Socket, Taps> taps) {
+    /** @param taps is called once for each client */
+    public TcpProxy(String host, int loopbackPort, Supplier<Taps> taps) {
         this(
                 host,
                 () -> Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), loopbackPort)),
@@ -86,10 +85,7 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     private TcpProxy(
-            String host,
-            Supplier<Optional<InetSocketAddress>> destination,
-            Duration roundTrip,
-            Function<Socket, Taps> taps) {
+            String host, Supplier<Optional<InetSocketAddress>> destination, Duration roundTrip, Supplier<Taps> taps) {
         this.taps = taps;
         try {
             this.listener = new ServerSocket(0, 0, InetAddress.getByName(host));
@@ -167,7 +163,7 @@ public final class TcpProxy implements AutoCloseable {
             try {
                 server.connect(
                         destination.get().orElseThrow(() -> new IOException("no server is ready")), CONNECT_MILLIS);
-                Taps both = taps.apply(client);
+                Taps both = taps.get();
                 relay(client, server, both.toServer());
                 relay(server, client, both.toClient());
                 connected = true;

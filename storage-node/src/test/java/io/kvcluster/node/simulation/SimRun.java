@@ -1,6 +1,5 @@
 package io.kvcluster.node.simulation;
 
-import io.kvcluster.node.seams.SimClock;
 import io.kvcluster.node.seams.SimWorld;
 import java.util.EnumSet;
 import java.util.Optional;
