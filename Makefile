@@ -225,8 +225,8 @@ scan: images ## Check both images for known vulnerabilities (needs Docker and Gr
 
 ##@ End-to-end tests (e2e/README.md)
 
-# Runs only scenarios, and fails if none matches. The scenario classes have the defaults for empty properties.
-E2E = $(MVN) verify -pl e2e -am -DskipTests -De2e.skip=false -DfailIfNoTests -De2e.require=$(REQUIRE) $(E2E_ARGS)
+# The scenario classes have the defaults for empty properties.
+E2E = MVN=$(MVN) e2e/run -De2e.require=$(REQUIRE) $(E2E_ARGS)
 named = $(E2E) '-Dit.test=$(1)' $(ALL_TAGS)
 E2E_RESULTS ?= $(CURDIR)/e2e/target/results
 SCENARIOS = $(if $(TEST),$(call named,$(TEST)),$(E2E) '-Dtest.groups.excluded=timing | chaos | experiment') \
