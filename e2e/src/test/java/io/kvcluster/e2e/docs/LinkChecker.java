@@ -46,6 +46,10 @@ final class LinkChecker {
         files.sort(null);
     }
 
+    List<Path> files() {
+        return List.copyOf(files);
+    }
+
     private boolean isSkipped(Path directory) {
         if (directory.equals(root)) {
             return false;
