@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Scenario.BACKUP)
 @Tag(Scenario.LENGTHY)
 @Tag(Ability.NEEDS_SHARED_VOLUME)
+@Tag(Scenario.TRANSACTION)
 final class TransactionRestoreE2E {
     private static final long RESTORES = Settings.number("restores", 20);
     private static final Duration LOAD = Duration.ofSeconds(40);

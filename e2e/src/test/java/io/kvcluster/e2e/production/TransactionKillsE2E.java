@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Ability.NEEDS_S3)
 @Tag(Ability.NEEDS_KILL_9)
 @Tag(Scenario.LENGTHY)
+@Tag(Scenario.TRANSACTION)
 final class TransactionKillsE2E {
     private static final int LARGE_TRANSACTIONS = 24;
     private static final int VALUE_BYTES = 1_000_000;

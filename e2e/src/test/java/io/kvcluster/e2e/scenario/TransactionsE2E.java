@@ -27,10 +27,12 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transactions through the Java client and HTTP, against a running cluster. */
 @Scenario
+@Tag(Scenario.TRANSACTION)
 final class TransactionsE2E {
     private static final RequestOptions OPTIONS = RequestOptions.DEFAULT.within(Duration.ofSeconds(30));
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Scenario
+@Tag(Scenario.WATCH)
 final class WatchE2E {
     private static final int OPERATIONS_PER_STAGE = 1_000;
     /** Includes loading the client's classes, which is slow on a busy machine. */

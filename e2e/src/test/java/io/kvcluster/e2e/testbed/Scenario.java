@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(TargetSession.class)
 @Tag("scenario")
 public @interface Scenario {
-    /** Tag of scenarios that start their own cluster or need kubectl. {@code make test-tier2} runs them. */
+    /** Tag of scenarios that start their own cluster, inject faults or need kubectl. {@code make test-tier2} runs them. */
     String TIER_2 = "tier2";
 
     /** Tag of long or repeated scenarios. Only {@code make e2e} and runs on Kubernetes include them. */
@@ -23,4 +23,6 @@ public @interface Scenario {
     String BACKUP = "backup";
     String LINK = "link";
     String SECURITY = "security";
+    String TRANSACTION = "transaction";
+    String WATCH = "watch";
 }

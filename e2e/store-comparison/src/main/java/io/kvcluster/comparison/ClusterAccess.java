@@ -29,13 +29,19 @@ final class ClusterAccess {
 
     static NettyChannelBuilder channel(String host) {
         if (DIRECTORY.isEmpty()) {
-            return NettyChannelBuilder.forAddress(host, KvClientConfig.DEFAULT_PORT).usePlaintext();
+            return NettyChannelBuilder.forAddress(host, KvClientConfig.DEFAULT_PORT)
+                    .usePlaintext();
         }
         Credentials credentials = read();
-        TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder().trustManager(TlsManagers.trustManager(credentials.trust()));
+        TlsChannelCredentials.Builder tls =
+                TlsChannelCredentials.newBuilder().trustManager(TlsManagers.trustManager(credentials.trust()));
         credentials.certificate().map(TlsManagers::keyManager).ifPresent(tls::keyManager);
         Metadata headers = new Metadata();
-        credentials.token().ifPresent(token -> headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token.reveal()));
+        credentials
+                .token()
+                .ifPresent(token -> headers.put(
+                        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+                        "Bearer " + token.reveal()));
         return NettyChannelBuilder.forAddress(host, KvClientConfig.DEFAULT_PORT, tls.build())
                 .overrideAuthority(credentials.serverName())
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(headers));

@@ -42,8 +42,8 @@ final class Contender {
         double seconds = driver.fill(workload);
         int keyBytes = workload.key(workload.prefix(store), workload.keys()).length();
         long bytes = (long) workload.keys() * (keyBytes + workload.valueBytes());
-        this.initialLoad = new InitialLoad(
-                workload.keys() / seconds, (writtenBytes() - writtenBefore) / servers.size() / bytes);
+        this.initialLoad =
+                new InitialLoad(workload.keys() / seconds, (writtenBytes() - writtenBefore) / servers.size() / bytes);
     }
 
     InitialLoad initialLoad() {
@@ -60,10 +60,10 @@ final class Contender {
         long minor = (device & 0xff) | (device >> 12 & 0xfff00);
         Path counters = Path.of("/sys/dev/block", major + ":" + minor, "stat");
         return Files.exists(counters)
-                ? SECTOR_BYTES * Double.parseDouble(Files.readString(counters).strip().split(" +")[SECTORS_WRITTEN_FIELD])
+                ? SECTOR_BYTES
+                        * Double.parseDouble(Files.readString(counters).strip().split(" +")[SECTORS_WRITTEN_FIELD])
                 : Double.NaN;
     }
-
 
     String store() {
         return store;
@@ -110,5 +110,4 @@ final class Contender {
         }
         return ticks / TICKS_PER_SECOND;
     }
-
 }

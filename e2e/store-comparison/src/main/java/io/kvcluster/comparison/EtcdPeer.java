@@ -1,24 +1,23 @@
 package io.kvcluster.comparison;
 
-import java.util.ArrayList;
-import java.util.Map;
-
-import io.etcd.jetcd.Txn;
-import io.etcd.jetcd.KeyValue;
-import io.etcd.jetcd.kv.GetResponse;
-import io.etcd.jetcd.kv.TxnResponse;
-import io.etcd.jetcd.op.CmpTarget;
-import io.etcd.jetcd.op.Cmp;
-import io.etcd.jetcd.op.Op;
-import java.util.concurrent.TimeUnit;
-import io.etcd.jetcd.options.PutOption;
-import io.etcd.jetcd.options.OptionsUtil;
-import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.Txn;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.OptionsUtil;
+import io.etcd.jetcd.options.PutOption;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Accesses etcd with its default linearizable reads. Callers are distributed across the members. */
@@ -43,34 +42,48 @@ final class EtcdPeer implements Peer {
             @Override
             public void put(String key, byte[] value) throws Exception {
                 if (!workload.ttl().isZero() && System.nanoTime() - nextLeaseNanos >= 0) {
-                    long lease = client.getLeaseClient().grant(workload.ttl().toSeconds()).get().getID();
+                    long lease = client.getLeaseClient()
+                            .grant(workload.ttl().toSeconds())
+                            .get()
+                            .getID();
                     options = PutOption.builder().withLeaseId(lease).build();
                     nextLeaseNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
                 }
-                client.getKVClient().put(bytes(key), ByteSequence.from(value), options).get();
+                client.getKVClient()
+                        .put(bytes(key), ByteSequence.from(value), options)
+                        .get();
             }
 
             @Override
             public void putAll(List<String> keys, byte[] value) throws Exception {
-                Op[] puts = keys.stream().map(key -> Op.put(bytes(key), ByteSequence.from(value), PutOption.DEFAULT)).toArray(Op[]::new);
+                Op[] puts = keys.stream()
+                        .map(key -> Op.put(bytes(key), ByteSequence.from(value), PutOption.DEFAULT))
+                        .toArray(Op[]::new);
                 client.getKVClient().txn().Then(puts).commit().get();
             }
 
             /** A compare-and-swap loop. A failed comparison returns the current values, so each retry is one request. */
             @Override
             public void add(Map<String, Long> amounts) throws Exception {
-                Op[] reads = amounts.keySet().stream().map(key -> Op.get(bytes(key), GetOption.DEFAULT)).toArray(Op[]::new);
-                TxnResponse response = client.getKVClient().txn().Then(reads).commit().get();
+                Op[] reads = amounts.keySet().stream()
+                        .map(key -> Op.get(bytes(key), GetOption.DEFAULT))
+                        .toArray(Op[]::new);
+                TxnResponse response =
+                        client.getKVClient().txn().Then(reads).commit().get();
                 do {
                     Txn swap = client.getKVClient().txn();
                     List<Op> puts = new ArrayList<>();
                     for (GetResponse read : response.getGetResponses()) {
                         KeyValue found = read.getKvs().getFirst();
-                        long sum = Long.parseLong(found.getValue().toString()) + amounts.getOrDefault(found.getKey().toString(), 0L);
+                        long sum = Long.parseLong(found.getValue().toString())
+                                + amounts.getOrDefault(found.getKey().toString(), 0L);
                         swap.If(new Cmp(found.getKey(), Cmp.Op.EQUAL, CmpTarget.modRevision(found.getModRevision())));
                         puts.add(Op.put(found.getKey(), bytes(Long.toString(sum)), PutOption.DEFAULT));
                     }
-                    response = swap.Then(puts.toArray(Op[]::new)).Else(reads).commit().get();
+                    response = swap.Then(puts.toArray(Op[]::new))
+                            .Else(reads)
+                            .commit()
+                            .get();
                 } while (!response.isSucceeded());
             }
 

@@ -41,10 +41,11 @@ final class GrpcPeer implements Peer {
             @Override
             public boolean get(String key) {
                 return stub.get(GetRequest.newBuilder()
-                                .setKey(ByteString.copyFromUtf8(key))
-                                .setConsistency(level)
-                                .build())
-                        .getVersion() != 0;
+                                        .setKey(ByteString.copyFromUtf8(key))
+                                        .setConsistency(level)
+                                        .build())
+                                .getVersion()
+                        != 0;
             }
         };
     }

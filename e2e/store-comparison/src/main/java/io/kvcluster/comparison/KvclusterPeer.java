@@ -1,21 +1,20 @@
 package io.kvcluster.comparison;
 
-import java.util.Map;
-
-import io.kvcluster.client.Increment;
-import io.kvcluster.client.TxnOutcome;
-import io.kvcluster.client.Txn;
-import io.kvcluster.client.ValuePage;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.client.GetOutcome;
+import io.kvcluster.client.Increment;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
+import io.kvcluster.client.Txn;
+import io.kvcluster.client.TxnOutcome;
+import io.kvcluster.client.ValuePage;
 import io.kvcluster.client.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 final class KvclusterPeer implements Peer {
     private final KvClient client;

@@ -1,15 +1,14 @@
 package io.kvcluster.comparison;
 
-import java.util.Map;
-import java.util.stream.Stream;
-
 import com.google.common.collect.ImmutableMap;
 import io.kvcluster.client.bench.KeyDistribution;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.HdrHistogram.ConcurrentHistogram;
 
 /** Runs a {@link Workload} in a closed loop of blocking callers. */
@@ -54,7 +53,9 @@ final class Load {
         each(
                 (caller, number) -> {
                     SplittableRandom random = new SplittableRandom(round * CALLERS + number);
-                    while (System.nanoTime() < end && failed.get() == null && (number == 0 || !workload.hasOneCaller())) {
+                    while (System.nanoTime() < end
+                            && failed.get() == null
+                            && (number == 0 || !workload.hasOneCaller())) {
                         long began = System.nanoTime();
                         execute(caller, number, random);
                         micros.recordValue(Math.min(60_000_000L, (System.nanoTime() - began) / 1_000));
@@ -112,7 +113,8 @@ final class Load {
                 (caller, number) -> {
                     for (int first = number * LOAD_KEYS; first < workload.keys(); first += CALLERS * LOAD_KEYS) {
                         IntStream keys = IntStream.range(first, Math.min(first + LOAD_KEYS, workload.keys()));
-                        caller.load(keys.mapToObj(key -> workload.key(prefix, key)).toList(), value);
+                        caller.load(
+                                keys.mapToObj(key -> workload.key(prefix, key)).toList(), value);
                     }
                 },
                 new AtomicReference<>());

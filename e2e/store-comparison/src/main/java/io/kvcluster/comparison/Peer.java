@@ -1,8 +1,7 @@
 package io.kvcluster.comparison;
 
-import java.util.Map;
-
 import java.util.List;
+import java.util.Map;
 
 /**
  * A client of a store under test. Each {@link Caller} is used by one thread at a time, and its calls block until the
@@ -55,7 +54,8 @@ interface Peer extends AutoCloseable {
             case "http" -> new HttpPeer(name.split(":")[1], nodes);
             case "etcd" -> new EtcdPeer(nodes);
             case "resp" -> new RespPeer(name.split(":")[1], nodes, false);
-            case "redis" -> name.contains(":") ? new RespPeer(name.split(":")[1], nodes, true) : new RedisPeer(nodes[0]);
+            case "redis" ->
+                name.contains(":") ? new RespPeer(name.split(":")[1], nodes, true) : new RedisPeer(nodes[0]);
             default -> throw new IllegalArgumentException("unknown store " + name);
         };
     }

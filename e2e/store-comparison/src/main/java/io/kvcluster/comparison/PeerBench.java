@@ -1,19 +1,19 @@
 package io.kvcluster.comparison;
 
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.HashMap;
-import java.io.File;
 import io.kvcluster.client.plot.BarChart;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -46,7 +46,8 @@ public final class PeerBench {
             for (int run = 1; run <= runs; run++) {
                 for (Contender store : stores) {
                     store.measure(seconds);
-                    System.err.println(run + " " + title(store) + " " + store.runs().getLast() + ", all files: " + (storedBytes() >> 20) + " MiB");
+                    System.err.println(run + " " + title(store) + " "
+                            + store.runs().getLast() + ", all files: " + (storedBytes() >> 20) + " MiB");
                 }
             }
         } finally {
@@ -64,7 +65,9 @@ public final class PeerBench {
 
     private static long size(File file) {
         File[] children = file.listFiles();
-        return children == null ? file.length() : Arrays.stream(children).mapToLong(PeerBench::size).sum();
+        return children == null
+                ? file.length()
+                : Arrays.stream(children).mapToLong(PeerBench::size).sum();
     }
 
     private static void write(Path folder, String command, int runs, List<Contender> stores) throws IOException {
@@ -84,7 +87,10 @@ public final class PeerBench {
                         stores.stream().anyMatch(store -> store.workload().isSized())
                                 ? "A row with a number of keys uses that many uniformly chosen UUID keys and the stated value size instead.\n"
                                 : "")
-                .append(stores.stream().anyMatch(store -> !table(store).isEmpty()) ? "`bench/peers --help` describes the named workloads.\n" : "")
+                .append(
+                        stores.stream().anyMatch(store -> !table(store).isEmpty())
+                                ? "`bench/peers --help` describes the named workloads.\n"
+                                : "")
                 .append("The stores are measured in alternation. Each figure is the median of ")
                 .append(runs)
                 .append(" rounds. CPU time is per operation.\n\n")
@@ -151,10 +157,12 @@ public final class PeerBench {
     }
 
     private static void initialLoads(StringBuilder page, List<Contender> stores) {
-        page.append("\nThe initial load writes each key once, without a warm-up. Only Redis is loaded through a pipeline.\n\n")
+        page.append(
+                        "\nThe initial load writes each key once, without a warm-up. Only Redis is loaded through a pipeline.\n\n")
                 .append("| store | keys/s | bytes written to disk per byte of key and value, on each node |\n")
                 .append("|---|---|---|\n");
-        for (Contender store : stores.stream().filter(each -> table(each).isEmpty()).toList()) {
+        for (Contender store :
+                stores.stream().filter(each -> table(each).isEmpty()).toList()) {
             Contender.InitialLoad load = store.initialLoad();
             page.append(String.format(
                     Locale.ROOT, "| %s | %,.0f | %.1f |%n", title(store), load.perSecond(), load.amplification()));
@@ -185,20 +193,20 @@ public final class PeerBench {
 
     private static String title(Contender store) {
         Workload data = store.workload();
-        String title =
-                switch (store.store()) {
-                    case "redis" -> "Redis, WAIT 1";
-                    case "redis:pool" -> "Redis, WAIT 1, Lettuce";
-                    case "redis:shared" -> "Redis, WAIT 1, Lettuce, one connection";
-                    case "resp:pool" -> "kvcluster, Lettuce";
-                    case "resp:shared" -> "kvcluster, Lettuce, one connection";
-                    case "etcd" -> "etcd";
-                    default -> store.store()
-                            .replace("kvcluster:", "kvcluster, ")
-                            .replace("grpc:", "kvcluster, gRPC stubs, ")
-                            .replace("http:", "kvcluster, HTTP, ")
-                            .replace("other:", "other build, ");
-                };
+        String title = switch (store.store()) {
+            case "redis" -> "Redis, WAIT 1";
+            case "redis:pool" -> "Redis, WAIT 1, Lettuce";
+            case "redis:shared" -> "Redis, WAIT 1, Lettuce, one connection";
+            case "resp:pool" -> "kvcluster, Lettuce";
+            case "resp:shared" -> "kvcluster, Lettuce, one connection";
+            case "etcd" -> "etcd";
+            default ->
+                store.store()
+                        .replace("kvcluster:", "kvcluster, ")
+                        .replace("grpc:", "kvcluster, gRPC stubs, ")
+                        .replace("http:", "kvcluster, HTTP, ")
+                        .replace("other:", "other build, ");
+        };
         if (data.isSized()) {
             return String.format(Locale.ROOT, "%s, %,d keys of %,d B", title, data.keys(), data.valueBytes());
         }

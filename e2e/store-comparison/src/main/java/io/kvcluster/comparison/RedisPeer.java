@@ -1,6 +1,5 @@
 package io.kvcluster.comparison;
 
-import redis.clients.jedis.params.SetParams;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -8,6 +7,7 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Response;
+import redis.clients.jedis.params.SetParams;
 
 /** Accesses Redis. Each write waits for the acknowledgement of one replica. As in YCSB, a sorted set orders the keys for scans. */
 final class RedisPeer implements Peer {
@@ -29,7 +29,9 @@ final class RedisPeer implements Peer {
     public Caller caller(Workload workload) {
         Jedis connection = new Jedis(master.getHost(), master.getPort(), TIMEOUT_MILLIS);
         open.add(connection);
-        SetParams expiry = workload.ttl().isZero() ? new SetParams() : new SetParams().ex(workload.ttl().toSeconds());
+        SetParams expiry = workload.ttl().isZero()
+                ? new SetParams()
+                : new SetParams().ex(workload.ttl().toSeconds());
         return new Caller() {
             @Override
             public void put(String key, byte[] value) {

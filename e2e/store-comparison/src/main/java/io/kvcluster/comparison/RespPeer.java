@@ -1,6 +1,5 @@
 package io.kvcluster.comparison;
 
-
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.RedisURI;
@@ -40,10 +39,14 @@ final class RespPeer implements Peer {
     public Caller caller(Workload workload) {
         if (latest == null || !shared) {
             String host = nodes[connections++ % nodes.length].split(":")[0];
-            latest = client.connect(RedisCodec.of(StringCodec.UTF8, ByteArrayCodec.INSTANCE), RedisURI.create(host, PORT)).async();
+            latest = client.connect(
+                            RedisCodec.of(StringCodec.UTF8, ByteArrayCodec.INSTANCE), RedisURI.create(host, PORT))
+                    .async();
         }
         RedisAsyncCommands<String, byte[]> redis = latest;
-        String script = workload.name().equals("limiter") ? redis.scriptLoad(RATE_LIMIT).toCompletableFuture().join() : "";
+        String script = workload.name().equals("limiter")
+                ? redis.scriptLoad(RATE_LIMIT).toCompletableFuture().join()
+                : "";
         return new Caller() {
             @Override
             public void put(String key, byte[] value) throws Exception {
@@ -58,13 +61,15 @@ final class RespPeer implements Peer {
             @Override
             public void add(Map<String, Long> amounts) throws Exception {
                 for (String key : amounts.keySet()) {
-                    acknowledge(script.isEmpty() ? redis.incr(key) : redis.evalsha(script, ScriptOutputType.INTEGER, key));
+                    acknowledge(
+                            script.isEmpty() ? redis.incr(key) : redis.evalsha(script, ScriptOutputType.INTEGER, key));
                 }
             }
 
             private void acknowledge(RedisFuture<?> write) throws Exception {
                 if (waits && redis.waitForReplication(1, WAIT_MILLIS).get() < 1) {
-                    throw new IllegalStateException("no Redis replica acknowledged the write within " + WAIT_MILLIS + " ms");
+                    throw new IllegalStateException(
+                            "no Redis replica acknowledged the write within " + WAIT_MILLIS + " ms");
                 }
                 write.get();
             }

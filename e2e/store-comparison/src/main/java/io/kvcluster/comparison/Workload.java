@@ -95,7 +95,8 @@ record Workload(String name, int keys, int valueBytes, Operation first, double s
         if (second == Operation.INSERT || hasCounters()) {
             return store + "-" + name + "/";
         }
-        return (store.endsWith(":strong") ? "strong" : "shared") + (keys == 1 ? "-hot/" : valueBytes == SMALL_BYTES ? "-small/" : "/");
+        return (store.endsWith(":strong") ? "strong" : "shared")
+                + (keys == 1 ? "-hot/" : valueBytes == SMALL_BYTES ? "-small/" : "/");
     }
 
     /** Inserted keys are random, so that they do not arrive in key order. */
