@@ -13,11 +13,14 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContexts;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.SiblingMeta;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** When an operation that only reads a key writes to the Raft log, and when it must not. */
 class StrongReadTest {
+    private static final int HOUR_MILLIS = 3_600_000;
+
     @Test
     void aReadAtANodeWithoutAReplicaDoesNotPromoteTheKey() {
         StrongScript strong = StrongScript.leaderless(2, 1, 2, NodeSetup.DEFAULT);
@@ -39,23 +42,42 @@ class StrongReadTest {
     @Test
     void aMismatchCausedByExpiryHoldsUnderALeaderWhoseClockIsBehind() {
         StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
+        MoveScript script = strong.script;
         SimMachine leader = strong.leader();
-        Outcome written = strong.script.outcome(
+        Outcome written = script.outcome(
                 leader,
                 new Command.Put(
                         strong.key,
                         new byte[] {1},
                         new byte[0],
-                        500,
+                        HOUR_MILLIS,
                         RequestContexts.of(ConsistencyLevel.STRONG, leader.clock.nanos() + 1_000_000_000)));
-        strong.runForMillis(600);
+        long version = ((Outcome.Applied) written).version();
+        // The value has only just expired, so no background task has deleted it.
+        setClocks(strong, HOUR_MILLIS - 500);
+        strong.runForMillis(510);
+        refused(script.putIfVersion(leader, strong.key, "too late", version), Reason.VERSION_MISMATCH);
+        RecordMeta afterMismatch = visibleMeta(strong, leader);
 
-        refused(
-                strong.script.putIfVersion(leader, strong.key, "too late", ((Outcome.Applied) written).version()),
-                Reason.VERSION_MISMATCH);
+        // Only a restart lets a node's HLC fall back.
+        List<SimMachine> followers = strong.followers();
+        leader.takeOffline();
+        followers.forEach(SimMachine::kill);
+        setClocks(strong, 0);
+        followers.forEach(SimMachine::boot);
+        script.await("the followers have restarted", () -> script.allOtherNodesUse(script.ring(), leader));
+        Key other = strong.keys(1).getFirst();
+        script.await(
+                "a follower leads",
+                () -> script.put(followers.getFirst(), other, "", ConsistencyLevel.STRONG) instanceof Outcome.Applied);
 
-        // A tombstone stays deleted regardless of the next leader's clock.
-        assertThat(visibleMeta(strong, leader).siblings()).singleElement().matches(SiblingMeta::tombstone);
+        refused(script.putIfVersion(strong.leader(), strong.key, "too late", version), Reason.VERSION_MISMATCH);
+        assertThat(strong.get(strong.key)).isEmpty();
+        assertThat(afterMismatch.siblings()).singleElement().matches(SiblingMeta::tombstone);
+    }
+
+    private static void setClocks(StrongScript strong, long offsetMillis) {
+        strong.replicas().forEach(machine -> machine.clock.offsetMillis(offsetMillis));
     }
 
     private static RecordMeta visibleMeta(StrongScript strong, SimMachine machine) {
