@@ -35,6 +35,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.time.Duration;
@@ -45,6 +46,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -196,7 +198,7 @@ class HttpsTest {
     }
 
     @Test
-    void anIncompleteHandshakeIsClosedAndHoldsNoCpuPermit() throws IOException {
+    void anIncompleteHandshakeIsClosed() throws IOException {
         Semaphore permits = new Semaphore(1);
         start(ONE_PORT, RpcFixture.LONG_TIMEOUT_LIMITS, new TlsAcceptor(permits, Duration.ofMillis(200)));
         for (byte[] sent : List.of(NOTHING, new byte[] {0x16, 3, 1, 1, 0, 1}, "GET /".getBytes(UTF_8))) {
@@ -206,6 +208,25 @@ class HttpsTest {
             }
         }
         assertThat(permits.availablePermits()).isEqualTo(1);
+    }
+
+    @Test
+    void aHandshakeHoldsNoCpuPermitWhileItWaitsForTheClient() throws IOException {
+        Semaphore permits = new Semaphore(1);
+        start(ONE_PORT, RpcFixture.LONG_TIMEOUT_LIMITS, new TlsAcceptor(permits, Duration.ofMinutes(1)));
+        SSLEngine client = TLS.createSSLEngine();
+        client.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+        client.wrap(ByteBuffer.wrap(NOTHING), hello);
+        try (Socket stalled = new Socket(InetAddress.getLoopbackAddress(), node.httpsPort())) {
+            stalled.setSoTimeout(10_000);
+            stalled.getOutputStream().write(hello.array(), 0, hello.position());
+            assertThat(stalled.getInputStream().read())
+                    .as("the first byte of the ServerHello")
+                    .isEqualTo(0x16);
+
+            await().untilAsserted(() -> assertThat(permits.availablePermits()).isEqualTo(1));
+        }
     }
 
     @Test
