@@ -58,6 +58,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -169,17 +170,17 @@ class GrpcKvTest {
 
     @Test
     void theCommandDeadlineIsTheClientDeadlineMinusAResponseMargin() {
-        kv.withDeadlineAfter(2, TimeUnit.SECONDS).put(put());
-        assertThat(remainingMillis()).isBetween(1_000L, 1_950L);
-        kv.withDeadlineAfter(10, TimeUnit.MINUTES).put(put());
-        assertThat(remainingMillis()).isBetween(55_000L, Limits.MAX_DEADLINE_MILLIS);
-        KvServiceGrpc.newBlockingStub(channel).put(put());
-        assertThat(remainingMillis()).isBetween(4_000L, Limits.DEFAULT_DEADLINE_MILLIS);
+        assertCommandTimeout(19_950, () -> kv.withDeadlineAfter(20, TimeUnit.SECONDS));
+        assertCommandTimeout(Limits.MAX_DEADLINE_MILLIS - 50, () -> kv.withDeadlineAfter(10, TimeUnit.MINUTES));
+        assertCommandTimeout(Limits.DEFAULT_DEADLINE_MILLIS, () -> KvServiceGrpc.newBlockingStub(channel));
     }
 
-    private long remainingMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(
-                node.store.receivedCommands.remove().request().deadlineNanos() - RpcFixture.CLOCK.nanos());
+    /** The timeout starts at some point during the call, however long that takes. DeadlinesTest has exact values. */
+    private void assertCommandTimeout(long millis, Supplier<KvServiceGrpc.KvServiceBlockingStub> stub) {
+        long before = RpcFixture.CLOCK.nanos();
+        stub.get().put(put());
+        long deadline = node.store.receivedCommands.remove().request().deadlineNanos();
+        assertThat(deadline - TimeUnit.MILLISECONDS.toNanos(millis)).isBetween(before, RpcFixture.CLOCK.nanos());
     }
 
     @Test
