@@ -2,6 +2,7 @@ package io.kvcluster.operator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.ring.Ring;
@@ -33,10 +34,21 @@ class ReplaceTest {
     @Test
     void aReplacementWithoutASpareMemberDoesNotBlameTheSpec() {
         ClusterSimulator stage = ClusterSimulator.settled("{replicas: 3, partitions: 16}");
-        stage.losePvc("demo-1").runUntil(now -> now.waits().toString().contains("NoPlacement"));
-        assertThat(stage.status().blockedBy().toString())
-                .contains("replacement pods")
-                .doesNotContain("correct the spec");
+        stage.losePvc("demo-1");
+        assertWaitsForPlacement(stage, "wait for the replacement pods");
+    }
+
+    private static void assertWaitsForPlacement(ClusterSimulator stage, String remedy) {
+        String check = Check.NO_PLACEMENT.text();
+        stage.runUntil(now -> now.waits().stream().anyMatch(wait -> wait.startsWith(check)));
+        assertThat(stage.status().blockedBy())
+                .noneMatch(blocker -> (blocker.message() + blocker.remedy()).contains("correct the spec"))
+                .filteredOn(blocker -> blocker.check().equals(check))
+                .singleElement()
+                .satisfies(blocker -> {
+                    assertThat(blocker.object()).isEqualTo("KvCluster/demo");
+                    assertThat(blocker.remedy()).startsWith(remedy);
+                });
     }
 
     @ParameterizedTest
@@ -57,10 +69,9 @@ class ReplaceTest {
     void waitingForThePodsOfAHigherReplicationFactorDoesNotBlameTheSpec() {
         ClusterSimulator stage = ClusterSimulator.settled("{replicas: 3, partitions: 16}");
 
-        stage.applySpec("{replicas: 5, replicationFactor: 5, partitions: 16}")
-                .runUntil(now -> now.waits().toString().contains("NoPlacement"));
+        stage.applySpec("{replicas: 5, replicationFactor: 5, partitions: 16}");
 
-        assertThat(stage.status().blockedBy().toString()).doesNotContain("correct the spec");
+        assertWaitsForPlacement(stage, "wait for the new pods");
     }
 
     @Test
