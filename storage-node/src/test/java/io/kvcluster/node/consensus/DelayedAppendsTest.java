@@ -20,11 +20,10 @@ class DelayedAppendsTest {
     private static final Term TERM = new Term(1, 1);
 
     private final SimWorld world = new SimWorld(1);
+    private final SimClock clock = new SimClock(world);
     private final List<Long> sent = new ArrayList<>();
     private final DelayedAppends held = new DelayedAppends(
-            new SimLoop(world, "core", 100),
-            new SimClock(world),
-            (ring, message) -> sent.add(Long.valueOf(message.toStringUtf8())));
+            new SimLoop(world, "core", 100), clock, (ring, message) -> sent.add(Long.valueOf(message.toStringUtf8())));
 
     private static Message.Append append(long previous, int entries) {
         return new Message.Append(
@@ -51,6 +50,14 @@ class DelayedAppendsTest {
         world.runForMillis(20);
         assertThat(sent).containsExactly(10L, 12L);
         assertThat(held.isEmpty()).isTrue();
+    }
+
+    @Test
+    void anAppendIsSentIfItsTimerFiresBeforeASlowClockReachesTheDueTime() {
+        clock.driftPerMillion(-1_000);
+        hold(10, 2, 100);
+        world.runForMillis(101);
+        assertThat(sent).containsExactly(10L);
     }
 
     @Test

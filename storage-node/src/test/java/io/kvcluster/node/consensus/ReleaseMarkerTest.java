@@ -33,8 +33,7 @@ class ReleaseMarkerTest {
 
     ReleaseMarkerTest() {
         for (int i = 0; i < RELEASES; i++) {
-            entries.add(RaftEntry.of(
-                    new Term(1, 1), Key.of("key-" + i), KeyRecord.EMPTY.withOwnership(KeyOwnership.RELEASED)));
+            entries.add(release(i));
         }
     }
 
@@ -58,6 +57,21 @@ class ReleaseMarkerTest {
         sync();
         assertThat(written).containsExactly(1L, 3L);
         assertThat(marked).containsExactly(1L, 2L, 3L);
+    }
+
+    /** Entry 1 is never stored by itself. It ends with the key's later release, which has to wait for entry 2. */
+    @Test
+    void aSupersededReleaseDoesNotHoldTheMarker() {
+        entries.add(release(0));
+
+        marker.stored(entries.get(2), RELEASES + 1);
+        sync();
+
+        assertThat(marked).containsExactly(2L);
+    }
+
+    private static RaftEntry release(int key) {
+        return RaftEntry.of(new Term(1, 1), Key.of("key-" + key), KeyRecord.EMPTY.withOwnership(KeyOwnership.RELEASED));
     }
 
     private void stored(long index) {
