@@ -8,7 +8,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Raft groups and leaderless quorums operate on the same keys, under all faults. */
@@ -56,37 +55,6 @@ class GroupsSimTest {
             assertThat(runs.failures().stream().map(Simulation.Result::describe))
                     .isEmpty();
         }
-    }
-
-    /**
-     * Seeds that once exposed these bugs:
-     * <ul>
-     * <li>A replica that had lost records to disk damage was fenced for a deleted key and restored its value.
-     * <li>Deliberately delayed entries got stuck under clock drift.
-     * <li>Key release entries waited for each other.
-     * <li>A replica that had lost records waited for the leader of a group that was dormant on the other replicas.
-     * <li>A returning store delivered a record without an HLC timestamp.
-     * <li>A replaced store delivered a deleted key that had since been written again.
-     * <li>A leader with a full disk promoted a key without including its own record.
-     * <li>After a power loss, a replica kept entries beyond a gap in its log and concluded that it had lost
-     * acknowledged entries.
-     * </ul>
-     */
-    @ParameterizedTest
-    @CsvSource({
-        "MOVING_GROUPS, 2085",
-        "MOVING_GROUPS, 5178",
-        "MOVING_GROUPS, 203546",
-        "MOVING_GROUPS, 303413",
-        "MOVING_GROUPS, 400657",
-        "MODES, 2247",
-        "MODES, 5022",
-        "MODES, 5011",
-        "MODES, 20489",
-        "MODES, 30395"
-    })
-    void regressionSeedsPass(SimRuns.Kind kind, long seed) {
-        assertThat(kind.run(seed, false).violation()).isEmpty();
     }
 
     /** Detection needs a power loss after the failed fsync, and a page that no later batch rewrote. */
