@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
  * interrupted key promotion has left a fence on the key.
  */
 class FencedResurrectionTest {
+    static final String VALUES = "the values after the repair";
+
     private static final int PARTITION = 0;
 
     private final MoveScript script =
@@ -27,7 +29,7 @@ class FencedResurrectionTest {
     void theValueStaysDeletedIfTheDamagedReplicaIsFenced() {
         exposeDeletedValue(List.of(damaged));
 
-        assertThat(valuesAfterRepair()).isEmpty();
+        assertThat(valuesAfterRepair()).as(VALUES).isEmpty();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.kvcluster.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
@@ -10,6 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** Only a leader can make an incomplete replica complete, so the replica must start its Raft group on members where it is inactive. */
 class IncompleteReplicaWakesGroupTest {
+    static final String COMPLETE = "the replica is complete";
+
     private static final int PARTITION = 0;
 
     @Test
@@ -31,7 +34,10 @@ class IncompleteReplicaWakesGroupTest {
         script.await("it is still incomplete", () -> replica.core().groups().isIncomplete(PARTITION));
         script.heal();
 
-        script.await("the replica is complete", () -> !replica.core().groups().isIncomplete(PARTITION));
+        assertThatCode(() ->
+                        script.await(COMPLETE, () -> !replica.core().groups().isIncomplete(PARTITION)))
+                .as(COMPLETE)
+                .doesNotThrowAnyException();
         assertThat(replica.core().groups().knownLeader(PARTITION)).isNotNull();
     }
 }

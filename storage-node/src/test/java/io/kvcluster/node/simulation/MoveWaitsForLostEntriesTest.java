@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** A replica whose Raft log was destroyed is no evidence that a partition has no entries to carry over to its new replicas. */
 class MoveWaitsForLostEntriesTest {
+    static final String STILL_MOVES = "the partition still moves";
+
     private static final long MILLIS = 1_000_000;
 
     /** Of the three old replicas, one never received the entry, one loses it, and the one that leaves is down. */
@@ -41,9 +43,7 @@ class MoveWaitsForLostEntriesTest {
 
         script.operator.setPaused(false);
         script.cluster.world.runForMillis(20_000);
-        assertThat(script.ring().moves(partition))
-                .as("the partition still moves")
-                .isTrue();
+        assertThat(script.ring().moves(partition)).as(STILL_MOVES).isTrue();
         assertThat(script.ring().move(partition).getPhase()).isEqualTo(MovePhase.READ_NEW);
 
         keeps.bringOnline();

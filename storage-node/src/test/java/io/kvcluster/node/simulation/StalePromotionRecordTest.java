@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
  * promotion's record, that record must not replace a newer write.
  */
 class StalePromotionRecordTest {
+    static final String VALUE = "the value after the stale record arrived";
+
     private static final int PARTITION = 0;
 
     private final MoveScript script =
@@ -65,7 +67,7 @@ class StalePromotionRecordTest {
         script.await("the replica is repaired", () -> !damaged.core().store().isSuspect(PARTITION));
 
         for (SimMachine each : script.cluster.machines) {
-            assertThat(script.get(each, key, ConsistencyLevel.QUORUM)).containsExactly("later");
+            assertThat(script.get(each, key, ConsistencyLevel.QUORUM)).as(VALUE).containsExactly("later");
             assertThat(script.get(each, key, ConsistencyLevel.LOCAL)).containsExactly("later");
         }
         assertThat(script.put(follower, key, "last", ConsistencyLevel.ALL)).isInstanceOf(Outcome.Applied.class);
@@ -76,6 +78,6 @@ class StalePromotionRecordTest {
 
         replica.merge(key, takeover);
 
-        assertThat(script.get(machine, key, ConsistencyLevel.LOCAL)).containsExactly("later");
+        assertThat(script.get(machine, key, ConsistencyLevel.LOCAL)).as(VALUE).containsExactly("later");
     }
 }

@@ -20,6 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A key is promoted while one replica still lacks a leaderless write. That write must take effect exactly once. */
 class WriteDuringPromotionTest {
+    static final String OUTCOME = "the outcome of the missed write";
+    static final String VALUE = "the value in the end";
+
     private static final long MILLIS = 1_000_000;
 
     /**
@@ -146,7 +149,7 @@ class WriteDuringPromotionTest {
         script.heal();
 
         script.await("the write ends", () -> outcome.get() != null);
-        assertThat(outcome.get()).isInstanceOf(Outcome.Unknown.class);
+        assertThat(outcome.get()).as(OUTCOME).isInstanceOf(Outcome.Unknown.class);
     }
 
     /** The two conditional writes leave no point at which the put could have taken effect. */
@@ -178,7 +181,7 @@ class WriteDuringPromotionTest {
         script.heal();
 
         script.await("the write ends", () -> outcome.get() != null);
-        assertThat(outcome.get()).isInstanceOf(Outcome.Unknown.class);
+        assertThat(outcome.get()).as(OUTCOME).isInstanceOf(Outcome.Unknown.class);
         assertThat(script.get(coordinator, key, ConsistencyLevel.STRONG)).containsExactly("second");
     }
 
@@ -204,7 +207,7 @@ class WriteDuringPromotionTest {
         network.heal(coordinator.name, leader.name);
 
         script.await("the write ends", () -> outcome.get() != null);
-        assertThat(script.get(leader, key, ConsistencyLevel.STRONG)).containsExactly("last");
+        assertThat(script.get(leader, key, ConsistencyLevel.STRONG)).as(VALUE).containsExactly("last");
     }
 
     /** A write with a later timestamp than the machine's record, by a coordinator that had not seen that record. */
@@ -228,7 +231,7 @@ class WriteDuringPromotionTest {
 
         boolean restored = replica.tryRestore(key, new ReplicaProbe(script, coordinator, 0).record(key));
 
-        assertThat(script.get(leader, key, ConsistencyLevel.STRONG)).containsExactly("old");
+        assertThat(script.get(leader, key, ConsistencyLevel.STRONG)).as(VALUE).containsExactly("old");
         assertThat(restored).isFalse();
     }
 
