@@ -24,6 +24,7 @@ import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.TestMemory;
+import io.kvcluster.node.storage.MemoryRecordStore;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.StoreListener;
 import io.kvcluster.node.version.Actor;
@@ -168,7 +169,7 @@ final class SimulatedCluster {
     /** One machine. Its disk and clock survive a process crash. */
     final class SimulatedNode {
         final int number;
-        final SimulatedStore disk = new SimulatedStore(time, random);
+        final MemoryRecordStore disk = new MemoryRecordStore(random, time::now);
         int incarnation;
         boolean up;
         long pausedUntil;

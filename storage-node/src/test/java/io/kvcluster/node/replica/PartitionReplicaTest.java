@@ -255,7 +255,7 @@ class PartitionReplicaTest {
         policy = ConflictPolicy.SIBLINGS;
         put("a", Context.EMPTY);
         loop.runAll();
-        store.delayReads = true;
+        store.readNanos = 1;
         RecordingListener told = put("b", Context.EMPTY);
         timestampsLeft = 0;
         loop.runAll();

@@ -1,6 +1,5 @@
 package io.kvcluster.node.storage;
 
-import com.google.common.collect.Maps;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
@@ -8,14 +7,18 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.SpacePriority;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A map-based {@link RecordStore} for tests of other packages. An append becomes visible in a later task of the event
@@ -24,17 +27,23 @@ import java.util.function.Consumer;
 public final class MemoryRecordStore implements RecordStore {
     private record StoredRecord(byte[] meta, byte[] record, Location at, long lsn) {}
 
-    private final Loop loop;
-    private final Map<Integer, TreeMap<Key, StoredRecord>> partitions = new HashMap<>();
+    private record Write(Runnable apply, Runnable done) {}
+
+    private final @Nullable RandomGenerator random;
+    private final LongSupplier nowNanos;
+    private final Queue<Write> pending = new ArrayDeque<>();
+    private final Map<Integer, Map<Key, StoredRecord>> partitions = new HashMap<>();
     private final Map<Integer, Long> repaired = new HashMap<>();
     private final Map<Integer, Long> copyEpochs = new HashMap<>();
     private final Set<Integer> suspects = new HashSet<>();
     private final Set<Integer> beingRebuilt = new HashSet<>();
-    private final long hlcFloor;
+    private Loop loop;
+    private long hlcFloor;
+    private long busyUntilNanos;
     private boolean writesDiscarded;
     private long lastLsn;
-    /** If true, reads complete in a later task of the event loop, like disk reads. */
-    public boolean delayReads;
+    /** If positive, every read of a record takes this long. */
+    public long readNanos;
     /** Highest reserved HLC timestamp. After a restart, timestamps would start above it. */
     public long reservedHlc;
     /** If present, every append is refused immediately with this reason. */
@@ -42,10 +51,44 @@ public final class MemoryRecordStore implements RecordStore {
     /** If present, every append is accepted and then refused with this reason, as if writing its batch had failed. */
     public Optional<Refusal> delayedRefusal = Optional.empty();
 
+    /** An open store without delays. */
     public MemoryRecordStore(Loop loop, long hlcFloor) {
-        this.loop = loop;
-        this.hlcFloor = hlcFloor;
-        this.reservedHlc = hlcFloor;
+        this(null, () -> 0);
+        reservedHlc = hlcFloor;
+        openedBy(loop);
+    }
+
+    /** A store whose writes complete in order, after up to a few milliseconds each. Call {@link #openedBy} first. */
+    public MemoryRecordStore(@Nullable RandomGenerator random, LongSupplier nowNanos) {
+        this.random = random;
+        this.nowNanos = nowNanos;
+    }
+
+    /** Opens the store for one process. The loop must drop its tasks after that process has crashed. */
+    public RecordStore openedBy(Loop process) {
+        loop = process;
+        hlcFloor = reservedHlc;
+        return this;
+    }
+
+    /** Keeps a random prefix of the pending writes, because the writes of a crashed process remain in the page cache. */
+    public void crash() {
+        for (int kept = random == null ? 0 : random.nextInt(pending.size() + 1); kept > 0; kept--) {
+            pending.remove().apply().run();
+        }
+        pending.clear();
+        busyUntilNanos = 0;
+    }
+
+    private void write(Runnable apply, Runnable done) {
+        long now = nowNanos.getAsLong();
+        busyUntilNanos = Math.max(busyUntilNanos, now) + (random == null ? 0 : 50_000 + random.nextInt(2_000_000));
+        pending.add(new Write(apply, done));
+        loop.schedule(busyUntilNanos - now, () -> {
+            Write oldest = pending.remove();
+            oldest.apply().run();
+            oldest.done().run();
+        });
     }
 
     /** Makes the partition's index available again. */
@@ -57,8 +100,8 @@ public final class MemoryRecordStore implements RecordStore {
         suspects.add(partition);
     }
 
-    private TreeMap<Key, StoredRecord> recordsOf(int partition) {
-        return partitions.computeIfAbsent(partition, p -> new TreeMap<>());
+    private Map<Key, StoredRecord> recordsOf(int partition) {
+        return partitions.computeIfAbsent(partition, _ -> new HashMap<>());
     }
 
     @Override
@@ -72,6 +115,9 @@ public final class MemoryRecordStore implements RecordStore {
 
     @Override
     public void reportIndexDamage(int partition, RuntimeException how) {
+        if (random != null) {
+            throw how; // simulations damage no index, so the caller has a bug
+        }
         beingRebuilt.add(partition);
     }
 
@@ -80,8 +126,10 @@ public final class MemoryRecordStore implements RecordStore {
         StoredRecord held = recordsOf(partition).get(key);
         ReadResult result =
                 held != null && held.at.equals(at) ? new ReadResult.Bytes(held.record) : new ReadResult.Gone();
-        if (delayReads) {
-            loop.post(() -> done.accept(result));
+        if (readNanos > 0) {
+            loop.schedule(readNanos, () -> done.accept(result));
+        } else if (random != null && !random.nextBoolean()) {
+            loop.schedule(random.nextInt(300_000), () -> done.accept(result));
         } else {
             done.accept(result);
         }
@@ -106,11 +154,8 @@ public final class MemoryRecordStore implements RecordStore {
             return;
         }
         long lsn = ++lastLsn;
-        loop.post(() -> {
-            recordsOf(partition)
-                    .put(key, new StoredRecord(meta, record, new Location(1, (int) lsn, record.length), lsn));
-            done.accept(new AppendResult.Durable(lsn));
-        });
+        StoredRecord stored = new StoredRecord(meta, record, new Location(1, (int) lsn, record.length), lsn);
+        write(() -> recordsOf(partition).put(key, stored), () -> done.accept(new AppendResult.Durable(lsn)));
     }
 
     @Override
@@ -125,10 +170,7 @@ public final class MemoryRecordStore implements RecordStore {
     @Override
     public void dropPartition(int partition, Consumer<AppendResult> done) {
         long lsn = ++lastLsn;
-        loop.post(() -> {
-            partitions.remove(partition);
-            done.accept(new AppendResult.Durable(lsn));
-        });
+        write(() -> partitions.remove(partition), () -> done.accept(new AppendResult.Durable(lsn)));
     }
 
     @Override
@@ -136,13 +178,13 @@ public final class MemoryRecordStore implements RecordStore {
         if (beingRebuilt.contains(partition)) {
             return new Scan.Unavailable("the index is being rebuilt");
         }
-        var rest = after.map(key -> recordsOf(partition).tailMap(key, false)).orElse(recordsOf(partition));
-        rest = Maps.filterKeys(rest, range::contains);
-        List<IndexRow> rows = rest.entrySet().stream()
-                .limit(limit)
+        List<IndexRow> rest = recordsOf(partition).entrySet().stream()
+                .filter(e -> range.contains(e.getKey())
+                        && (after.isEmpty() || e.getKey().compareTo(after.get()) > 0))
+                .sorted(Map.Entry.comparingByKey())
                 .map(e -> new IndexRow(e.getKey(), e.getValue().meta, e.getValue().at, e.getValue().lsn))
                 .toList();
-        return new Scan.Page(rows, rows.size() == rest.size());
+        return new Scan.Page(rest.stream().limit(limit).toList(), rest.size() <= limit);
     }
 
     @Override
@@ -172,18 +214,12 @@ public final class MemoryRecordStore implements RecordStore {
 
     @Override
     public void beginCopy(int partition, long move, Loop caller, Runnable durable) {
-        loop.post(() -> {
-            copyEpochs.merge(partition, move, Math::max);
-            caller.post(durable);
-        });
+        write(() -> copyEpochs.merge(partition, move, Math::max), () -> caller.post(durable));
     }
 
     @Override
     public void raiseRepairedUpTo(int partition, long hlc, Loop caller, Runnable durable) {
-        loop.post(() -> {
-            repaired.merge(partition, hlc, Math::max);
-            caller.post(durable);
-        });
+        write(() -> repaired.merge(partition, hlc, Math::max), () -> caller.post(durable));
     }
 
     @Override
@@ -205,10 +241,7 @@ public final class MemoryRecordStore implements RecordStore {
 
     @Override
     public void reserveHlc(long upTo, Loop caller, Runnable then) {
-        loop.post(() -> {
-            reservedHlc = Math.max(reservedHlc, upTo);
-            caller.post(then);
-        });
+        write(() -> reservedHlc = Math.max(reservedHlc, upTo), () -> caller.post(then));
     }
 
     @Override
