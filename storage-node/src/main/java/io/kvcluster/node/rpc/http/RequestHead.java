@@ -49,6 +49,8 @@ record RequestHead(
                             ? "its request line exceeds " + RpcLimits.REQUEST_LINE_BYTES + " bytes"
                             : "its headers exceed " + RpcLimits.HEADER_BYTES + " bytes");
         }
+        rejectUnknownTransferCoding(
+                request.headers()); // The decoder fails for some of them, without naming the header.
         if (request.decoderResult().isFailure()
                 || !(http10 || request.protocolVersion().equals(HttpVersion.HTTP_1_1))) {
             throw malformed();
@@ -101,11 +103,17 @@ record RequestHead(
         if (declared != null || http10) {
             throw malformed("Transfer-Encoding cannot be combined with Content-Length or HTTP/1.0");
         }
+        return OptionalLong.empty();
+    }
+
+    private static void rejectUnknownTransferCoding(HttpHeaders headers) {
+        if (!headers.contains(HttpHeaderNames.TRANSFER_ENCODING)) {
+            return;
+        }
         String codings = String.join(", ", headers.getAll(HttpHeaderNames.TRANSFER_ENCODING));
         if (!codings.equalsIgnoreCase("chunked")) {
             throw HttpParameters.refusal(Reason.NOT_BUILT, "Transfer-Encoding", codings, "chunked or omitted");
         }
-        return OptionalLong.empty();
     }
 
     /** A small compressed body could expand without limit. */

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -73,6 +74,25 @@ final class RequestParser extends HttpRequestDecoder {
     protected AsciiString splitHeaderName(byte[] line, int start, int length) {
         headBytes += HEADER_OVERHEAD_BYTES;
         return super.splitHeaderName(line, start, length);
+    }
+
+    /** Netty rejects a target with a control character. The endpoints do so too, and their errors name the key or parameter. */
+    @Override
+    protected HttpMessage createMessage(String[] line) throws Exception {
+        try {
+            return super.createMessage(line);
+        } catch (IllegalArgumentException invalid) {
+            if (line[1].contains("\r")) {
+                throw invalid;
+            }
+            HttpRequest valid = (HttpRequest) super.createMessage(new String[] {line[0], "/", line[2]});
+            return new DefaultHttpRequest(
+                    valid.protocolVersion(),
+                    valid.method(),
+                    line[1],
+                    valid.headers(),
+                    /* validateRequestLine= */ false);
+        }
     }
 
     void discardInput() {

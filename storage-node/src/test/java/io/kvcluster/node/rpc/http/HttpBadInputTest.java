@@ -1031,15 +1031,17 @@ class HttpBadInputTest {
                 Reason.INVALID_PARAMETER,
                 "request",
                 "not valid HTTP/1.1");
-        bad(
-                table,
-                "a transfer coding that is not known",
-                "PUT /kv/a HTTP/1.1\r\nTransfer-Encoding: gzip, chunked",
-                501,
-                Reason.NOT_BUILT,
-                "Transfer-Encoding",
-                "'gzip, chunked'",
-                "chunked");
+        for (String codings : List.of("gzip, chunked", "gzip", "chunked, chunked")) {
+            bad(
+                    table,
+                    "transfer codings " + codings,
+                    "PUT /kv/a HTTP/1.1\r\nTransfer-Encoding: " + codings,
+                    501,
+                    Reason.NOT_BUILT,
+                    "Transfer-Encoding",
+                    "'" + codings + "'",
+                    "chunked");
+        }
         bad(
                 table,
                 "a page of another site",
