@@ -104,7 +104,11 @@
     <!-- Only the modules whose tests run build/s3-server download S3Proxy. -->
     <s3proxy.skip>true</s3proxy.skip>
     <!-- Most test JVMs exit before the optimizing compiler pays off. Modules with simulations override this. -->
-    <argLine>-XX:TieredStopAtLevel=1</argLine>
+    <argLine>${c1.flags}</argLine>
+    <c1.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</c1.flags>
+    <!-- The flags and the number of the JVMs that run simulations. The short first tier has other values (profile tier1). -->
+    <simulation.flags/>
+    <simulation.forks>1</simulation.forks>
     <!-- Warnings never fail the build, but take most of Error Prone's time. "make check" shows them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <!-- "+COMMIT" in images, archives and installations. -->
@@ -323,6 +327,14 @@
   </build>
 
   <profiles>
+    <!-- "make test" and "make test-unit". Their tests are too short for the optimizing compiler, and many wait for timers. -->
+    <profile>
+      <id>tier1</id>
+      <properties>
+        <simulation.flags>${c1.flags}</simulation.flags>
+        <simulation.forks>2</simulation.forks>
+      </properties>
+    </profile>
     <!-- Error Prone and NullAway on the product's sources (build/checked). They make compilation several times slower. -->
     <profile>
       <id>checks</id>

@@ -10,7 +10,7 @@
   <artifactId>operator</artifactId>
   <description>The Kubernetes operator that reconciles KvCluster resources.</description>
   <properties>
-    <argLine/>
+    <argLine>${simulation.flags}</argLine>
   </properties>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>crds</artifactId><version>${project.version}</version></dependency>

@@ -12,7 +12,7 @@
 
   <properties>
     <!-- SourcePatch attaches an agent to the test JVM. -->
-    <argLine>-XX:+EnableDynamicAgentLoading</argLine>
+    <argLine>${simulation.flags} -XX:+EnableDynamicAgentLoading</argLine>
   </properties>
   <dependencies>
     <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy-agent</artifactId><scope>test</scope></dependency>

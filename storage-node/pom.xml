@@ -11,7 +11,7 @@
   <description>The storage pod: rpc, coordinator, replica, durable log and index. Knows nothing of Kubernetes.</description>
   <properties>
     <!-- Lincheck attaches an agent to its process and follows references of the JDK. -->
-    <argLine>-XX:+EnableDynamicAgentLoading --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent=ALL-UNNAMED</argLine>
+    <argLine>${simulation.flags} -XX:+EnableDynamicAgentLoading --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent=ALL-UNNAMED</argLine>
     <skipTests>false</skipTests>
     <s3proxy.skip>${skipTests}</s3proxy.skip>
   </properties>
@@ -98,7 +98,7 @@
         <executions>
           <execution>
             <id>default-test</id>
-            <configuration><forkCount>2</forkCount><excludes><exclude>**/*ConcurrencyTest.java</exclude></excludes></configuration>
+            <configuration><forkCount>${simulation.forks}</forkCount><excludes><exclude>**/*ConcurrencyTest.java</exclude></excludes></configuration>
           </execution>
           <!-- Lincheck rewrites classes while it runs, of the JDK too: in a process of its own. -->
           <execution>

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests leader election between two operator replicas that run as separate processes. */
-@Tag("slow")
+@Tag("tier2")
 class TwoOperatorsTest {
     @TempDir
     Path folder;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests volume expansion with the full operator. The embedded API server resizes a PVC immediately if its storage class
  * allows expansion, and rejects the request otherwise.
  */
-@Tag("slow")
+@Tag("tier2")
 class VolumeGrowthTest {
     @TempDir
     Path folder;

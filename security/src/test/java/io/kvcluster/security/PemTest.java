@@ -16,7 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PemTest {
     @Test
     void readsRsaKeysInBothFormats() throws Exception {
-        PrivateKey key = KeyPairGenerator.getInstance("RSA").generateKeyPair().getPrivate();
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+        generator.initialize(2048);
+        PrivateKey key = generator.generateKeyPair().getPrivate();
         byte[] pkcs1 =
                 PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKey().getOctets();
         assertThat(Pem.privateKey("tls.key", block("RSA PRIVATE KEY", pkcs1))).isEqualTo(key);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code bin/kubectl-kv} against a stub kubectl with one cluster, whose pods are fake nodes. */
-@Tag("slow")
+@Tag("tier2")
 class KubectlPluginTest {
     private static final Path PLUGIN = Path.of("../bin/kubectl-kv");
 

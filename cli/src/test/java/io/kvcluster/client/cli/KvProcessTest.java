@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the CLI as a separate process with its output redirected to a file and an ASCII-only locale, as under cron. */
-@Tag("slow")
+@Tag("tier2")
 class KvProcessTest {
     @TempDir
     private Path directory;

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code kv lock} as a separate process, with real signals and child processes. */
-@Tag("slow")
 @Timeout(120)
+@Tag("tier2")
 class LockProcessTest {
     /** A child, and an orphan that ignores SIGTERM. Each records its process ID. */
     private static final String TREE = """

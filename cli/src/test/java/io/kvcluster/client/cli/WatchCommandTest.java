@@ -143,6 +143,8 @@ class WatchCommandTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("watch")
     void exitsSilentlyWhenThePipeCloses() throws Exception {
         Process kv = start(ProcessBuilder.Redirect.PIPE);
         assertThat(kv.inputReader().readLine()).isEqualTo("synced");
@@ -155,6 +157,8 @@ class WatchCommandTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("watch")
     void failsWhenTheOutputFileIsFull() throws Exception {
         Process kv = start(ProcessBuilder.Redirect.to(Path.of("/dev/full").toFile()));
         assertThat(kv.waitFor()).isEqualTo(1);
@@ -162,6 +166,8 @@ class WatchCommandTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("watch")
     void printsTheTokenWhenStoppedByASignal() throws Exception {
         watches.then(call -> call.send(synced("s"), progress("latest"), put("k", "v", 1)));
         Process kv = start(ProcessBuilder.Redirect.PIPE);

@@ -7,9 +7,11 @@ import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Scenario
+@Tag(Scenario.TIER_2)
 final class BadEditE2E {
     private final Target target;
 

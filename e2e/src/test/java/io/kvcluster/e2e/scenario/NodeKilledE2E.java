@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 @Scenario
 @Tag(Ability.NEEDS_KILL_9)
 @Tag(Timing.TAG)
+@Tag(Scenario.TIER_2)
 final class NodeKilledE2E {
     private static final Duration DOWN_AFTER = Duration.ofSeconds(5);
     private static final Duration NOTICED = Duration.ofSeconds(1);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 @Scenario
 @Tag(Ability.NEEDS_PAUSE)
+@Tag(Scenario.TIER_2)
 final class TwoNodesGoneE2E {
     private final Target target;
 

@@ -10,6 +10,7 @@ import io.kvcluster.operator.nodeadmin.Liveness;
 import io.kvcluster.operator.observation.Check;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -198,6 +199,8 @@ class ScheduleTest {
                 "30 * * * *; 2026-03-27T12:00:00Z; 72",
                 "0 * * * *; 2026-03-27T12:00:00Z; 72"
             })
+    @Tag("tier2")
+    @Tag("backup")
     void losesNoRunAroundAClockChange(String cron, Instant start, int runs) {
         fixture.world.withSpec(spec(cron, "Europe/Berlin"));
         fixture.now = start;

@@ -6,6 +6,7 @@ import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +60,7 @@ class DownMembersTest {
     }
 
     @Test
+    @Tag("tier2")
     void replacementSurvivesOperatorCrashAtAnyWrite() {
         for (int writes = 0; ; writes++) {
             ClusterSimulator stage =

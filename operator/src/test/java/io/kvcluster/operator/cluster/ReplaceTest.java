@@ -8,6 +8,7 @@ import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.ring.Ring;
 import java.util.Collections;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,6 +76,7 @@ class ReplaceTest {
     }
 
     @Test
+    @Tag("tier2")
     void replacementSurvivesOperatorCrashAtAnyWrite() {
         for (int writes = 0; ; writes++) {
             ClusterSimulator stage = ClusterSimulator.settled(SIX);

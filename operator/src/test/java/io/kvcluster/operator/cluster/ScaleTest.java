@@ -175,6 +175,7 @@ class ScaleTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 12, 14, 16, 18, 20})
+    @Tag("tier2")
     void revertedScaleDownRestoresOriginalSize(int passes) {
         ClusterSimulator stage = ClusterSimulator.settled(SIX)
                 .applySpec(THREE)
@@ -186,11 +187,13 @@ class ScaleTest {
     }
 
     @Test
+    @Tag("tier2")
     void scaleUpSurvivesOperatorCrashAtAnyWrite() {
         crashAfterEachWrite(THREE, SIX, stage -> assertSettled(stage, 6, 3));
     }
 
     @Test
+    @Tag("tier2")
     void scaleDownSurvivesOperatorCrashAtAnyWrite() {
         crashAfterEachWrite(SIX_DELETE, THREE_DELETE, stage -> {
             assertSettled(stage, 3, 3);

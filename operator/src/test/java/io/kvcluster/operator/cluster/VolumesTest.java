@@ -71,6 +71,7 @@ class VolumesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 5, 8, 12, 16, 20})
+    @Tag("tier2")
     void statefulSetDeletedDuringMovesIsRecreatedForAllPods(int passes) {
         for (String[] way : List.of(new String[] {SIX, THREE}, new String[] {THREE, SIX})) {
             ClusterSimulator stage =
@@ -205,6 +206,7 @@ class VolumesTest {
     }
 
     @Test
+    @Tag("tier2")
     void quarantineSurvivesOperatorCrashAtAnyWrite() {
         crashAfterEachWrite(SIX_QUARANTINE, THREE_QUARANTINE, 17, stage -> {
             assertThat(stage.pods()).hasSize(3);

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,8 @@ class ServerPlanTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
+    @Tag("tier2")
+    @Tag("security")
     void everyRecentTrustConfigMapVerifiesEveryPod(int seed) {
         Random random = new Random(seed);
         Map<Credentials, Instant> lastSeen = new HashMap<>();

@@ -25,6 +25,7 @@ class ExpirySimTest {
     private static final int SEEDS = 100;
 
     @Test
+    @Tag("tier2")
     void onceAReadFoundNothingNoLaterReadFindsTheValueAgain() {
         int alive = 0;
         int gone = 0;

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ class PolicyChangeSimTest {
     private static final HistoryChecker CHECKER = HistoryChecker.linearizable();
 
     @Test
+    @Tag("tier2")
     void theNewestVersionStaysALinearizableRegisterWhilePoliciesMix() {
         int answered = 0;
         int mixed = 0;

@@ -16,6 +16,7 @@ import io.kvcluster.proto.peer.PeerStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerNetworkTest {
@@ -79,6 +80,7 @@ class PeerNetworkTest {
      * too.
      */
     @Test
+    @Tag("tier2")
     void requestsAfterAPauseSucceedOrFailWithoutTimingOut() {
         for (int seed = 1; seed <= 200; seed++) {
             PeerCluster fresh = new PeerCluster(seed);

@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -156,6 +157,8 @@ class PeerTlsTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("security")
     void noRequestFailsThroughAllStagesRenewalAndCaRotation() throws Exception {
         SecurityVolume accept = PeerVolumes.inStage(VOLUME, ACCEPT);
         SecurityVolume connect = PeerVolumes.inStage(VOLUME, CONNECT);

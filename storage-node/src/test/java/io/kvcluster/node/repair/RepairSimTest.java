@@ -559,6 +559,7 @@ class RepairSimTest {
      * are fetched when the peers return.
      */
     @Test
+    @Tag("tier2")
     void fullRepairBoundsNumberOfTrackedDamagedKeys() {
         RepairCluster cluster = new RepairCluster(13, 3).start();
         cluster.load(cluster.machine(0), "key-", 0, 12_000, 20);

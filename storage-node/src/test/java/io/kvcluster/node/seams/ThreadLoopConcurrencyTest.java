@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses Lincheck to explore interleavings of a parking loop and the threads that post tasks to it. */
-@Tag("slow")
+@Tag("tier2")
 class ThreadLoopConcurrencyTest {
     private static final int INTERLEAVINGS = 100;
 

@@ -32,6 +32,7 @@ class DriftingClocksTest {
     private final Key key = Key.of("key");
 
     @Test
+    @Tag("tier2")
     void thirtyDaysOfDriftWithRestartsAndReplacements() {
         MoveScript script = runWithDrift(DAYS, MoveFault.NONE);
 

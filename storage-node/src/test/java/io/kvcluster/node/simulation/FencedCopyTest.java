@@ -7,6 +7,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,6 +23,7 @@ class FencedCopyTest {
     }
 
     @Test
+    @Tag("tier2")
     void skippingFencedKeysLosesAnAcknowledgedWrite() {
         assertThat(MoveFault.COPY_NOTHING_THAT_IS_FENCED.planted.apply(
                         () -> copied(MoveFault.COPY_NOTHING_THAT_IS_FENCED)))

@@ -6,9 +6,11 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two rules of moves keep a majority of the new replicas from serving without a committed write. Each script runs with and without its rule. */
+@Tag("tier2")
 class GroupMoveFaultsTest {
     @Test
     void aKeyPromotionAlsoFencesTheTargetReplicas() {

@@ -51,6 +51,8 @@ class LinkRulesTest {
     // --- floors
 
     @Test
+    @Tag("tier2")
+    @Tag("link")
     void aDeleteArrivesAfterAnOutageOfDays() {
         LinkScript link = LinkScript.linked(3, 2, List.of());
         put(link.east, KEY, "old");

@@ -9,6 +9,7 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.consensus.GroupSettings;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,6 +23,7 @@ class PromotionAcrossTermsTest {
     }
 
     @Test
+    @Tag("tier2")
     void promotingAcrossTermsRestoresAnOldValue() {
         assertThat(PlantedFault.PROMOTE_ACROSS_TERMS.apply(() -> valueAfterALateResponse(GroupSettings.DEFAULT)))
                 .containsExactly("old");

@@ -52,6 +52,7 @@ class RaftMemoryTest {
     }
 
     @Test
+    @Tag("tier2")
     void uncommittedEntriesAreEvictedAndCommitLater() {
         StrongScript strong = watched(StrongScript.singleLeader(3, 3, SMALL));
         SimMachine leader = strong.leader();

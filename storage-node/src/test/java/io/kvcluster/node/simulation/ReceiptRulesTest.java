@@ -29,6 +29,7 @@ import io.kvcluster.ring.PeerProtocol;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scripts for the rules of receipts and of internal records in general. {@link TxnFaultsTest} removes each rule. */
@@ -202,6 +203,8 @@ class ReceiptRulesTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("transaction")
     void noInternalRecordIsWrittenWhileAMemberRunsAnEarlierRelease() {
         PlantedFault.ANNOUNCE_PROTOCOL_10.apply(() -> {
             LinkScript.restart(strong.script);

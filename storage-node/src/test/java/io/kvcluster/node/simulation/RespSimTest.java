@@ -28,6 +28,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -186,6 +187,7 @@ class RespSimTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    @Tag("tier2")
     void historiesAreLinearizableUnderCrashesAndMoves(long seed) {
         MoveScript script = start(4, NodeSetup.DEFAULT);
         RandomGenerator random = new SplittableRandom(seed);
@@ -290,6 +292,7 @@ class RespSimTest {
     }
 
     @Test
+    @Tag("tier2")
     void onlyReadsAndPlainSetWorkWhileAMemberRunsAnEarlierRelease() {
         MoveScript script = start(3, NodeSetup.DEFAULT);
         PlantedFault.ANNOUNCE_PROTOCOL_13.apply(() -> {
@@ -419,6 +422,8 @@ class RespSimTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("link")
     void typesAndALinkToAnEarlierReleaseExcludeEachOther() {
         LinkScript link = LinkScript.linked(3, 1, List.of());
         Supplier<LinkStatus> status = () ->

@@ -9,6 +9,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -183,8 +184,16 @@ final class SimRuns {
     }
 
     static boolean anySeedMatches(long seeds, LongPredicate shows, long... known) {
-        return LongStream.of(known).parallel().anyMatch(shows)
-                || LongStream.range(FIRST_SEED, FIRST_SEED + seeds).parallel().anyMatch(shows);
+        if (LongStream.of(known).parallel().anyMatch(shows)) {
+            return true;
+        }
+        OptionalLong found = LongStream.range(FIRST_SEED, FIRST_SEED + seeds)
+                .parallel()
+                .filter(shows)
+                .findAny();
+        found.ifPresent(seed ->
+                System.out.println("The search found seed " + seed + ". If it was slow, pass it as a known seed."));
+        return found.isPresent();
     }
 
     private synchronized void add(Simulation.Result result, long seeds, long began, Consumer<String> progress) {

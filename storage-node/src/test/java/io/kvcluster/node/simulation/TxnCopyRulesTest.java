@@ -78,6 +78,9 @@ class TxnCopyRulesTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("transaction")
+    @Tag("backup")
     void everyRestoreDuringTransfersIsWhole() {
         TwoPhaseScript two = archived();
         long since = millis(two.script);
@@ -120,6 +123,9 @@ class TxnCopyRulesTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("transaction")
+    @Tag("backup")
     void aClosedTimeGetsNoWriteAfterAllClocksAreSetBack() {
         // Only one machine leads, so the others issue no timestamps of their own.
         StrongScript strong = StrongScript.singleLeader(3, 2, archiving());

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scripts for the rules of transactions. {@link TxnFaultsTest} removes each rule. */
@@ -197,6 +198,8 @@ class TxnRulesTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("transaction")
     void aLeaderOfAnEarlierReleaseReceivesNoTransaction() {
         Outcome outcome = PlantedFault.ANNOUNCE_PROTOCOL_10.apply(() -> {
             StrongScript strong = withCounter("5");

@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Raft logs survive restarts, power cuts and compaction, and recover the most recently written state and entries. */
@@ -133,6 +134,7 @@ class RaftLogTest {
     }
 
     @Test
+    @Tag("tier2")
     void compactionKeepsLiveEntriesAndRestoresNoTruncatedOnes() throws StoreException {
         write(P, write("term 1", 0, 0, "old 1", "old 2", "old 3"));
         write(P, write("term 2", 0, 1, "new 2"));

@@ -122,6 +122,7 @@ class StoreCompactionTest {
 
     /** All segments of a bulk load reach any fixed live ratio at the same time. */
     @Test
+    @Tag("tier2")
     void aBulkLoadIsCompactedGraduallyWhileItsKeysAreOverwritten() throws StoreException {
         disk = new SimulatedDisk(new SplittableRandom(23));
         StoreConfig config =
@@ -399,6 +400,7 @@ class StoreCompactionTest {
     }
 
     @Test
+    @Tag("tier2")
     void aSegmentThatIsRemovedBeforeItsCopiesAreDurableIsCaught() throws StoreException {
         int withLies = 0;
         for (int seed = 0; seed < 30; seed++) {

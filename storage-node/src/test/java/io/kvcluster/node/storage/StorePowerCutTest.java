@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.storage.log.Durability;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -16,6 +17,7 @@ class StorePowerCutTest {
     private static final int MAX_CUTS_TO_DETECT_LOSS = 50;
 
     @Test
+    @Tag("tier2")
     void losesNoAcknowledgedOrReadWriteInAThousandPowerCuts() {
         int cuts = 0;
         int copied = 0;

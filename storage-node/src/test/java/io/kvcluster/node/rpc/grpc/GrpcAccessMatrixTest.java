@@ -55,6 +55,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -258,6 +259,8 @@ class GrpcAccessMatrixTest {
     }
 
     @TestFactory
+    @Tag("tier2")
+    @Tag("security")
     Stream<DynamicTest> everyCallerGetsExactlyItsPermissions() {
         return Stream.of(ClientAuthMode.REQUIRED, ClientAuthMode.PERMISSIVE, ClientAuthMode.DISABLED)
                 .flatMap(mode -> methods()

@@ -43,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -206,6 +207,7 @@ class GrpcMemoryTest {
     }
 
     @Test
+    @Tag("tier2")
     void aRequestThatNeverEndsGivesWayToWaitingOnes() {
         ClientCall<PutRequest, WriteResponse> stalled = channel.newCall(
                 KvServiceGrpc.getPutMethod().toBuilder()

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +108,7 @@ class RunIndexTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2 << 10, 64 << 10, 1 << 20})
+    @Tag("tier2")
     void matchesASortedMapWhileFlushesAndMergesRun(int memtableBytes, @TempDir Path directory) throws IOException {
         start(memtableBytes < 1 << 20 ? disk : new FileDisk(directory), memtableBytes);
         SplittableRandom random = new SplittableRandom(memtableBytes);

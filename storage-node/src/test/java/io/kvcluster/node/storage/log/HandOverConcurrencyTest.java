@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses Lincheck to explore thread interleavings at the points where the log's threads share state. */
-@Tag("slow")
+@Tag("tier2")
 class HandOverConcurrencyTest {
     private static final int INTERLEAVINGS = 1_000;
 
