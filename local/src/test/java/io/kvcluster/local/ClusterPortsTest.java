@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No operator runs: each KvCluster's Service selects one {@link TinyPod}, which responds with its name. */
-@Tag("slow")
+@Tag("tier2")
 class ClusterPortsTest {
     private static final ClusterName EAST = new ClusterName("default", "east");
     private static final ClusterName WEST = new ClusterName("default", "west");

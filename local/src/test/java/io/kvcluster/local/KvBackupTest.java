@@ -36,6 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** KvBackups on the embedded API server, with a real operator and fake nodes. */
+@Tag("tier2")
+@Tag("backup")
 class KvBackupTest {
     private static final String CRD = "kvbackups.kvcluster.io";
 

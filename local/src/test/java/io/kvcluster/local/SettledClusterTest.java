@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the full operator against the embedded API server and counts its requests. */
-@Tag("slow")
+@Tag("tier2")
 class SettledClusterTest {
     private static final int RECONCILIATIONS = 8;
     private static final String RECONCILE_COUNT_METRIC =

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A state directory that was moved or copied uses only its own volumes and processes. */
-@Tag("slow")
+@Tag("tier2")
 class StateDirectoryTest {
     @TempDir
     Path parent;

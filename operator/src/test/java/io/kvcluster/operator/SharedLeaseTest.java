@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Operators that are deployed in one namespace may run side by side only if their watched namespaces do not overlap.
  */
-@EnableKubernetesMockClient(crud = true)
+@EnableKubernetesMockClient(crud = true, https = false)
 class SharedLeaseTest {
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
 

@@ -11,9 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("tier2")
+@Tag("backup")
 class ArchiveMetricsIT {
     private static final String SUBNET = "127.90.41";
     private static final Duration PATIENCE = Duration.ofMinutes(1);

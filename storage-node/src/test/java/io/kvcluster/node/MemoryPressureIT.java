@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends nodes with the memory of a 512Mi pod, and eight event loops, far more than that memory holds. */
+@Tag("tier2")
 class MemoryPressureIT {
     private static final ByteString LARGE = ByteString.copyFrom(new byte[Limits.VALUE_BYTES]);
     private static final int CALLERS = 256;

@@ -20,6 +20,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,6 +86,7 @@ class NodeIT {
     }
 
     @Test
+    @Tag("tier2")
     void aRestartedNodeRecoversItsDataAndRingWithoutTheOperator() throws Exception {
         try (ThreeNodes nodes = new ThreeNodes(directory, "127.90.2")) {
             nodes.startAll();

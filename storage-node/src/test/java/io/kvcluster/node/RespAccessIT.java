@@ -36,6 +36,7 @@ import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,8 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /** TLS, logins and the permission of every command, on complete nodes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("tier2")
+@Tag("security")
 class RespAccessIT {
     private static final CertificateAuthority CA = TestVolumes.newCa();
 

@@ -44,6 +44,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -213,6 +214,7 @@ class RespIT {
     }
 
     @Test
+    @Tag("tier2")
     void aScriptThatExceedsItsDeadlineFreesItsKeysAndItsThread() {
         try (Jedis jedis = jedis(0, 3)) {
             for (int i = 0; i < ScriptThreads.THREADS; i++) {
@@ -247,6 +249,7 @@ class RespIT {
 
     /** Checks the replies in the order of their arrival, because Lettuce may reorder commands when it reconnects. */
     @Test
+    @Tag("tier2")
     void pipelinedIncrementsCountExactlyAcrossARollingRestart() throws Exception {
         try (StatefulRedisConnection<String, String> connection =
                 lettuce.connect(RedisURI.create(nodes.address(0), PORT))) {

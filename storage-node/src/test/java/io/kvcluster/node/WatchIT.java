@@ -131,6 +131,8 @@ class WatchIT {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("watch")
     void clientsThatStopReadingDelayNeitherWritersNorShutdown() throws Exception {
         Iterator<WatchResponse> _ =
                 nodes.kv(0).withDeadline(null).watch(watch("").build());

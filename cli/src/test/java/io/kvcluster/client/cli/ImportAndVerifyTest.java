@@ -136,6 +136,7 @@ class ImportAndVerifyTest {
     }
 
     @Test
+    @Tag("tier2")
     void lastRecordOfDuplicateKeyWins() throws IOException {
         Files.writeString(
                 input(),

@@ -103,6 +103,7 @@ final class Driver implements AutoCloseable {
             }
         } catch (Exception failed) {
             failed.printStackTrace();
+            System.exit(1);
         }
         System.exit(0); // third-party clients leave threads running
     }

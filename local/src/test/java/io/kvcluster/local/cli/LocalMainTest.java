@@ -91,6 +91,7 @@ class LocalMainTest {
     }
 
     @Test
+    @Tag("tier2")
     void aBadExampleStopsTheStartWithItsReason() throws Exception {
         Path example = Files.writeString(
                 folder.resolve("bad.yaml"),
@@ -103,6 +104,7 @@ class LocalMainTest {
     }
 
     @Test
+    @Tag("tier2")
     void upRunsUntilDownAndLeavesNoProcesses() throws Exception {
         Process up = up("--empty");
         try {

@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-@EnableKubernetesMockClient
+@EnableKubernetesMockClient(https = false)
 class ObjectWriterTest {
     private static final String SERVICE =
             "/api/v1/namespaces/ns/services/demo?fieldManager=kvcluster-operator&force=true";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,7 @@ class OperatorUpgradeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 6, 10, 15, 20})
+    @Tag("tier2")
     void upgradeDuringMovesRestartsNoPod(int passes) {
         ClusterSimulator up = ClusterSimulator.settled(THREE)
                 .applySpec(SIX)

@@ -164,6 +164,7 @@ class ScaleTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 12, 14})
+    @Tag("tier2")
     void revertedScaleUpRestoresOriginalSize(int passes) {
         ClusterSimulator stage = ClusterSimulator.settled(THREE)
                 .applySpec(SIX)

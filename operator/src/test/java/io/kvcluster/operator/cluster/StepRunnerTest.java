@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Checks the API server requests that each step makes. */
-@EnableKubernetesMockClient
+@EnableKubernetesMockClient(https = false)
 class StepRunnerTest {
     private static final String NEW = "{replicas: 3, image: 'node:2'}";
     private static final Planner PLANNER = new Planner(PodSettings.of(FakeKubernetes.IMAGE));

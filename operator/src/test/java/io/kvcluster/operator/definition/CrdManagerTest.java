@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Checks the log output of CRD updates. */
-@EnableKubernetesMockClient
+@EnableKubernetesMockClient(https = false)
 class CrdManagerTest {
     private static final String PATH = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/" + InstalledCrd.NAME;
 

@@ -18,7 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-@EnableKubernetesMockClient
+@EnableKubernetesMockClient(https = false)
 class ApiServerLookupTest {
     private static final StatefulSet SET = new StatefulSetBuilder()
             .withNewMetadata()

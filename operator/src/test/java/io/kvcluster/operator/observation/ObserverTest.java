@@ -19,7 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the observer with a real client against a mock API server. */
-@EnableKubernetesMockClient(crud = true)
+@EnableKubernetesMockClient(crud = true, https = false)
 class ObserverTest {
     private static final String SPEC = "{replicas: 3}";
     private static final ClusterKey KEY = new ClusterKey("ns", "demo");

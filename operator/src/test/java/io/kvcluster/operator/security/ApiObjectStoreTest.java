@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@EnableKubernetesMockClient
+@EnableKubernetesMockClient(https = false)
 class ApiObjectStoreTest {
     private static final String MARKED = "marked-secret";
 

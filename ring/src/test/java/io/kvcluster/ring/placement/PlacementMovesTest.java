@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a changed placement keeps the rules and moves as few replicas as possible. */
@@ -131,6 +132,7 @@ class PlacementMovesTest {
      * time. The minimum is taken over the placements that keep the rules and have the same total per zone.
      */
     @Property(tries = 100)
+    @Tag("tier2")
     void noPlacementThatKeepsTheRulesMovesFewer(long seed) {
         Random random = new Random(seed);
         Cluster before = random(random, 5, 8);

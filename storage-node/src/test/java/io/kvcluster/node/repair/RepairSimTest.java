@@ -303,6 +303,7 @@ class RepairSimTest {
     }
 
     @Test
+    @Tag("tier2")
     void emptiesExpiredValuesOnceAnOutageStopsEarlyCollection() {
         RepairCluster cluster = new RepairCluster(5, 3).start();
         writeSessions(cluster, 1_000, 5);

@@ -124,6 +124,8 @@ class BackupRulesTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("backup")
     void anOutageDelaysNoWriteAndHasNoRecoveryPoints() throws IOException {
         BackupScript backup = new BackupScript(LONG_HOLD);
         WatchScript cluster = backup.cluster;
@@ -146,6 +148,8 @@ class BackupRulesTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("backup")
     void aHoldKeepsATombstoneUntilItIsArchived() throws IOException {
         BackupScript backup = deletedDuringAnOutage(LONG_HOLD);
         WatchScript cluster = backup.cluster;
@@ -184,6 +188,8 @@ class BackupRulesTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("backup")
     void aTombstoneThatIsCollectedBeforeItIsReadEndsTheChain() throws IOException {
         BackupScript backup = deletedDuringAnOutage(SHORT_HOLD);
         backup.cluster.collect(backup.cluster.key);

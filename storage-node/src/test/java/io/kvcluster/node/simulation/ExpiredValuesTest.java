@@ -98,6 +98,7 @@ class ExpiredValuesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"ALL", "STRONG"})
+    @Tag("tier2")
     void staysAbsentAfterAFullCopyArrivesAndAllClocksStepBack(ConsistencyLevel level) {
         WatchScript cluster = new WatchScript();
         ReplicaProbe replica = cluster.replica(cluster.replicas.getFirst());
@@ -155,6 +156,7 @@ class ExpiredValuesTest {
     }
 
     @Test
+    @Tag("tier2")
     void waitsForMembersOfAnEarlierRelease() {
         KeyRecord stored = PlantedFault.ANNOUNCE_PROTOCOL_10.apply(() -> {
             WatchScript cluster = new WatchScript();

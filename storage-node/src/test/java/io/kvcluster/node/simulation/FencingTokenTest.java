@@ -55,6 +55,7 @@ class FencingTokenTest {
     }
 
     @Test
+    @Tag("tier2")
     void afterAForcedRecoveryThatLostAHeldLock() {
         AtomicLong token = new AtomicLong();
         script.loseVolumes(script.east, 2, () -> {

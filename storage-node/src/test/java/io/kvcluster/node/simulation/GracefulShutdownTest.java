@@ -8,11 +8,13 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.consensus.RaftGroups;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GracefulShutdownTest {
     /** One loop can finish its transfer long before the others, and the first replica is offered the leadership at any time. */
     @Test
+    @Tag("tier2")
     void aNodeThatRegainsLeadershipWhileStoppingLeavesNoWriteUnknown() {
         StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
         strong.runForMillis(30_000);

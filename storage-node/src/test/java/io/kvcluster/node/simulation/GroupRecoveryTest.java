@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +32,7 @@ class GroupRecoveryTest {
 
     @ParameterizedTest(name = "{0} replicas, write quorum {1}, {2} lose power")
     @CsvSource({"3, 0, 2", "3, 0, 3", "3, 1, 1", "3, 1, 3", "3, 3, 3", "1, 0, 1", "2, 1, 2", "5, 2, 4"})
+    @Tag("tier2")
     void powerLossUnderPeriodicDurabilityLosesNoStrongWrite(int replicas, int write, int victims) {
         StrongScript strong = StrongScript.of(replicas, write, NodeSetup.DEFAULT.periodic(1_000));
         strong.script.cluster.machines.forEach(machine -> machine.lostData = true);
@@ -53,6 +55,7 @@ class GroupRecoveryTest {
         "2, 1, true, 0",
         "5, 2, true, 3"
     })
+    @Tag("tier2")
     void aDamagedEntryIsRestoredFromTheReplicaThatHasIt(int replicas, int write, boolean leader, int followers) {
         StrongScript strong = written(replicas, write);
         List<SimMachine> victims = new ArrayList<>(strong.followers().subList(0, followers));

@@ -41,6 +41,8 @@ class LinkFlowTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("tier2")
+    @Tag("link")
     void aBadLinkNeitherDelaysWritesNorGrowsTheSendersMemory(Trouble trouble) {
         LinkScript link = LinkScript.linked(1, 1, List.of());
         Links sender = StrongScript.core(first(link.east)).links();
@@ -113,6 +115,8 @@ class LinkFlowTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("link")
     void aThrottledCopyFinishesWhileFeedsAreShortOfMemory() {
         FeedSettings scarce = new FeedSettings(
                 1 << 20, 40_000, 64 << 10, 1_000, Duration.ofSeconds(1), Duration.ofSeconds(4), Duration.ofMillis(500));

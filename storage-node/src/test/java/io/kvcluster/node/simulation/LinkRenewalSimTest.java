@@ -21,6 +21,8 @@ class LinkRenewalSimTest {
     /** @param write 0 for leaderless mode */
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
+    @Tag("tier2")
+    @Tag("security")
     void strongWritesContinueWithoutAnElection(int write) {
         StrongScript strong = StrongScript.of(3, write, NodeSetup.DEFAULT);
         SimCluster cluster = strong.script.cluster;

@@ -221,6 +221,8 @@ class RestoreRulesTest {
 
     @ParameterizedTest
     @CsvSource({"3,5", "5,3"})
+    @Tag("tier2")
+    @Tag("backup")
     void scalingDuringTheImportLosesNothing(int before, int after) throws IOException {
         RestoreScript restore = new RestoreScript(before, 3, setup());
         SimMachine full = restore.machines().getFirst();

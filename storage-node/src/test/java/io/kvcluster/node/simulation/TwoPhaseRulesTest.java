@@ -91,6 +91,8 @@ class TwoPhaseRulesTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("transaction")
     void aLockOutlastsAnUnreachableHomeAndIsReported() {
         TwoPhaseScript two = new TwoPhaseScript();
         two.commitWithoutFinish(two.transfer());
@@ -523,6 +525,8 @@ class TwoPhaseRulesTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("transaction")
     void fullDisksRefuseLocksButNeitherFinishesNorDeletes() {
         TwoPhaseScript two = new TwoPhaseScript();
         var outcome = two.commitWithoutFinish(two.transfer());

@@ -150,6 +150,7 @@ class StoreCompactionTest {
 
     /** The writes exceed the limit on entries, and the disk is full before the amplification would raise that limit. */
     @Test
+    @Tag("tier2")
     void aDiskWithLittleFreeSpaceDoesNotFillWithSmallDeadRecords() throws StoreException {
         StoreConfig config = SimulatedStore.config(new Durability.Fsync(), new CompactionBounds(50, 2 << 20));
         disk = new SimulatedDisk(new SplittableRandom(23));

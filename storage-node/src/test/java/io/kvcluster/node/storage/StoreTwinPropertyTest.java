@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 
 /** The store behaves like a persistent map for any sequence of operations and restarts, with either index type. */
 class StoreTwinPropertyTest {
@@ -67,6 +68,7 @@ class StoreTwinPropertyTest {
     }
 
     @Property(tries = 150)
+    @Tag("tier2")
     void matchesModelOnASimulatedDisk(Inputs inputs) throws Exception {
         List<Step> steps = steps(inputs);
         SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(steps.hashCode()));

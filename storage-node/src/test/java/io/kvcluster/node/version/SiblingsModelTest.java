@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Checks dotted version vectors against a model that uses explicit sets of dots. Three replicas write and delete with
@@ -57,6 +58,7 @@ class SiblingsModelTest {
     }
 
     @Property
+    @Tag("tier2")
     void siblingsMatchSetOfDotsModel(long seed) {
         Random random = new Random(seed);
         List<State> replicas = new ArrayList<>(List.of(State.NEW, State.NEW, State.NEW));

@@ -21,12 +21,14 @@ import io.kvcluster.testing.Property;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ForwardCodecTest {
     private static final long DEADLINE = Long.MAX_VALUE - 3;
 
     @Property(tries = 300)
+    @Tag("tier2")
     void aCommandArrivesAsItWasSentAndIsMarkedForwarded(Inputs inputs) throws Exception {
         Command sent = command(inputs);
         Command arrived = ForwardCodec.decode(

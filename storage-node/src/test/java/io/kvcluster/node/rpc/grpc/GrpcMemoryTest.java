@@ -234,6 +234,7 @@ class GrpcMemoryTest {
     }
 
     @Test
+    @Tag("tier2")
     void aStalledWatchIsResetAloneWhileItsConnectionStaysInUse() {
         node.watcher.onOpen(sink ->
                 IntStream.range(0, 8).forEach(i -> sink.accept(ScriptedWatcher.put("k" + i, new byte[1 << 20]))));

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -265,6 +266,7 @@ class HttpNodeTest {
     }
 
     @Test
+    @Tag("tier2")
     void aStalledUploadGivesWayToWaitingRequests() throws Exception {
         node.close();
         RpcLimits limits = RpcFixture.limits(64, Duration.ofMinutes(10));

@@ -51,6 +51,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -344,6 +345,7 @@ class HttpsTest {
     }
 
     @Test
+    @Tag("tier2")
     void aStalledClientIsDisconnectedUnderMemoryPressure() throws IOException {
         // One response takes more than half of the budget.
         start(

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ class UnreadableRunTest {
     private static final int READABLE_BYTES = 4_096;
 
     @Test
+    @Tag("tier2")
     void everyAccessFailsWithTheNameOfTheFile(@TempDir Path directory) throws IOException, InterruptedException {
         Path output = directory.resolve("output");
         Process child = new ProcessBuilder(
