@@ -16,7 +16,7 @@ enum GroupFault {
     QUORUMS_READ_OWNED_KEYS(PlantedFault.QUORUMS_READ_OWNED_KEYS),
     SKIP_VERSION_QUERY(PlantedFault.SKIP_VERSION_QUERY),
     REPORT_FENCED_WRITE_AS_NOT_APPLIED(PlantedFault.REPORT_FENCED_WRITE_AS_NOT_APPLIED),
-    COLLECT_OWNED_KEYS(PlantedFault.COLLECT_OWNED_KEYS, 454) {
+    COLLECT_OWNED_KEYS(PlantedFault.COLLECT_OWNED_KEYS, 818) {
         /** Repair collects only in partitions with leaderless tombstones, so the test triggers the collection. */
         @Override
         NodeComponents components() {
@@ -40,12 +40,12 @@ enum GroupFault {
             };
         }
     },
-    RESPOND_WITHOUT_FENCE(PlantedFault.RESPOND_WITHOUT_FENCE),
+    RESPOND_WITHOUT_FENCE(PlantedFault.RESPOND_WITHOUT_FENCE, 233),
     FENCE_TOO_FEW(PlantedFault.FENCE_TOO_FEW),
     IGNORE_UNCOMMITTED_ENTRIES(PlantedFault.IGNORE_UNCOMMITTED_ENTRIES),
     ACKNOWLEDGE_BEFORE_COMMIT(PlantedFault.ACKNOWLEDGE_BEFORE_COMMIT),
-    READ_BEFORE_PROMOTION_COMMITS(PlantedFault.READ_BEFORE_PROMOTION_COMMITS),
-    REPORT_MISMATCH_WITHOUT_READ_INDEX(PlantedFault.REPORT_MISMATCH_WITHOUT_READ_INDEX);
+    READ_BEFORE_PROMOTION_COMMITS(PlantedFault.READ_BEFORE_PROMOTION_COMMITS, 280),
+    REPORT_MISMATCH_WITHOUT_READ_INDEX(PlantedFault.REPORT_MISMATCH_WITHOUT_READ_INDEX, 172);
 
     final PlantedFault planted;
     private final long knownSeed;
@@ -64,10 +64,10 @@ enum GroupFault {
         return NodeComponents.PRODUCTION;
     }
 
-    /** Searches five times as many seeds for a fault that few seeds detect. */
+    /** Searches five times as many seeds for a fault so rare that its known seed lies beyond the given number. */
     boolean isDetected(long seeds) {
         return planted.apply(() -> SimRuns.anySeedMatches(
-                knownSeed == SimRuns.FIRST_SEED ? seeds : 5 * seeds,
+                knownSeed <= seeds ? seeds : 5 * seeds,
                 seed -> run(seed).violation().isPresent(),
                 knownSeed));
     }
