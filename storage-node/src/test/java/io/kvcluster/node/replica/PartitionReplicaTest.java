@@ -1,7 +1,9 @@
 package io.kvcluster.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyRange;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PartitionReplicaTest {
@@ -1032,6 +1035,15 @@ class PartitionReplicaTest {
         replica.writeBack(KEY, record, RecordCodec.encode(record), 1, true, writtenBack);
         loop.runAll();
 
-        assertThat(writtenBack.events).containsExactly("OWNED");
+        assertThat(writtenBack.events).as("the write-back of a read").containsExactly("OWNED");
+    }
+
+    @Test
+    @Tag("tier2")
+    void aWriteBackThatIgnoresTheFenceIsDetected() {
+        Throwable failure = PlantedFault.QUORUMS_WRITE_BACK_OWNED_KEYS.apply(
+                () -> catchThrowable(this::aFencedKeyRefusesTheWriteBackOfARead));
+
+        assertThat(failure).isInstanceOf(AssertionError.class).hasMessageContaining("[the write-back of a read]");
     }
 }
