@@ -34,7 +34,9 @@ CHROMIUM ?= $(shell command -v chromium || command -v chromium-browser || comman
 NGINX ?= $(shell command -v nginx || command -v /usr/sbin/nginx)
 PROMETHEUS ?= $(shell command -v prometheus)
 REDIS_SERVER ?= $(shell command -v valkey-server || command -v redis-server)
-need = @test -n "$($(1))" || { echo "$@ needs $(2): run apt-get install $(2), or set $(1)=/path" >&2; exit 1; }
+need = @test -n "$($(1))" || { echo "make $(MAKECMDGOALS) needs $(2): run apt-get install $(2), or set $(1)=/path" >&2; exit 1; }
+# Fails if the caller has set one of these variables, which the target would ignore.
+reject = $(foreach name,$(1),$(if $(filter command line,$(origin $(name))),$(error $(name) is "$($(name))", but make $(MAKECMDGOALS) does not accept it)))
 
 # Maven overwrites a JAR in place, which would crash a local cluster that has it open. It therefore gets a copy to overwrite.
 jdk:
@@ -106,7 +108,7 @@ docs: jdk ## Regenerate the reference pages in docs/reference
 
 ##@ Test
 
-SELECTION = $(if $(MODULE),'MODULE=$(MODULE)') $(if $(FEATURE),'FEATURE=$(FEATURE)') $(if $(TEST),'TEST=$(TEST)')
+SELECTION = $(call reject,SUITE) $(if $(MODULE),'MODULE=$(MODULE)') $(if $(FEATURE),'FEATURE=$(FEATURE)') $(if $(TEST),'TEST=$(TEST)')
 
 test-unit: jdk ## Run only the fast unit tests
 #> MODULE=storage-node  only the module in this directory
@@ -114,6 +116,7 @@ test-unit: jdk ## Run only the fast unit tests
 	@MVN=$(MVN) build/test unit $(SELECTION)
 
 test: linux jdk ## Run the first tier: static checks, unit and integration tests, and short scenarios
+#> MODULE=storage-node  only the module in this directory
 	@MVN=$(MVN) build/test 1 $(SELECTION)
 
 test-tier2: linux jdk ## Run the second tier: simulations, planted faults and more scenarios (needs kubectl)
@@ -160,6 +163,7 @@ release-check: ## Run every check in stages that resume, and summarize them for 
 bench: jdk ## Run a benchmark; bench/README.md lists the suites and their variables
 #> SUITE=speed  name of the suite, or all
 #> BENCH="30 20"  arguments of the suite
+	$(call reject,MODULE FEATURE TEST)
 	@MVN=$(MVN) bench/run '$(if $(filter command line,$(origin SUITE)),$(SUITE),speed)' $(BENCH)
 
 ##@ Images and Helm
@@ -236,14 +240,18 @@ FEATURE_TAG = $(if $(filter-out $(FEATURES),$(FEATURE)),$(error FEATURE is "$(FE
 KILLABLE = -De2e.local.operator=process
 S3 = '-De2e.minio=$(MINIO)'
 
-e2e e2e-scenarios: KUBECTL ?= $(shell command -v kubectl)
-e2e: jdk $(if $(FEATURE)$(TEST),,e2e-lengthy e2e-scenarios e2e-redis) ## Run all local scenarios and the lengthy tests of all modules
+e2e e2e-scenarios e2e-k8s: KUBECTL ?= $(shell command -v kubectl)
+e2e: e2e-inputs jdk $(if $(FEATURE)$(TEST),,e2e-lengthy e2e-scenarios e2e-redis) ## Run all local scenarios and the lengthy tests of all modules
 #> FEATURE=backup  only the scenarios of this feature
 #> TEST=LostDiskE2E  only these scenarios
 #> E2E_ARGS="-De2e.NAME=VALUE"  properties of the scenarios
 ifneq ($(FEATURE)$(TEST),)
 	$(SCENARIOS) $(S3) $(addprefix -Dgroups=,$(FEATURE_TAG)) $(if $(filter backup,$(FEATURE)),$(KILLABLE))
 endif
+
+e2e-inputs:
+	$(call reject,MODULE SUITE)
+	$(if $(FEATURE)$(TEST),,$(call need,REDIS_SERVER,redis-server))
 
 e2e-lengthy: jdk ## Run only the lengthy tests of the modules
 	$(MVN) verify -De2e.skip=true -Dgroups=lengthy -Dtest.groups.excluded=timing

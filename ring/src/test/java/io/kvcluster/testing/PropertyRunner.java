@@ -64,18 +64,25 @@ final class PropertyRunner implements InvocationInterceptor, ParameterResolver {
     }
 
     private static long[] seeds(Method method, int tries, Properties settings) {
-        String replay = settings.getProperty("property.replay");
-        if (replay != null) {
-            return new long[] {Long.parseLong(replay)};
+        if (settings.containsKey("property.replay")) {
+            return new long[] {number(settings, "property.replay", 0)};
         }
-        int maxTries = Integer.parseInt(settings.getProperty("property.maxTries", Integer.toString(tries)));
+        long maxTries = number(settings, "property.maxTries", tries);
         if (maxTries < 1) {
             throw new IllegalArgumentException("property.maxTries is " + maxTries + ", but must be at least 1");
         }
         // The name gives properties that share a generator different inputs.
-        long first = Long.parseLong(settings.getProperty("property.seed", "0"))
-                + method.getName().hashCode();
+        long first = number(settings, "property.seed", 0) + method.getName().hashCode();
         return new SplittableRandom(first).longs(Math.min(tries, maxTries)).toArray();
+    }
+
+    private static long number(Properties settings, String name, long ifAbsent) {
+        String text = settings.getProperty(name, Long.toString(ifAbsent));
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(name + " is '" + text + "', but must be an integer", e);
+        }
     }
 
     private static Object argument(Method method, long seed) {
