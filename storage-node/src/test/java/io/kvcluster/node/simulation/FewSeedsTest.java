@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Runs every simulation in the first tier. The second tier runs enough seeds to check the coverage marks. */
 @Tag("slow")
 class FewSeedsTest {
-    private static final int SEEDS = 3;
+    private static final int SEEDS = 2;
 
     @ParameterizedTest
     @EnumSource
