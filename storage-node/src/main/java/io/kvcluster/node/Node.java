@@ -60,23 +60,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs a {@link NodeCore} as a process. Startup order: probes, store recovery, client server, peer and admin server.
- * Shutdown reverses it: end watches, drain clients, transfer leadership, disconnect peers, mark the store clean.
+ * {@link NodeShutdown} stops them.
  */
 final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     private static final Duration MOUNTED_RING_POLL = Duration.ofSeconds(5);
     private static final Duration CLOCK_POLL = Duration.ofMillis(50);
-    private static final int ARCHIVE_FLUSH_SECONDS = 1;
-    private static final int STORE_CLOSE_SECONDS = 30;
-    private static final int LEADERSHIP_TRANSFER_SECONDS = 3;
 
     private final NodeConfig config;
     private final NodeHealth health;
@@ -340,37 +335,10 @@ final class Node {
                         : Optional.of(new InetSocketAddress(config.bindAddress(), leaderPort)));
     }
 
-    /** Shuts down gracefully: drains clients within the grace period, then closes the store. Blocks. Call once. */
+    /** Shuts down gracefully, and blocks until the store is closed. Call once. */
     void stop() {
-        LOG.info("event=stopping graceMillis={}", config.shutdownGraceMillis());
-        health.enter(Phase.DRAINING, "the node is shutting down");
-        clients.healthChanged();
-        core.watches().close();
-        CountDownLatch archived = new CountDownLatch(1);
-        core.backups().archiver().ifPresentOrElse(archiver -> archiver.flush(archived::countDown), archived::countDown);
-        Duration grace = Duration.ofMillis(config.shutdownGraceMillis());
-        try {
-            resp.ifPresent(server -> server.beginStop(grace));
-            boolean drained = clients.stop(grace);
-            drained &= http.stop(grace);
-            drained &= resp.map(RespServer::finishStop).orElse(true);
-            CountDownLatch handedOver = new CountDownLatch(1);
-            core.prepareShutdown(handedOver::countDown);
-            boolean transferred = handedOver.await(LEADERSHIP_TRANSFER_SECONDS, TimeUnit.SECONDS);
-            if (!archived.await(ARCHIVE_FLUSH_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn(
-                        "Stopping before the last recovery points were uploaded; the next archiver reads their changes again");
-            }
-            core.stopServing();
-            remoteCluster.close();
-            transport.close();
-            CountDownLatch closed = new CountDownLatch(1);
-            core.close(closed::countDown);
-            boolean clean = closed.await(STORE_CLOSE_SECONDS, TimeUnit.SECONDS);
-            LOG.info("event=stopped drained={} handedOver={} clean={}", drained, transferred, clean);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        new NodeShutdown(health, http, clients, resp, core, transport, remoteCluster)
+                .run(Duration.ofMillis(config.shutdownGraceMillis()));
         environment.close();
     }
 

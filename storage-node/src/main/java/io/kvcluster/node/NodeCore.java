@@ -35,6 +35,7 @@ import io.kvcluster.node.membership.AddressBook;
 import io.kvcluster.node.membership.LocalState;
 import io.kvcluster.node.membership.Members;
 import io.kvcluster.node.membership.Membership;
+import io.kvcluster.node.membership.Readiness;
 import io.kvcluster.node.membership.RingKeeper;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.PeerConfig;
@@ -79,7 +80,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -193,14 +193,14 @@ public final class NodeCore {
      * Opens the store and wires the components. Blocks while the log is recovered. No traffic flows before {@link
      * #start}.
      *
-     * @param ready whether the node serves clients; reported to peers
+     * @param readiness reported to peers
      */
     public NodeCore(
             Dependencies world,
             Settings settings,
             NodeComponents components,
             Listeners listeners,
-            BooleanSupplier ready)
+            Readiness readiness)
             throws StoreException {
         this.listeners = listeners;
         this.environment = world.environment();
@@ -216,7 +216,7 @@ public final class NodeCore {
         ringLoop = environment.newLoop("ring", SERVICE_MAILBOX);
         peerLoop = environment.newLoop("peer", SERVICE_MAILBOX);
         DataDirectory identity = new DataDirectory(store);
-        self = localState(identity, ready);
+        self = localState(identity, readiness);
         keeper = new RingKeeper(identity, environment.disk(), ringLoop);
         CorrectedClock time = new CorrectedClock(environment.clock());
         hlc = new NodeHlc(time, records.hlcFloor());
@@ -255,13 +255,13 @@ public final class NodeCore {
         lookups.register(requests);
     }
 
-    private LocalState localState(DataDirectory identity, BooleanSupplier ready) {
+    private LocalState localState(DataDirectory identity, Readiness readiness) {
         return new LocalState(
                 settings.name(),
                 settings.address(),
                 identity,
                 () -> store.report().durableLsn(),
-                ready,
+                readiness,
                 () -> store.space() != LogSpace.AVAILABLE);
     }
 

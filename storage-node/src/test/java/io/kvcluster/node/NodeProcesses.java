@@ -136,6 +136,7 @@ final class NodeProcesses implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         directory.resolve("node-" + node + ".log").toFile()));
+        builder.environment().putIfAbsent("KV_WARM_UP_SECONDS", "0");
         builder.environment()
                 .putAll(Map.of(
                         "KV_CLUSTER",

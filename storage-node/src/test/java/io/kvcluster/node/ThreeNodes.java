@@ -51,6 +51,7 @@ final class ThreeNodes implements AutoCloseable {
     void start(int node) throws Exception {
         Map<String, String> environment = new HashMap<>(settings);
         environment.put("KV_CLUSTER", "three");
+        environment.put("KV_WARM_UP_SECONDS", "0");
         environment.put("KV_NODE_NAME", "three-" + node);
         environment.put("KV_ZONE", "zone-" + node);
         environment.put("KV_ADDRESS", "three-" + node + ".three-nodes.default.svc");

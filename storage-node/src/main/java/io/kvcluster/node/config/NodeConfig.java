@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param resolverDir directory of conflict resolver jars; need not exist
  * @param durability when a write is acknowledged
  * @param loops number of core loops; partition p belongs to loop p mod loops
+ * @param warmUpSeconds time limit of the warm-up; 0 disables it
  * @param leaderGrpcPort port on which writes are forwarded to the single leader; 0 for none
  * @param leaderHttpPort the same for HTTP
  * @param httpsPort open only while clientAuth is Permissive or Required
@@ -43,6 +44,7 @@ public record NodeConfig(
         int shutdownGraceMillis,
         int suspectAfterMillis,
         int electionTimeoutMillis,
+        int warmUpSeconds,
         int clientPort,
         int peerPort,
         int httpPort,
@@ -81,6 +83,7 @@ public record NodeConfig(
                 read.number("KV_SHUTDOWN_GRACE_MILLIS", 10_000, 0, 600_000),
                 read.number("KV_SUSPECT_AFTER_MILLIS", 2_000, 500, 600_000),
                 read.number("KV_ELECTION_TIMEOUT_MILLIS", 500, 500, 30_000),
+                read.number("KV_WARM_UP_SECONDS", 60, 0, 600),
                 read.number("KV_CLIENT_PORT", 50051, 0, 65_535),
                 read.number("KV_PEER_PORT", 50052, 0, 65_535),
                 read.number("KV_HTTP_PORT", 8080, 0, 65_535),

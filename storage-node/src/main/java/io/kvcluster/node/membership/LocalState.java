@@ -14,7 +14,7 @@ public final class LocalState implements LocalStoreInfo {
     private final String address;
     private final ClusterIdentity identity;
     private final LongSupplier durableLsn;
-    private final BooleanSupplier ready;
+    private final Readiness readiness;
     private final BooleanSupplier diskFull;
     private volatile long drainedEpoch;
     private final AtomicInteger protocolMin = new AtomicInteger(1);
@@ -23,20 +23,19 @@ public final class LocalState implements LocalStoreInfo {
      * @param address this node's stable host name, as listed in the ring
      * @param identity the identity of the data directory
      * @param durableLsn supplies the durable LSN of the log
-     * @param ready whether the node serves clients
      */
     public LocalState(
             String name,
             String address,
             ClusterIdentity identity,
             LongSupplier durableLsn,
-            BooleanSupplier ready,
+            Readiness readiness,
             BooleanSupplier diskFull) {
         this.name = name;
         this.address = address;
         this.identity = identity;
         this.durableLsn = durableLsn;
-        this.ready = ready;
+        this.readiness = readiness;
         this.diskFull = diskFull;
     }
 
@@ -91,7 +90,17 @@ public final class LocalState implements LocalStoreInfo {
 
     @Override
     public boolean ready() {
-        return ready.getAsBoolean();
+        return readiness.ready();
+    }
+
+    @Override
+    public boolean warmingUp() {
+        return readiness.warmingUp();
+    }
+
+    @Override
+    public boolean hasData() {
+        return readiness.hasData();
     }
 
     @Override

@@ -111,6 +111,7 @@ public final class Members {
                 view.setAddress(own);
             }
             return view.setUp(true)
+                    .setWarmingUp(self.warmingUp())
                     .setSinceEpochMillis(startedMillis)
                     .setLastHeartbeatEpochMillis(clock.wallMillis())
                     .setRingEpoch(ring.epoch())
@@ -123,6 +124,7 @@ public final class Members {
             view.setAddress(report.address());
         }
         return view.setUp(report.up())
+                .setWarmingUp(report.up() && report.warmingUp())
                 .setSinceEpochMillis(report.sinceMillis())
                 .setLastHeartbeatEpochMillis(report.lastReceivedMillis())
                 .setRingEpoch(report.ringEpoch())

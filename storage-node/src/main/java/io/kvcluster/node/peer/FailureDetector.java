@@ -21,6 +21,7 @@ final class FailureDetector {
     private final PeerLinks links;
     private int checks;
     private boolean diskFull;
+    private boolean warmingUp;
     private Loop.@Nullable Timer timer;
 
     FailureDetector(PeerConfig config, PeerContext wiring, PeerTable peers, PeerLinks links) {
@@ -58,8 +59,10 @@ final class FailureDetector {
         links.renewals().renewOutdated(now);
         links.clockMonitor().compareClocks(peers.all());
         checks = (checks + 1) % CHECKS_PER_HEARTBEAT;
-        if (checks == 0 || wiring.self().diskFull() != diskFull) {
-            diskFull = wiring.self().diskFull();
+        LocalStoreInfo self = wiring.self();
+        if (checks == 0 || self.diskFull() != diskFull || self.warmingUp() != warmingUp) {
+            diskFull = self.diskFull();
+            warmingUp = self.warmingUp();
             sendHeartbeats();
         }
     }
@@ -111,6 +114,8 @@ final class FailureDetector {
                         .setDurableLsn(self.durableLsn())
                         .setIncarnation(self.incarnation())
                         .setReady(self.ready())
+                        .setWarmingUp(self.warmingUp())
+                        .setHasData(self.hasData())
                         .setGaveUpTo(self.drainedEpoch())
                         .setDiskFull(self.diskFull())
                         .setClockEpochMillis(wiring.clock().wallMillis()))

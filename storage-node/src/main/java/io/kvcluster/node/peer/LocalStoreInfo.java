@@ -32,6 +32,16 @@ public interface LocalStoreInfo {
     /** Returns true if the node serves clients. */
     boolean ready();
 
+    /** See {@link Peers#isWarmingUp}. */
+    default boolean warmingUp() {
+        return false;
+    }
+
+    /** Returns true if the store has data that clients may be waiting for. */
+    default boolean hasData() {
+        return false;
+    }
+
     /** Returns true if the store rejects new values because its disk is full. */
     default boolean diskFull() {
         return false;

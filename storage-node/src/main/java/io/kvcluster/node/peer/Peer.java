@@ -50,6 +50,13 @@ final class Peer implements ClockPeer {
     volatile int protocolMin;
 
     volatile boolean ready;
+
+    /** See {@link Peers#isWarmingUp}. */
+    volatile boolean warmingUp;
+
+    /** See {@link LocalStoreInfo#hasData}. */
+    volatile boolean hasData;
+
     /** See {@link Peers#drainedEpoch}. Written on the peer loop only. */
     volatile long drainedEpoch;
 

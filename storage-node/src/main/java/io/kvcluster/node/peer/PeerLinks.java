@@ -318,6 +318,8 @@ final class PeerLinks {
                         heartbeat.getIncarnation(),
                         heartbeat.getDurableLsn(),
                         wiring.clock().nanos());
+                peer.warmingUp = heartbeat.getWarmingUp();
+                peer.hasData = heartbeat.getHasData();
                 peer.ready = heartbeat.getReady();
                 peer.drainedEpoch = Math.max(peer.drainedEpoch, heartbeat.getGaveUpTo());
                 peer.diskFull = heartbeat.getDiskFull();

@@ -147,6 +147,19 @@ public final class PeerNetwork implements Peers {
     }
 
     @Override
+    public boolean isWarmingUp(String storeId) {
+        Peer peer = peers.find(storeId);
+        return peer == null
+                ? storeId.equals(wiring.self().storeId()) && wiring.self().warmingUp()
+                : peer.warmingUp;
+    }
+
+    /** Returns true if any peer has reported that it has data for clients. Thread-safe. */
+    public boolean anyPeerHasData() {
+        return peers.all().stream().anyMatch(peer -> peer.hasData);
+    }
+
+    @Override
     public boolean isLinked(String storeId) {
         Peer peer = findUsablePeer(storeId);
         return peer == null ? storeId.equals(wiring.self().storeId()) : peer.foreground.established != null;
@@ -254,6 +267,7 @@ public final class PeerNetwork implements Peers {
                 session == null ? "" : session.resolvedAddress(),
                 peer.ringEpoch,
                 peer.ready,
+                peer.warmingUp,
                 session == null ? peer.linkError : "");
     }
 

@@ -9,6 +9,7 @@ package io.kvcluster.node.peer;
  * @param address the peer's current address; empty if it is not linked
  * @param ringEpoch the last reported ring epoch; 0 if none
  * @param ready whether the peer last reported that it serves clients
+ * @param warmingUp see {@link Peers#isWarmingUp}
  * @param linkError human-readable reason why there is no link; empty if there is one
  */
 public record PeerReport(
@@ -20,4 +21,5 @@ public record PeerReport(
         String address,
         long ringEpoch,
         boolean ready,
+        boolean warmingUp,
         String linkError) {}

@@ -60,6 +60,14 @@ public interface Peers {
     }
 
     /**
+     * Returns true if the store has just started and does not take clients yet, according to its last heartbeat. It
+     * serves every request, but slowly, so other stores should be preferred. Also works for the local store. Thread-safe.
+     */
+    default boolean isWarmingUp(String storeId) {
+        return false;
+    }
+
+    /**
      * Returns true if a link to the store is open. This detects an exited process long before it is marked down.
      * Thread-safe.
      */

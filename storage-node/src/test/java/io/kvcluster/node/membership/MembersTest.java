@@ -49,8 +49,8 @@ class MembersTest {
     void everyMemberIsListedWithPartitionCountsAndLiveness() throws IOException {
         Members members = members();
         reports = List.of(
-                new PeerReport(storeId("b"), "b", true, 111, 222, "10.0.0.2", 1, true, ""),
-                new PeerReport(storeId("c"), "c", false, 333, 0, "", 0, false, "connection refused"));
+                new PeerReport(storeId("b"), "b", true, 111, 222, "10.0.0.2", 1, true, false, ""),
+                new PeerReport(storeId("c"), "c", false, 333, 0, "", 0, false, false, "connection refused"));
         List<NodeView> nodes = members.nodes();
         assertThat(nodes).extracting(NodeView::getName).containsExactly("a", "b", "c", "d");
         assertThat(nodes).extracting(NodeView::getUp).containsExactly(true, true, false, false);
@@ -90,7 +90,7 @@ class MembersTest {
                         .setCopyEpoch(1));
         Ring ring = Ring.require(TestRings.withHash(table));
         Members members = members(ring.table());
-        reports = List.of(new PeerReport(storeId("b"), "b", true, 111, 222, "10.0.0.2", 1, true, ""));
+        reports = List.of(new PeerReport(storeId("b"), "b", true, 111, 222, "10.0.0.2", 1, true, false, ""));
         GetMappingResponse mapping = members.mapping(ring, 2);
         assertThat(mapping.getReplicasList()).extracting(NodeView::getName).containsExactly("c", "d", "a");
         assertThat(mapping.getMove().getPhase()).isEqualTo("COPY");

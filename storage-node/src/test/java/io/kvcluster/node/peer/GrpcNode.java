@@ -80,7 +80,7 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
         return peerNetwork.reports().stream()
                 .filter(report -> report.name().equals(peer))
                 .findFirst()
-                .orElse(new PeerReport("", peer, false, 0, 0, "", 0, false, "unknown"));
+                .orElse(new PeerReport("", peer, false, 0, 0, "", 0, false, false, "unknown"));
     }
 
     boolean isLinkedWith(String peer) {
