@@ -223,6 +223,10 @@ public record KvClusterSpec(
                 "How long a Raft follower waits for its leader before it starts an election, in milliseconds. Defaults to 500. Raise it if slow disks or networks cause unnecessary elections; failover then takes longer. Changing it restarts the pods one at a time.")
         @Nullable @Min(500) @Max(30000) Integer electionTimeoutMillis,
 
+        @JsonPropertyDescription(
+                "Time limit of a node's warm-up, in seconds. Defaults to 60; 0 disables the warm-up. A starting node runs internal requests until they are fast. Meanwhile it serves as a replica, but its pod is not Ready. A change restarts no pod, and applies to pods that are created afterwards.")
+        @Nullable @Min(0) @Max(600) Integer warmUpSeconds,
+
         @JsonPropertyDescription("Timeouts for failure detection and automatic member replacement.") @Default("{}")
         Healing healing,
 

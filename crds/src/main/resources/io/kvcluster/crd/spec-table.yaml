@@ -387,6 +387,20 @@ cases:
   spec: {electionTimeoutMillis: 30001}
   verdict: refused
   message: ["spec.electionTimeoutMillis", "30001", "less than or equal to 30000"]
+- title: "a disabled warm-up"
+  spec: {warmUpSeconds: 0}
+  verdict: accepted
+- title: "the longest warm-up"
+  spec: {warmUpSeconds: 600}
+  verdict: accepted
+- title: "a negative warm-up"
+  spec: {warmUpSeconds: -1}
+  verdict: refused
+  message: ["spec.warmUpSeconds", "-1", "greater than or equal to 0"]
+- title: "a warm-up that is too long"
+  spec: {warmUpSeconds: 601}
+  verdict: refused
+  message: ["spec.warmUpSeconds", "601", "less than or equal to 600"]
 - title: "a downAfter that is no duration"
   spec: {healing: {downAfter: soon}}
   verdict: refused

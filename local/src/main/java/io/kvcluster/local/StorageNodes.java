@@ -1,13 +1,9 @@
 package io.kvcluster.local;
 
 import io.kvcluster.local.kubelet.ImageCommand;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
 
 /** Builds the command that local mode runs in place of the storage node image. */
 public final class StorageNodes {
@@ -16,7 +12,6 @@ public final class StorageNodes {
 
     private static final String PREFIX = "kvcluster/storage-node";
     private static final String MAIN = "io.kvcluster.node.NodeMain";
-    private static final String TRAINING_MAIN = "io.kvcluster.node.training.TrainingRun";
     /** Same JVM flags as the image. The image's entry point script explains them. */
     static final List<String> FLAGS = List.of(
             "-XX:+UseCompactObjectHeaders",
@@ -43,40 +38,11 @@ public final class StorageNodes {
     }
 
     /**
-     * Returns the command that runs a storage node from a built checkout. The first call after each build also creates
-     * the AOT cache.
+     * Returns the command that runs a storage node from a built checkout.
      *
-     * @param progress receives a message for the user before the cache is created
      * @throws LocalException if the storage node has not been built
      */
-    public static ImageCommand ofCheckout(Path root, Consumer<String> progress) {
-        BuiltProgram built = BuiltProgram.of(root, "storage-node");
-        ImageCommand program = of(built.classPath());
-        return built.aotCacheFlag(
-                        () -> progress.accept(
-                                "Creating the AOT cache for faster node startup (once per build, about 30 s) ..."),
-                        (java, folder) -> runTraining(program, java, folder))
-                .map(program::withJavaFlag)
-                .orElse(program);
-    }
-
-    /** Runs the training run: one node in its own process, as in production, with two peer nodes and clients. */
-    private static boolean runTraining(ImageCommand program, List<String> java, Path folder)
-            throws IOException, InterruptedException {
-        // Use random addresses, because other nodes or another build may be running on this machine.
-        ThreadLocalRandom random = ThreadLocalRandom.current();
-        String addresses = "127." + random.nextInt(200, 255) + "." + random.nextInt(1, 255);
-        List<String> command = new ArrayList<>(List.of(java.getFirst(), "-Xmx256m", "-XX:+UseSerialGC"));
-        command.add("-XX:TieredStopAtLevel=1"); // The driver process is short-lived.
-        command.addAll(program.javaFlags());
-        command.addAll(List.of("-cp", program.classPath(), TRAINING_MAIN, folder.toString(), addresses));
-        command.addAll(java);
-        command.addAll(program.javaFlags());
-        command.addAll(List.of("-cp", program.classPath(), MAIN));
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve(AotCache.OUTPUT).toFile())
-                .start();
-        return AotCache.awaitSuccess(process);
+    public static ImageCommand ofCheckout(Path root) {
+        return of(BuiltProgram.of(root, "storage-node").classPath());
     }
 }

@@ -26,6 +26,7 @@ import io.kvcluster.crd.MemberStatus;
 import io.kvcluster.crd.Security;
 import io.kvcluster.crd.SecurityState;
 import io.kvcluster.e2e.testbed.FailedScenario;
+import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
@@ -102,6 +103,11 @@ public final class Cluster {
     /** Patches the spec, like {@code kubectl patch --type merge}. A null value removes a field. */
     public void patchSpec(String json) {
         generic(target).withName(name).patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":" + json + "}");
+    }
+
+    /** Sets the warm-up limit of {@link Spec#of}, for a cluster that was created under a CRD without that field. */
+    public void limitWarmUp() {
+        patchSpec(Serialization.asJson(Map.of(Spec.WARM_UP, Settings.warmUpSeconds())));
     }
 
     public void annotate(String annotation, String value) {

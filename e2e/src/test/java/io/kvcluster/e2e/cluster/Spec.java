@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,15 +12,21 @@ import java.util.Map;
 
 /** A spec as a user writes it: the API server fills in the missing fields. Immutable. */
 public record Spec(Map<String, Object> fields) {
+    public static final String WARM_UP = "warmUpSeconds";
+
     public Spec {
         fields = Map.copyOf(fields);
     }
 
-    /** Three pods with replication factor 3, in the target's zones, with fast failure detection and small volumes. */
+    /**
+     * Three pods with replication factor 3, in the target's zones, with fast failure detection and small volumes. The
+     * nodes do not warm up, unless {@code e2e.warmUp} sets a time limit in seconds.
+     */
     public static Spec of(Target target) {
         Spec spec = new Spec(Map.of())
                 .with("storage", Map.of("size", "256Mi", "reclaim", "Delete"))
                 .with("healing", Map.of("downAfter", "5s"))
+                .withWarmUp(Settings.warmUpSeconds())
                 .with("podTemplate", target.podTemplate());
         return target.zones().size() < 2 ? spec : spec.with("topology", Map.of("zones", target.zones()));
     }
@@ -58,6 +65,16 @@ public record Spec(Map<String, Object> fields) {
         JsonNode fastStart = json.valueToTree(Target.FAST_START_ENV);
         template.withArray(JsonPointer.compile("/spec/containers/0/env")).removeIf(fastStart::equals);
         return with("podTemplate", template);
+    }
+
+    /** Removes the field {@code warmUpSeconds}, so that the nodes warm up as in production. */
+    public Spec withWarmUp() {
+        return without(WARM_UP);
+    }
+
+    /** Sets the time limit of the warm-up; 0 disables it. */
+    public Spec withWarmUp(int seconds) {
+        return with(WARM_UP, seconds);
     }
 
     /** Requires client authentication, with these access rules. */

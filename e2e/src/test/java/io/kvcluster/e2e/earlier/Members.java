@@ -81,6 +81,7 @@ final class Members implements AutoCloseable {
                         "KV_CLUSTER", "upgraded",
                         "KV_NODE_NAME", node.name(),
                         "KV_ZONE", "zone-" + member,
+                        "KV_WARM_UP_SECONDS", "0",
                         "KV_ADDRESS", hostName(member),
                         "KV_BIND_ADDRESS", node.address().host(),
                         "KV_DATA_DIR", dataDirectory(member).toString(),

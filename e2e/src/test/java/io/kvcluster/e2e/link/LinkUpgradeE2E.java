@@ -53,7 +53,10 @@ final class LinkUpgradeE2E {
             Map<String, Stored> atBackup;
             Map<String, Stored> latest;
             try (Regions regions = new Regions(east, west)) {
-                Spec spec = Spec.of(first).with("partitions", 16).with("image", earlier.nodeImage());
+                Spec spec = Spec.of(first)
+                        .without(Spec.WARM_UP)
+                        .with("partitions", 16)
+                        .with("image", earlier.nodeImage());
                 regions.create(backups.archiving(spec), spec, List.of(Regions.MULTI_WRITER_PREFIX));
                 try (LinkWorkload workload = new LinkWorkload(target)) {
                     workload.start(east, "earlier/", Replication.SYNC).awaitWrites(WRITES_PER_PHASE);
@@ -86,6 +89,7 @@ final class LinkUpgradeE2E {
                     workload.start(regions.west(), Regions.MULTI_WRITER_PREFIX, Replication.ASYNC));
             for (Cluster cluster : order) {
                 cluster.target().upgradeOperator(Installation.current());
+                cluster.limitWarmUp();
                 Rollout.setImage(cluster, Installation.current().nodeImage());
                 regions.awaitInSync();
                 writers.forEach(each -> each.awaitWrites(WRITES_PER_PHASE));

@@ -83,10 +83,10 @@ final class Runbooks {
         return matcher.group(1);
     }
 
-    /** Adds the target's pod template to manifests, and replaces the forwarded ports by proxies. */
+    /** Adds the target's pod template to manifests, disables their warm-up, and replaces the forwarded ports by proxies. */
     private String adapt(String commands) {
         String podTemplate = Serialization.asJson(regions.east().target().podTemplate());
-        return commands.replace("\nspec:\n", "\nspec:\n  podTemplate: " + podTemplate + "\n")
+        return commands.replace("\nspec:\n", "\nspec:\n  warmUpSeconds: 0\n  podTemplate: " + podTemplate + "\n")
                 .replace(
                         "localhost:50051",
                         regions.proxyTo(regions.east()).address().toString())

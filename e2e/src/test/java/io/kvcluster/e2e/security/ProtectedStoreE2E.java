@@ -82,6 +82,8 @@ final class ProtectedStoreE2E {
                         node.address().host(),
                         "KV_PEER_PORT",
                         "0",
+                        "KV_WARM_UP_SECONDS",
+                        "0",
                         "KV_PARTITIONS",
                         "8",
                         "KV_DATA_DIR",

@@ -37,7 +37,7 @@ final class SecurityUpgradeE2E {
         try (Target upgraded = target.openNamespace("-upgrade", earlier)) {
             Cluster cluster = new Cluster(upgraded, "upgraded");
             SecuredCluster secured = new SecuredCluster(cluster);
-            cluster.apply(Spec.of(upgraded).with("partitions", 16));
+            cluster.apply(Spec.of(upgraded).without(Spec.WARM_UP).with("partitions", 16));
             Rollout.awaitImage(cluster, earlier.nodeImage());
 
             try (LeakCheck leaks = new LeakCheck(cluster);
@@ -54,6 +54,7 @@ final class SecurityUpgradeE2E {
 
                 load.during("nodeUpgrade", () -> {
                     upgraded.upgradeOperator(current);
+                    cluster.limitWarmUp();
                     Rollout.setImage(cluster, current.nodeImage());
                 });
                 load.during("strict", () -> secured.awaitStage(PeerTlsStage.STRICT));

@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvcluster.local.LocalCluster;
 import io.kvcluster.local.LocalConfig;
 import io.kvcluster.local.StorageNodes;
-import io.kvcluster.local.kubelet.ImageCommand;
 import io.kvcluster.local.kubelet.RunningPod;
 import io.kvcluster.operator.Operator;
 import io.kvcluster.operator.OperatorConfig;
@@ -65,23 +64,12 @@ final class LocalTarget implements Target {
                         LocalConfig.Ports.FREE,
                         LocalConfig.DEFAULT_ZONES,
                         CpuShares.java(FOLDER),
-                        List.of(nodes()),
+                        List.of(StorageNodes.ofCheckout(CHECKOUT)),
                         this::startedOperator,
                         LocalConfig.DEFAULT_GRACE,
                         /* faultInjection= */ true)));
         injected.clear();
         client = cluster.client();
-    }
-
-    /**
-     * Fails if the AOT cache is missing. That would otherwise go unnoticed, because the nodes only start more slowly.
-     */
-    private static ImageCommand nodes() {
-        ImageCommand nodes = StorageNodes.ofCheckout(CHECKOUT, _ -> {});
-        if (nodes.javaFlags().stream().noneMatch(flag -> flag.startsWith("-XX:AOTCache="))) {
-            throw new IllegalStateException("nodes start without what an earlier start left; the log says why");
-        }
-        return nodes;
     }
 
     private AutoCloseable startedOperator(KubernetesClient access) {

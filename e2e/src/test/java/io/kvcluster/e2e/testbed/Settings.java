@@ -76,6 +76,16 @@ public final class Settings {
         return number("slowness", 1);
     }
 
+    /** Returns the time limit of the warm-up in scenarios that set none. The default, 0, disables it. */
+    public static int warmUpSeconds() {
+        String seconds = text("warmUp").orElse("0");
+        if (!seconds.matches("[0-9]{1,3}") || Integer.parseInt(seconds) > 600) {
+            throw new IllegalArgumentException(
+                    "e2e.warmUp is " + seconds + ", but must be a number of seconds from 0 to 600");
+        }
+        return Integer.parseInt(seconds);
+    }
+
     /** Returns the address at which pods reach this machine. */
     public static String host() {
         return text("s3.host").orElse("127.0.0.1");

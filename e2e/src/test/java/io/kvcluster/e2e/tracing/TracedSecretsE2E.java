@@ -49,6 +49,7 @@ final class TracedSecretsE2E {
               replicas: 1
               replicationFactor: 1
               partitions: 8
+              warmUpSeconds: 0
               security: {clientAuth: Required}
               podTemplate:
                 spec:

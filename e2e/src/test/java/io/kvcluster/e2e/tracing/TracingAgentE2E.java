@@ -264,6 +264,8 @@ final class TracingAgentE2E {
                 HOST,
                 "KV_BIND_ADDRESS",
                 HOST,
+                "KV_WARM_UP_SECONDS",
+                "0",
                 "KV_PARTITIONS",
                 "8",
                 "KV_DATA_DIR",

@@ -119,7 +119,7 @@ final class UpCommand implements Callable<Integer> {
         // Must be set before the first logger is created.
         System.setProperty(
                 "kvcluster.local.log", folder.path().resolve("local.log").toString());
-        LocalConfig config = LocalConfig.of(folder.path(), ports(), java.util.List.of(image(out)), this::startOperator);
+        LocalConfig config = LocalConfig.of(folder.path(), ports(), java.util.List.of(image()), this::startOperator);
         CountDownLatch closed = new CountDownLatch(1);
         LocalCluster cluster = LocalCluster.start(config);
         Thread hook = new Thread(() -> stop(cluster, out, closed), "stop");
@@ -161,14 +161,11 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private io.kvcluster.local.kubelet.ImageCommand image(PrintWriter out) {
+    private io.kvcluster.local.kubelet.ImageCommand image() {
         if (nodeClassPath != null) {
             return StorageNodes.of(nodeClassPath);
         }
-        return StorageNodes.ofCheckout(home(), line -> {
-            out.println(line);
-            out.flush();
-        });
+        return StorageNodes.ofCheckout(home());
     }
 
     private static Path home() {

@@ -56,6 +56,7 @@ final class PlanRequest {
                 now.durability(),
                 now.fsyncIntervalMillis(),
                 now.electionTimeoutMillis(),
+                now.warmUpSeconds(),
                 now.healing(),
                 now.faultInjection(),
                 now.backup(),

@@ -58,6 +58,7 @@ public final class HeldSettings {
                 imports ? Durability.FSYNC : spec.durability(),
                 imports ? null : spec.fsyncIntervalMillis(),
                 spec.electionTimeoutMillis(),
+                spec.warmUpSeconds(),
                 spec.healing(),
                 raft ? spec.faultInjection() : null,
                 spec.backup(),

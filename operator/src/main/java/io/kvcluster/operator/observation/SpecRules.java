@@ -256,6 +256,9 @@ public final class SpecRules {
             range("spec.fsyncIntervalMillis", spec.fsyncIntervalMillis(), 1, 10_000);
         }
         range("spec.electionTimeoutMillis", spec.electionTimeoutOrDefault(), 500, 30_000);
+        if (spec.warmUpSeconds() != null) {
+            range("spec.warmUpSeconds", spec.warmUpSeconds(), 0, 600);
+        }
         healing(spec.healing());
     }
 

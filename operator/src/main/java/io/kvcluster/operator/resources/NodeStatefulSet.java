@@ -80,7 +80,10 @@ public final class NodeStatefulSet {
                 .build();
     }
 
-    /** Hashes the spec fields that affect pods. Pods with a different hash are restarted one at a time. */
+    /**
+     * Hashes the spec fields that affect running pods. Pods with a different hash are restarted one at a time. The
+     * warm-up's limit is left out, because it affects only a start.
+     */
     public static String podHash(KvClusterSpec spec) {
         Map<String, Object> requested = new TreeMap<>();
         requested.put("image", String.valueOf(spec.image()));
@@ -285,6 +288,9 @@ public final class NodeStatefulSet {
         if (spec.electionTimeoutMillis() != null) { // only when set, so that existing pod templates do not change
             environment.add(
                     new EnvVar("KV_ELECTION_TIMEOUT_MILLIS", String.valueOf(spec.electionTimeoutMillis()), null));
+        }
+        if (spec.warmUpSeconds() != null) {
+            environment.add(new EnvVar("KV_WARM_UP_SECONDS", String.valueOf(spec.warmUpSeconds()), null));
         }
         return environment;
     }
