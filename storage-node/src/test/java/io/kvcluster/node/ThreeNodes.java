@@ -50,6 +50,7 @@ final class ThreeNodes implements AutoCloseable {
 
     void start(int node) throws Exception {
         Map<String, String> environment = new HashMap<>(settings);
+        environment.putIfAbsent("KV_SHUTDOWN_GRACE_MILLIS", "500"); // Tests leave idle connections open.
         environment.put("KV_CLUSTER", "three");
         environment.put("KV_WARM_UP_SECONDS", "0");
         environment.put("KV_NODE_NAME", "three-" + node);

@@ -136,6 +136,7 @@ final class StoppingNode implements AutoCloseable {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
+                        stopping.beginDrain();
                         return stopping.stop(grace);
                     } catch (InterruptedException e) {
                         throw new IllegalStateException(e);

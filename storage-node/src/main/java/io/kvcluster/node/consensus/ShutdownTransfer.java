@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 final class ShutdownTransfer {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A transfer that has not completed is retried with the next successor at this interval. */
+    /** A transfer that has not completed is retried with the next successor. An earlier retry could split the vote. */
     private static final int RETRY_TICKS = 5;
 
     private final Clock clock;
@@ -20,6 +20,8 @@ final class ShutdownTransfer {
     private final List<Runnable> waiting = new ArrayList<>();
 
     private long deadlineNanos;
+    private long lastTick;
+    private long attemptTick;
     private boolean requestSinceLastTick;
 
     ShutdownTransfer(Clock clock, Supplier<Stream<RaftReplica>> groups) {
@@ -31,6 +33,13 @@ final class ShutdownTransfer {
     void start(Runnable whenDone) {
         waiting.add(whenDone);
         deadlineNanos = clock.nanos() + TIMEOUT_NANOS;
+        if (waiting.size() == 1) {
+            attempt();
+        }
+    }
+
+    private void attempt() {
+        attemptTick = lastTick;
         groups.get().forEach(RaftReplica::transferLeadership);
     }
 
@@ -40,6 +49,7 @@ final class ShutdownTransfer {
     }
 
     void tick(long ticks) {
+        lastTick = ticks;
         if (waiting.isEmpty()) {
             return;
         }
@@ -49,8 +59,8 @@ final class ShutdownTransfer {
             List<Runnable> done = List.copyOf(waiting);
             waiting.clear();
             done.forEach(Runnable::run);
-        } else if (ticks % RETRY_TICKS == 0) {
-            groups.get().forEach(RaftReplica::transferLeadership);
+        } else if (ticks - attemptTick > RETRY_TICKS) {
+            attempt();
         }
     }
 }

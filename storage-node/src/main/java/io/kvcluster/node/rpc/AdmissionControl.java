@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admission control: limits the number of in-flight requests, and signals when they have drained.
@@ -27,20 +28,23 @@ public final class AdmissionControl {
 
     private final int maxRequests;
     private final MemoryAccount memory;
+    private final ClientConnections connections;
     private final AtomicInteger inFlightRequests = new AtomicInteger();
 
     private final LongAdder rejections = new LongAdder();
-    private final CompletableFuture<Void> idle = new CompletableFuture<>();
+    private volatile @Nullable CompletableFuture<Void> idle;
     private volatile boolean closed;
 
     public AdmissionControl(RpcLimits limits) {
         this.maxRequests = limits.requests();
         this.memory = limits.memory().account(MemoryUse.REQUESTS);
+        this.connections = limits.connections();
     }
 
     /** Tries to admit a request. The caller must call {@link #release} if and only if the result is ADMITTED. */
     public Decision tryAdmit() {
-        // Increment before reading `closed`, so that either close() sees this request or this request sees `closed`.
+        connections.onRequest();
+        // Increment before reading `closed`, so that either awaitIdle() sees this request or this request sees `closed`.
         int inFlight = inFlightRequests.incrementAndGet();
         if (closed) {
             release();
@@ -76,23 +80,26 @@ public final class AdmissionControl {
     }
 
     public void release() {
-        if (inFlightRequests.decrementAndGet() == 0 && closed) {
-            idle.complete(null);
+        CompletableFuture<Void> awaited = inFlightRequests.decrementAndGet() == 0 ? idle : null;
+        if (awaited != null) {
+            awaited.complete(null);
         }
     }
 
     /** Rejects all further requests. */
     public void close() {
         closed = true;
-        if (inFlightRequests.get() == 0) {
-            idle.complete(null);
-        }
     }
 
-    /** Blocks until all requests have completed, and returns false on timeout. Call {@link #close} first. */
+    /** Blocks until no request is in flight, and returns false on timeout. For one thread at a time. */
     public boolean awaitIdle(Duration grace) throws InterruptedException {
+        CompletableFuture<Void> awaited = new CompletableFuture<>();
+        idle = awaited;
+        if (inFlightRequests.get() == 0) {
+            return true;
+        }
         try {
-            idle.get(grace.toMillis(), TimeUnit.MILLISECONDS);
+            awaited.get(grace.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException late) {
             return false;

@@ -17,10 +17,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the memory of the connections to all client ports. A new connection is always accepted, because it may be a health
- * probe; at the limit, the one that has been idle longest is closed. Thread-safe.
+ * probe; at the limit, the one that has been idle longest is closed. Also tells a stopping node whether clients still use it.
+ * Thread-safe.
  */
 public final class ClientConnections {
     private static final Logger log = LoggerFactory.getLogger(ClientConnections.class);
+
+    /** A stopping node expects no further request on a connection that has been idle for this long. */
+    private static final long DRAIN_IDLE_NANOS = TimeUnit.SECONDS.toNanos(6);
+
+    /** After a request, its client may connect again, and a Service with outdated endpoints may choose this node. */
+    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Keeps the loops from writing to a shared field for every request. */
+    private static final long REQUEST_RESOLUTION_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** Leaves file descriptors for the store. */
     private static final int MAX_CONNECTIONS = 16_384;
@@ -38,11 +48,14 @@ public final class ClientConnections {
     private final Set<Connection> open = Sets.newConcurrentHashSet();
     private final LongAdder evictions = new LongAdder();
     private volatile long nextLogNanos;
+    private volatile long lastRequestNanos;
+    private volatile boolean draining;
 
     public ClientConnections(MemoryBudget budget, Clock clock) {
         this.memory = budget.account(MemoryUse.CONNECTIONS);
         this.clock = clock;
         this.nextLogNanos = clock.nanos();
+        this.lastRequestNanos = clock.nanos() - RECONNECT_NANOS;
     }
 
     /**
@@ -63,6 +76,25 @@ public final class ClientConnections {
     public static void abort(Channel channel) {
         ChannelHandlerContext first = channel.pipeline().firstContext();
         var _ = first == null ? channel.close() : first.close();
+    }
+
+    /** From now on, each HTTP and Redis connection ends after a response, when its client can notice that in time. */
+    public void beginDrain() {
+        draining = true;
+    }
+
+    /** Whether a client is likely to send another request, on an open connection or on a new one. */
+    public boolean expectsRequests() {
+        long now = clock.nanos();
+        return now - lastRequestNanos < RECONNECT_NANOS
+                || open.stream().anyMatch(each -> each.awaited && now - each.usedNanos < DRAIN_IDLE_NANOS);
+    }
+
+    void onRequest() {
+        long now = clock.nanos();
+        if (now - lastRequestNanos > REQUEST_RESOLUTION_NANOS) {
+            lastRequestNanos = now;
+        }
     }
 
     public int count() {
@@ -103,6 +135,7 @@ public final class ClientConnections {
         private final MemoryLease lease = memory.newLease();
         private volatile long usedNanos = clock.nanos();
         private volatile boolean removed;
+        private volatile boolean awaited = true;
 
         private Connection(Channel channel, int idleBytes) {
             this.channel = channel;
@@ -122,6 +155,16 @@ public final class ClientConnections {
             if (grows) {
                 enforceLimit();
             }
+        }
+
+        /** Sets whether a stopping node waits for the connection's next request, as it does by default. */
+        public void setAwaited(boolean awaited) {
+            this.awaited = awaited;
+        }
+
+        /** See {@link #beginDrain}. Thread-safe. */
+        public boolean isDraining() {
+            return draining;
         }
 
         /** Whether the connection is about to close, so that its input must be dropped. */

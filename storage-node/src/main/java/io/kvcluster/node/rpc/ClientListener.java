@@ -1,5 +1,6 @@
 package io.kvcluster.node.rpc;
 
+import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.AbstractByteBufAllocator;
@@ -12,12 +13,15 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** One listening port and its connections. Thread-safe. */
@@ -36,16 +40,28 @@ public final class ClientListener {
     private static final long RESPONSE_GRACE_MILLIS = 500;
     private static final long CLOSE_MILLIS = 5_000;
 
+    /** A connection that is accepted just before the port closes has this long to send its first request. */
+    private static final long FIRST_REQUEST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private static final AttributeKey<Long> ACCEPTED_NANOS = AttributeKey.valueOf("acceptedNanos");
+
     private final ChannelGroup connections;
     private final Channel server;
+    private final Clock clock;
+    private volatile boolean stopping;
 
     /**
      * @param name of the protocol, for errors
      * @param protocol creates the first handler of a connection
      */
     public ClientListener(
-            String name, InetSocketAddress address, EventLoops loops, Function<Channel, ChannelHandler> protocol)
+            String name,
+            InetSocketAddress address,
+            EventLoops loops,
+            Clock clock,
+            Function<Channel, ChannelHandler> protocol)
             throws IOException {
+        this.clock = clock;
         connections = new DefaultChannelGroup(loops.group().next(), true);
         ChannelFuture bound = new ServerBootstrap()
                 .group(loops.group())
@@ -62,8 +78,12 @@ public final class ClientListener {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        channel.attr(ACCEPTED_NANOS).set(clock.nanos());
                         connections.add(channel);
                         channel.pipeline().addLast(protocol.apply(channel));
+                        if (stopping) {
+                            sendStopping(channel);
+                        }
                     }
                 })
                 .bind(address)
@@ -89,8 +109,15 @@ public final class ClientListener {
 
     /** Closes the port, and sends {@link Stopping} to its connections. Blocks. */
     public void beginStop() {
+        stopping = true;
         server.close().awaitUninterruptibly(CLOSE_MILLIS);
-        connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(new Stopping()));
+        connections.forEach(this::sendStopping);
+    }
+
+    private void sendStopping(Channel channel) {
+        long delayNanos = channel.attr(ACCEPTED_NANOS).get() + FIRST_REQUEST_NANOS - clock.nanos();
+        Runnable send = () -> channel.pipeline().fireUserEventTriggered(new Stopping());
+        var _ = channel.eventLoop().schedule(send, Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
     }
 
     /** Waits for the connections to close, and then closes the rest. Returns true if none was left. */
@@ -112,6 +139,13 @@ public final class ClientListener {
         var _ = channel.deregister().addListener(_ -> {
             var _ = channel.eventLoop().register(channel).addListener(_ -> write.run());
         });
+    }
+
+    /** Holds back the last packet until {@link #closeOutput}, so that it carries the FIN. Needs the epoll transport. */
+    public static void cork(Channel channel) {
+        if (channel.isActive()) {
+            var _ = channel.config().setOption(EpollChannelOption.TCP_CORK, true);
+        }
     }
 
     /** Ends the output, with or without TLS, and leaves the input open. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Logger;
 
 /**
@@ -42,6 +43,7 @@ public final class GrpcApiServer {
     private record Listener(Server server, GrpcSessions sessions) {}
 
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean stopping = new AtomicBoolean();
     private final GrpcHealth health;
     private final AdmissionControl admission;
 
@@ -163,28 +165,45 @@ public final class GrpcApiServer {
         return admission.rejections() + connections.rejections();
     }
 
+    /** Asks clients to close their sessions and connections. The ports stay open, and all requests are served. */
+    public void beginDrain() {
+        listeners.forEach(listener -> listener.sessions().close());
+        connections.beginDrain();
+    }
+
+    /** Closes the ports, and asks the remaining clients to close their sessions and connections. */
+    public void beginStop() {
+        if (stopping.getAndSet(true)) {
+            return;
+        }
+        health.close();
+        for (Listener listener : listeners) {
+            listener.sessions().close();
+            listener.server().shutdown();
+        }
+    }
+
     /**
-     * Shuts down gracefully. Rejects new requests, blocks for up to the grace period until in-flight requests complete
-     * and clients acknowledge the shutdown, then closes the remaining connections.
+     * Calls {@link #beginStop}, blocks for up to the grace period until requests complete and clients acknowledge the
+     * shutdown, and closes the remaining connections. Requests are rejected only in the last quarter of that period.
      *
      * @return true if every request received a response
      */
     public boolean stop(Duration grace) throws InterruptedException {
         long deadlineNanos = clock.nanos() + grace.toNanos();
-        health.close();
-        admission.close();
-        for (Listener listener : listeners) {
-            listener.sessions().close();
-            listener.server().shutdown();
+        long lastRequestNanos = deadlineNanos - grace.toNanos() / 4;
+        beginStop();
+        if (admission.awaitIdle(until(lastRequestNanos))) {
+            closeStalledWatches(lastRequestNanos);
         }
-        boolean drained = admission.awaitIdle(grace);
-        closeStalledWatches(Math.min(WATCH_DRAIN.toNanos(), deadlineNanos - clock.nanos()));
-        // A client that has not seen the shutdown yet may have a request in transit. An explicit rejection lets it
-        // retry on another node, whereas a closed connection leaves the outcome unknown. gRPC closes each connection
-        // once its client has acknowledged the shutdown and has no open calls.
+        // A client that has not seen the shutdown yet may have a request in transit. gRPC closes each connection once
+        // its client has acknowledged the shutdown and has no open calls.
+        var _ = awaitTermination(lastRequestNanos);
+        // A rejection lets a client retry on another node, whereas a closed connection leaves the outcome unknown.
+        admission.close();
+        boolean drained = admission.awaitIdle(until(deadlineNanos));
+        drained &= awaitTermination(deadlineNanos);
         for (Listener listener : listeners) {
-            drained &= listener.server()
-                    .awaitTermination(Math.max(0, deadlineNanos - clock.nanos()), TimeUnit.NANOSECONDS);
             listener.server().shutdownNow();
             listener.server().awaitTermination(5, TimeUnit.SECONDS);
         }
@@ -193,11 +212,24 @@ public final class GrpcApiServer {
     }
 
     /** gRPC keeps an ended call open until the client has read its messages. */
-    private void closeStalledWatches(long waitNanos) throws InterruptedException {
-        long deadlineNanos = clock.nanos() + waitNanos;
-        for (Listener listener : listeners) {
-            listener.server().awaitTermination(Math.max(0, deadlineNanos - clock.nanos()), TimeUnit.NANOSECONDS);
+    private void closeStalledWatches(long latestNanos) throws InterruptedException {
+        long now = clock.nanos();
+        if (!awaitTermination(now + Math.min(WATCH_DRAIN.toNanos(), latestNanos - now))
+                && admission.awaitIdle(until(latestNanos))) {
+            connections.closeWatching();
         }
-        connections.closeWatching();
+    }
+
+    private boolean awaitTermination(long deadlineNanos) throws InterruptedException {
+        boolean terminated = true;
+        for (Listener listener : listeners) {
+            terminated &=
+                    listener.server().awaitTermination(until(deadlineNanos).toNanos(), TimeUnit.NANOSECONDS);
+        }
+        return terminated;
+    }
+
+    private Duration until(long deadlineNanos) {
+        return Duration.ofNanos(Math.max(0, deadlineNanos - clock.nanos()));
     }
 }

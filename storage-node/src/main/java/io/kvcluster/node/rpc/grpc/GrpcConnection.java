@@ -216,6 +216,11 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
         return watching;
     }
 
+    /** gRPC sends GOAWAY, accepts the calls that are in transit, and closes after the last call. Thread-safe. */
+    void goAway() {
+        var _ = context.channel().close();
+    }
+
     /** Thread-safe. */
     void abort() {
         services.loop().post(() -> ClientConnections.abort(context.channel()));

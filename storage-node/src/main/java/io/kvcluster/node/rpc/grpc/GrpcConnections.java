@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 
 /** Gives each accepted socket a {@link GrpcConnection}, and each call its gate. It must be the first interceptor. */
 final class GrpcConnections extends ServerTransportFilter implements ServerInterceptor {
@@ -37,6 +38,9 @@ final class GrpcConnections extends ServerTransportFilter implements ServerInter
 
     /** The heap of an idle connection with TLS. */
     private static final int CONNECTION_BYTES = 24 * 1024;
+
+    /** How long a stopping node uses a new connection. A client that reaches it again must not reconnect in a tight loop. */
+    private static final long DRAINING_CONNECTION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private record Accepted(
             Channel channel, SocketAddress remote, SocketAddress local, ClientConnections.Connection tracked) {}
@@ -48,6 +52,7 @@ final class GrpcConnections extends ServerTransportFilter implements ServerInter
     private final List<Loop> loops;
     private final Queue<Accepted> negotiating = new ConcurrentLinkedQueue<>();
     private final Set<GrpcConnection> established = Sets.newConcurrentHashSet();
+    private volatile boolean draining;
 
     GrpcConnections(RpcLimits limits, AdmissionControl admission, EventLoops eventLoops, Clock clock) {
         this.limits = limits;
@@ -81,6 +86,8 @@ final class GrpcConnections extends ServerTransportFilter implements ServerInter
                 channel.remoteAddress(),
                 channel.localAddress(),
                 limits.connections().add(channel, CONNECTION_BYTES));
+        // GOAWAY reaches an idle client too.
+        accepted.tracked().setAwaited(false);
         negotiating.add(accepted);
         var _ = channel.closeFuture().addListener(_ -> negotiating.remove(accepted));
     }
@@ -108,6 +115,9 @@ final class GrpcConnections extends ServerTransportFilter implements ServerInter
         GrpcConnection connection = GrpcConnection.install(
                 channel, accepted.tracked(), client, new MessageGate.Services(limits, admission, watchEvents, loop));
         established.add(connection);
+        if (draining) {
+            loop.schedule(DRAINING_CONNECTION_NANOS, connection::goAway);
+        }
         var _ = channel.closeFuture().addListener(_ -> {
             established.remove(connection);
             client.unregister();
@@ -130,6 +140,12 @@ final class GrpcConnections extends ServerTransportFilter implements ServerInter
         }
         gate.addOverhead(headerBytes);
         return gate.attach(call).start(headers, next);
+    }
+
+    /** Asks the clients of all present and future connections to use another connection for further calls. */
+    void beginDrain() {
+        draining = true;
+        established.forEach(GrpcConnection::goAway);
     }
 
     /** Closes every connection that has ever opened a watch. */

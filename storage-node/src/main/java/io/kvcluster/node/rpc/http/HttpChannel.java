@@ -42,6 +42,9 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
     /** Longer than the idle timeouts of common proxies and clients, so that they close a connection first. */
     static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
+    /** At shutdown, the time for a client to read its last response, or the end of its watch. */
+    private static final long LAST_READ_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final int MAX_DISCARD_BYTES = 2 * RpcLimits.BODY_BYTES;
     private static final byte[] NO_BYTES = {};
     private static final Logger log = LoggerFactory.getLogger(HttpChannel.class);
@@ -72,7 +75,10 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
     private long discardedBytes;
     private boolean inputEnded;
     private boolean advancing;
-    private boolean closeWhenIdle;
+    private boolean usesApi;
+    private boolean lingering;
+    private volatile boolean pipelined;
+    private volatile boolean closeWhenIdle;
     private volatile ResponseMemory.@Nullable Client watch;
 
     HttpChannel(
@@ -110,6 +116,14 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
             onClose(client::unregister);
         }
         return client;
+    }
+
+    /**
+     * Whether the current response must ask the client to close the connection, because the node is stopping. While the
+     * port is open, pipelined requests are served first. Thread-safe.
+     */
+    boolean isLastResponse() {
+        return closeWhenIdle || (tracked.isDraining() && !pipelined);
     }
 
     EventLoop loop() {
@@ -186,9 +200,16 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
         } finally {
             advancing = false;
         }
+        notePipelining();
         tracked.update(state == State.SERVING || watch != null, parser.memoryBytes());
         if (!inputEnded) {
             channel.config().setAutoRead(state != State.SERVING || bodyRead != null || parser.bufferedBytes() == 0);
+        }
+    }
+
+    private void notePipelining() {
+        if (pipelined != (parser.bufferedBytes() > 0)) {
+            pipelined = parser.bufferedBytes() > 0;
         }
     }
 
@@ -205,6 +226,10 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
             case DISCARDING -> {
                 if (inputEnded) {
                     close();
+                } else if (closeWhenIdle && !lingering) {
+                    lingering = true;
+                    var _ = loop().schedule(
+                                    () -> ClientConnections.abort(channel), LAST_READ_NANOS, TimeUnit.NANOSECONDS);
                 }
             }
         }
@@ -266,6 +291,12 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
         cancel(smallBodyTimer);
         smallBodyTimer = null;
         state = State.SERVING;
+        if (!usesApi) {
+            // Probes and scrapes do not delay a shutdown.
+            usesApi = !HttpRoutes.isMonitoringPath(head.path());
+            tracked.setAwaited(usesApi);
+        }
+        notePipelining();
         handler.handle(this, head, body);
     }
 
@@ -359,6 +390,7 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
     void discardInput() {
         onLoop(new CompletableFuture<>(), () -> {
             state = State.DISCARDING;
+            tracked.setAwaited(false);
             parser.discardInput();
             advance();
         });
@@ -372,9 +404,7 @@ final class HttpChannel extends ChannelInboundHandlerAdapter {
         discardInput();
         ClientListener.closeOutput(channel);
         cancel(idleTimer);
-        if (closeWhenIdle) {
-            close();
-        } else if (channel.isActive()) {
+        if (channel.isActive()) {
             idleTimer = loop().schedule(this::close, handler.bodyTimeout().toNanos(), TimeUnit.NANOSECONDS);
         }
     }

@@ -254,7 +254,7 @@ final class HttpRequestHandler {
         }
 
         private void write(HttpReply reply) {
-            boolean last = reply.close() || !body.finished() || !request.keepsAlive();
+            boolean last = reply.close() || !body.finished() || !request.keepsAlive() || channel.isLastResponse();
             ResponseHead head = new ResponseHead(last ? reply.withConnectionClose() : reply, clock.wallMillis());
             if (reply.status() != HttpResponseStatus.NO_CONTENT.code() && reply.stream() == null) {
                 head.add("Content-Length", Integer.toString(reply.body().length));

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The HTTP and HTTPS server for the JSON API, cluster information, probes and metrics. Its connections share the
@@ -40,6 +41,7 @@ public final class HttpServer {
     private final ResponseMemory watchEvents;
     private final HttpOperations operations;
     private final List<ClientListener> plaintext = new ArrayList<>();
+    private final List<ClientListener> stopping = new ArrayList<>();
     private Optional<HttpsPorts> https = Optional.empty();
 
     private HttpServer(EventLoops loops, RpcBackend backend, Clock clock, RpcLimits limits, HttpOrigins origins) {
@@ -142,7 +144,7 @@ public final class HttpServer {
 
     private ClientListener listen(InetSocketAddress address, HttpRequestHandler handler, Optional<TlsAcceptor> tls)
             throws IOException {
-        return new ClientListener("HTTP", address, loops, accepted -> {
+        return new ClientListener("HTTP", address, loops, clock, accepted -> {
             ClientConnections.Connection tracked =
                     limits.connections().add(accepted, tls.isPresent() ? TLS_CONNECTION_BYTES : CONNECTION_BYTES);
             return new ProtocolDetector(
@@ -174,22 +176,39 @@ public final class HttpServer {
         return admission.rejections() + responses.rejections() + watchEvents.rejections();
     }
 
+    /** Returns the connections of all client ports. */
+    public ClientConnections connections() {
+        return limits.connections();
+    }
+
+    /** Closes the ports and the idle connections. Every other connection ends after its next response. */
+    public void beginStop() {
+        if (stopping.isEmpty()) {
+            stopping.addAll(plaintext);
+            https.ifPresent(ports -> stopping.addAll(ports.detach()));
+            stopping.forEach(ClientListener::beginStop);
+        }
+    }
+
     /**
-     * Shuts down gracefully. Rejects new client requests (503, SHUTTING_DOWN) while still serving probes, blocks for up
-     * to the grace period until in-flight requests complete, then closes.
+     * Calls {@link #beginStop}, blocks for up to the grace period until the connections have ended, and closes the rest.
      *
      * @return true if every request received a response
      */
-    public boolean stop(Duration grace) throws InterruptedException {
+    public boolean stop(Duration grace) {
+        long deadlineNanos = clock.nanos() + grace.toNanos();
+        beginStop();
+        boolean drained = true;
+        for (ClientListener listener : stopping) {
+            drained &= listener.finishStop(Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.nanos())));
+        }
         admission.close();
-        boolean drained = admission.awaitIdle(grace);
-        close();
         return drained;
     }
 
-    /** Closes the ports without waiting for requests. */
+    /** Closes the ports, after a brief wait for responses that are being written. */
     public void close() {
-        https.ifPresent(HttpsPorts::stop);
+        https.ifPresent(ports -> ports.detach().forEach(ClientListener::stop));
         plaintext.forEach(ClientListener::stop);
     }
 }

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -128,12 +130,18 @@ final class HttpsPorts {
                 .toList();
     }
 
-    void stop() {
+    /** Opens no further port, and returns the open ones, which the caller must stop. */
+    List<ClientListener> detach() {
+        List<ClientListener> open = new ArrayList<>();
         runAndWait(() -> {
             stopped = true;
-            reconcile();
+            for (Port port : ports) {
+                Optional.ofNullable(port.server).ifPresent(open::add);
+                port.server = null;
+            }
         });
         executor.shutdown();
+        return open;
     }
 
     private void runAndWait(Runnable task) {

@@ -171,15 +171,26 @@ final class RespChannel extends ChannelInboundHandlerAdapter implements RespConn
     }
 
     @Override
+    public boolean isDraining() {
+        return draining || tracked.isDraining();
+    }
+
+    @Override
+    public void cork() {
+        ClientListener.cork(channel);
+    }
+
+    @Override
     public void finish() {
         finished = true;
+        tracked.setAwaited(false);
         if (inputEnded) {
             var _ = channel.close();
             return;
         }
         channel.config().setAutoRead(true);
         ClientListener.closeOutput(channel);
-        closeWhenQuiet(services.clock().nanos() + (draining ? LINGER_NANOS : QUIET_NANOS));
+        closeWhenQuiet(services.clock().nanos() + (isDraining() ? LINGER_NANOS : QUIET_NANOS));
     }
 
     private void closeWhenQuiet(long latestNanos) {

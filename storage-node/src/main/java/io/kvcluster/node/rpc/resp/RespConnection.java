@@ -27,6 +27,12 @@ final class RespConnection implements Scheduler {
         /** @param bufferedBytes the input that no request has reserved */
         void update(boolean reading, boolean busy, long bufferedBytes);
 
+        /** Whether the node is stopping, and the client should move to another node. */
+        boolean isDraining();
+
+        /** Delivers the end of the remaining output together with the end of the stream. {@link #finish} must follow. */
+        void cork();
+
         /** Ends the output, and discards the input until the client closes. */
         void finish();
 
@@ -45,6 +51,7 @@ final class RespConnection implements Scheduler {
     private final ReplyQueue output;
     private final Pipeline pipeline;
     private final Session session;
+    private final ClientPauses pauses;
 
     /** Holds a large command while it arrives. A small one, or one that still waits for memory, counts as the connection's buffer. */
     private final MemoryLease upload;
@@ -63,6 +70,7 @@ final class RespConnection implements Scheduler {
         this.services = services;
         this.socket = socket;
         this.upload = services.admission().newLease();
+        this.pauses = new ClientPauses(services.clock());
         this.output = new ReplyQueue(services, socket, this);
         this.session = new Session(services, this, evidence, () -> stopped = true);
         this.pipeline = new Pipeline(services, session.programs(), output, parser::receivedBytes);
@@ -72,6 +80,7 @@ final class RespConnection implements Scheduler {
 
     void onInput(ByteBuf bytes) {
         run(() -> {
+            pauses.end();
             if (!stopped) {
                 parser.add(bytes);
             }
@@ -140,6 +149,9 @@ final class RespConnection implements Scheduler {
             pipeline.advance();
         }
         boolean busy = !pipeline.isEmpty() || !output.isEmpty();
+        if (!stopped && pipeline.isEmpty() && parser.isIdle() && !session.isInTransaction()) {
+            onCommandsComplete();
+        }
         boolean exhausted = inputEnded && !parser.hasInput();
         if (!busy && (stopped || exhausted || (draining && parser.isIdle() && !session.isInTransaction()))) {
             // Must: closing with unread input would reset the connection. The client could lose replies, and resend.
@@ -155,6 +167,21 @@ final class RespConnection implements Scheduler {
         if (!checking && (isUploading() || session.isInTransaction() || !output.isEmpty())) {
             checking = true;
             schedule(CHECK_NANOS, this::check);
+        }
+    }
+
+    /** The protocol cannot announce a close, so a stopping node closes when the client is least likely to be sending. */
+    private void onCommandsComplete() {
+        boolean pauseBegan = output.isEmpty() && pauses.begin();
+        if (!socket.isDraining() || !pauses.areKnown()) {
+            return;
+        }
+        if (!output.isEmpty() && pauses.areTooShort()) {
+            stopped = true;
+            socket.cork();
+        } else if (pauseBegan) {
+            long pause = pauses.count();
+            schedule(pauses.closeDelayNanos(), () -> stopped |= pauses.count() == pause);
         }
     }
 

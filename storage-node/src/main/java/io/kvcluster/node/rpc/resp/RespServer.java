@@ -72,8 +72,8 @@ public final class RespServer {
         ResponseMemory responses = ResponseMemory.start(limits.memory().account(MemoryUse.RESPONSES), clock, loops);
         services = services(backend, security.access(), clock, limits, responses, setup);
         security.volume().listen(this::useCertificates);
-        listener =
-                new ClientListener("Redis clients", address, loops, channel -> accept(channel, limits.connections()));
+        listener = new ClientListener(
+                "Redis clients", address, loops, clock, channel -> accept(channel, limits.connections()));
     }
 
     static RespServices services(

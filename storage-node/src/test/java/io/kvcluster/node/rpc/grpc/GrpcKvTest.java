@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.rpc.ErrorInfo;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -406,6 +407,16 @@ class GrpcKvTest {
     }
 
     @Test
+    void drainingEndsEachConnectionAndStillServesNewOnes() {
+        assertThat(kv.put(put()).getVersion()).isPositive();
+        node.grpc.beginDrain();
+        for (int connection = 0; connection < 2; connection++) {
+            await().until(() -> channel.getState(false) == ConnectivityState.IDLE);
+            assertThat(kv.put(put()).getVersion()).isPositive();
+        }
+    }
+
+    @Test
     void stoppingCompletesInFlightRequestsAndRefusesNewOnes() throws Exception {
         var held = new AtomicReference<Consumer<Outcome>>();
         node.store.handleWith((_, done) -> held.set(done));
@@ -418,6 +429,7 @@ class GrpcKvTest {
                 throw new IllegalStateException(e);
             }
         });
+        await().until(() -> channel.getState(false) != ConnectivityState.READY);
         await().until(() -> catchThrowableOfType(
                                 StatusRuntimeException.class,
                                 () -> kv.withDeadlineAfter(1, TimeUnit.SECONDS).put(put()))

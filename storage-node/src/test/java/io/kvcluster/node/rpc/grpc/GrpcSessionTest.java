@@ -204,13 +204,13 @@ class GrpcSessionTest {
         });
         awaitUpToAMinute().until(() -> closing);
         send(put(2, "w"));
-        assertThat(awaitResponse(2).getFailure().getReason()).isEqualTo(Reason.SHUTTING_DOWN);
-        assertThat(awaitResponse(2).getFailure().getNotApplied()).isTrue();
+        awaitUpToAMinute().until(() -> held.size() == 2);
         session.onCompleted();
         assertThat(ended).isNotDone();
-        held.remove().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO));
+        held.forEach(done -> done.accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO)));
         assertThat(ended.get(20, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.OK);
         assertThat(awaitResponse(1).hasWritten()).isTrue();
+        assertThat(awaitResponse(2).hasWritten()).isTrue();
         assertThat(stopped.get(20, TimeUnit.SECONDS)).as("drained").isTrue();
     }
 

@@ -5,21 +5,26 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.rpc.ClientConnections;
 import io.kvcluster.node.rpc.HealthView;
 import io.kvcluster.node.rpc.MapHandler;
 import io.kvcluster.node.rpc.RpcFixture;
 import io.kvcluster.node.rpc.RpcLimits;
+import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.memory.MemoryAccount;
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.proto.admin.NodeStatus;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,7 +40,8 @@ class HttpNodeTest {
 
     @BeforeEach
     void start() throws Exception {
-        node = new RpcFixture();
+        // Not the shared limits, because a drain of their connections is final.
+        node = new RpcFixture(RpcFixture.limits(64, Duration.ofMillis(300)));
     }
 
     @AfterEach
@@ -323,29 +329,78 @@ class HttpNodeTest {
     }
 
     @Test
-    void stoppingCompletesInFlightRequestsAndRefusesNewOnes() throws Exception {
+    void drainingServesPipelinedRequestsAndThenAsksTheClientToClose() throws Exception {
+        try (RawHttp http = new RawHttp(node.http.port())) {
+            http.send("GET /nodes HTTP/1.1", new byte[0]);
+            assertThat(http.response().header("Connection")).isNull();
+            node.http.connections().beginDrain();
+
+            http.sendBytes("GET /nodes HTTP/1.1\r\nHost: a\r\n\r\n".repeat(3).getBytes(StandardCharsets.US_ASCII));
+
+            assertThat(List.of(http.response(), http.response(), http.response()))
+                    .allMatch(response -> response.status() == 200)
+                    .extracting(response -> response.header("Connection"))
+                    .containsExactly(null, null, "close");
+            assertThat(http.isClosed()).isTrue();
+        }
+    }
+
+    @Test
+    void aStoppingNodeWaitsOnlyForConnectionsThatClientsHaveUsedRecently() throws Exception {
+        node.close();
+        AtomicLong seconds = new AtomicLong();
+        Clock clock = new Clock() {
+            @Override
+            public long wallMillis() {
+                return 0;
+            }
+
+            @Override
+            public long nanos() {
+                return TimeUnit.SECONDS.toNanos(seconds.get());
+            }
+        };
+        MemoryBudget memory = TestMemory.ofHeap(400L << 20);
+        ClientConnections connections = new ClientConnections(memory, clock);
+        node = new RpcFixture(new RpcLimits(64, memory, connections, Duration.ofSeconds(10)));
+        try (RawHttp scraper = new RawHttp(node.http.port())) {
+            scraper.send("GET /metrics HTTP/1.1", new byte[0]);
+            assertThat(scraper.response().status()).isEqualTo(200);
+            assertThat(connections.expectsRequests()).isFalse();
+
+            assertThat(get("/nodes").status()).isEqualTo(200);
+            await().until(() -> connections.count() == 1);
+            assertThat(connections.expectsRequests()).as("a reconnect").isTrue();
+            seconds.set(2);
+            assertThat(connections.expectsRequests()).isFalse();
+
+            scraper.send("GET /nodes HTTP/1.1", new byte[0]);
+            assertThat(scraper.response().status()).isEqualTo(200);
+            seconds.set(7);
+            assertThat(connections.expectsRequests()).as("a slow client").isTrue();
+            await().until(() -> seconds.addAndGet(7) > 0 && !connections.expectsRequests());
+            assertThat(seconds).as("counted as idle, not as busy").hasValueLessThan(300);
+        }
+    }
+
+    @Test
+    void stoppingClosesIdleConnectionsAndCompletesInFlightRequests() throws Exception {
         var held = new CopyOnWriteArrayList<Consumer<Outcome>>();
         node.store.handleWith((_, done) -> held.add(done));
-        try (RawHttp http = new RawHttp(node.http.port())) {
+        try (RawHttp idle = new RawHttp(node.http.port());
+                RawHttp http = new RawHttp(node.http.port())) {
             http.send("PUT /kv/a HTTP/1.1\r\nContent-Length: 13", "{\"value\":\"v\"}".getBytes());
             await().until(() -> held.size() == 1);
-            var stopped = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return node.http.stop(Duration.ofSeconds(20));
-                } catch (InterruptedException e) {
-                    throw new IllegalStateException(e);
-                }
-            });
-            await().until(() -> {
-                RawHttp.Response refused = get("/nodes");
-                return refused.status() == 503
-                        && refused.json().get("reason").textValue().equals("SHUTTING_DOWN")
-                        && "close".equals(refused.header("Connection"));
-            });
-            assertThat(get("/health/live").status()).isEqualTo(200);
+            node.http.connections().beginDrain();
+            var stopped = CompletableFuture.supplyAsync(() -> node.http.stop(Duration.ofSeconds(20)));
+            assertThat(idle.isClosed()).isTrue();
             assertThat(stopped).isNotDone();
+
             held.getFirst().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVING_INFO));
-            assertThat(http.response().status()).isEqualTo(200);
+            RawHttp.Response response = http.response();
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.header("Connection")).isEqualTo("close");
+            http.finishSending();
             assertThat(stopped.get(20, TimeUnit.SECONDS)).isTrue();
         }
     }

@@ -47,6 +47,10 @@ public final class MemoryConnection implements RespConnection.Socket {
     boolean reading = true;
     boolean finished;
     boolean aborted;
+    boolean draining;
+
+    /** The bytes that had been received when the socket was corked; -1 if it was not. */
+    int corkedAt = -1;
 
     private final BiConsumer<Long, Runnable> loop;
     private final StringBuilder received = new StringBuilder();
@@ -143,6 +147,16 @@ public final class MemoryConnection implements RespConnection.Socket {
     @Override
     public void update(boolean wantsInput, boolean busy, long bufferedBytes) {
         reading = wantsInput;
+    }
+
+    @Override
+    public boolean isDraining() {
+        return draining;
+    }
+
+    @Override
+    public void cork() {
+        corkedAt = received.length();
     }
 
     @Override

@@ -370,6 +370,77 @@ class RespConnectionTest {
         assertThat(List.of(busy.finished, busy.aborted)).containsExactly(true, false);
     }
 
+    /** Sends a PING after each of the pauses. */
+    private void ping(MemoryConnection client, int times, int pauseMillis) {
+        for (int i = 0; i < times; i++) {
+            world.runForMillis(pauseMillis);
+            client.send("PING");
+        }
+    }
+
+    @Test
+    void aDrainingNodeClosesEarlyInThePauseAfterTheNextReply() {
+        for (int pause : List.of(10, 50, 133, 3_000)) {
+            MemoryConnection client = connect();
+            ping(client, 100, pause);
+            world.runForMillis(pause - 1);
+            client.draining = true;
+            ping(client, 1, 1);
+            world.runForMillis(pause / 2);
+
+            assertThat(client.replies()).hasSize(101);
+            assertThat(List.of(client.finished, client.aborted)).containsExactly(true, false);
+        }
+    }
+
+    @Test
+    void aDrainingNodeDoesNotCloseWithinABurstOrATransaction() {
+        MemoryConnection client = connect();
+        ping(client, 2, 1_000);
+        client.draining = true;
+        ping(client, 5, 2);
+        client.send("MULTI");
+        world.runForMillis(2_000);
+        assertThat(client.finished).isFalse();
+
+        client.send("DISCARD");
+        world.runForMillis(100);
+        assertThat(client.replies()).hasSize(9);
+        assertThat(client.finished).isTrue();
+    }
+
+    @Test
+    void aClientWithoutPausesGetsItsLastReplyTogetherWithTheClose() {
+        MemoryConnection client = connect();
+        ping(client, 1_000, 1);
+        world.runForMillis(1);
+        client.draining = true;
+        client.send("SET a 1");
+        assertThat(pendingKeys()).containsExactly("a");
+        assertThat(client.corkedAt).isNegative();
+
+        respond(0, APPLIED);
+        client.send("SET b 1");
+        assertThat(client.corkedAt).isEqualTo(1_000 * "+PONG\r\n".length());
+        assertThat(client.replies()).hasSize(1_001).endsWith("OK");
+        assertThat(pendingKeys()).doesNotContain("b");
+        assertThat(client.finished).isTrue();
+    }
+
+    @Test
+    void aDrainingNodeLetsANewConnectionFinishItsHandshake() {
+        MemoryConnection client = connect();
+        client.draining = true;
+        ping(client, 3, 200);
+        world.runForMillis(200);
+        assertThat(client.finished).isFalse();
+
+        ping(client, 1, 200);
+        world.runForMillis(100);
+        assertThat(client.replies()).hasSize(4);
+        assertThat(client.finished).isTrue();
+    }
+
     @Test
     void aDeclaredLengthTakesNoMemory() {
         connect().sendRaw("*131072\r\n$8000000\r\nabc");
