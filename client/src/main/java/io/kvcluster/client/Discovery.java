@@ -1,6 +1,8 @@
 package io.kvcluster.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
+import com.google.protobuf.Int32Value;
 import io.kvcluster.proto.kv.ClusterServiceGrpc;
 import io.kvcluster.proto.kv.Consistency;
 import io.kvcluster.proto.kv.GetNodesRequest;
@@ -89,6 +91,7 @@ final class Discovery {
     }
 
     private void tick() {
+        nodes.forgetDisconnectedLeaders();
         nodes.all().forEach(Node::reconnect);
         nodes.all().stream().filter(Node::beginProbe).forEach(this::probe);
         Topology known = nodes.topology();
@@ -110,13 +113,32 @@ final class Discovery {
         return skipped;
     }
 
+    /** Asks the node itself whether it wants clients, because its peers learn of a change later. */
+    private void probe(Node node) {
+        node.send(HealthCheck.METHOD, Empty.getDefaultInstance(), TIMEOUT_NANOS, response -> {
+            switch (response) {
+                case UnaryCall.CallResult.Success(Int32Value status, Node unused) ->
+                    node.setServing(HealthCheck.isServing(status));
+                // A proxy may not offer the health service.
+                case UnaryCall.CallResult.Failed(CallFailure failure, Node unused)
+                when !failure.retryable() -> node.setServing(true);
+                case UnaryCall.CallResult.Failed<Int32Value> unused -> node.markSuspect();
+            }
+            if (node.isSuspect()) {
+                probeWithRead(node);
+            } else {
+                node.onProbeResult(false);
+            }
+        });
+    }
+
     /**
      * Probes a suspect node with a quorum read, which exercises the normal request path. A node that has just started
      * or is cut off from its peers may respond to simpler requests long before it can serve, and writes sent to it
      * would have an unknown outcome. Each probe uses a different key, because some partitions may lack a quorum even if
      * this node is healthy.
      */
-    private void probe(Node node) {
+    private void probeWithRead(Node node) {
         GetRequest read = GetRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("kvcluster.probe." + nanoTime.getAsLong()))
                 .setConsistency(Consistency.QUORUM)

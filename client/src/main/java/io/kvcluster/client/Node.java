@@ -19,12 +19,14 @@ import java.util.function.LongSupplier;
 /**
  * A server address, its connections and its health. Thread-safe.
  *
- * <p>A node becomes suspect after a failure attributed to it, or if it stays silent while requests are pending. It is
- * trusted again after a successful probe. A paused process therefore stalls the client once instead of once per
- * request.
+ * <p>A node becomes suspect after a failure attributed to it, if it loses its connection, or if it stays silent while
+ * requests are pending. It is trusted again after a successful probe. A paused process therefore stalls the client once
+ * instead of once per request.
  *
  * <p>A recovered node goes through slow start: it gets one request at a time, and each response raises the limit by
  * one. A process that has just started is slow and would otherwise delay all requests.
+ *
+ * <p>A node is not serving while it warms up or drains. It then gets only the requests that no other node can take.
  */
 final class Node {
     static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -46,6 +48,8 @@ final class Node {
     private volatile long lastActivityNanos;
     private volatile long unreachableFrom;
     private volatile boolean suspect;
+    private volatile boolean serving = true;
+    private volatile boolean everConnected;
     private volatile long reconnectAtNanos;
     private volatile long reconnectDelayNanos = MIN_RECONNECT_NANOS;
 
@@ -172,8 +176,13 @@ final class Node {
         return nextChannel().channel().newCall(method, options);
     }
 
-    /** Returns whether the node is connected, trusted, responsive and below its slow-start limit. */
+    /** Returns whether the node is {@linkplain #isResponsive responsive} and wants clients. */
     boolean isHealthy() {
+        return serving && isResponsive();
+    }
+
+    /** Returns whether the node is connected, trusted, not silent and below its slow-start limit. */
+    boolean isResponsive() {
         return isReady() && !suspect && !isSilent() && isBelowSlowStartLimit();
     }
 
@@ -192,7 +201,11 @@ final class Node {
 
     /** Returns whether the first channel is connected. */
     boolean isReady() {
-        return channels.getFirst().channel().getState(false) == ConnectivityState.READY;
+        boolean ready = channels.getFirst().channel().getState(false) == ConnectivityState.READY;
+        if (ready && !everConnected) {
+            everConnected = true;
+        }
+        return ready;
     }
 
     /** Returns whether the node was never connected, or has been disconnected for longer than a failover takes. */
@@ -203,6 +216,15 @@ final class Node {
     /** Marks the node as suspect. Other nodes are preferred until a probe succeeds. */
     void markSuspect() {
         suspect = true;
+    }
+
+    boolean isSuspect() {
+        return suspect;
+    }
+
+    /** Records whether the node wants clients. If it does not, it is probed until it does. */
+    void setServing(boolean nowServing) {
+        serving = nowServing;
     }
 
     /** Must be called before each request is sent. */
@@ -237,7 +259,7 @@ final class Node {
     /** Returns whether a probe is due. If so, the caller must send one and then call {@link #onProbeResult}. */
     boolean beginProbe() {
         suspect |= isSilent();
-        return suspect && isReady() && probing.compareAndSet(false, true);
+        return (suspect || !serving) && isReady() && probing.compareAndSet(false, true);
     }
 
     void onProbeResult(boolean good) {
@@ -254,6 +276,9 @@ final class Node {
 
     /** Connects idle channels and resets the backoff of failed ones, at intervals that grow from 1 s to 15 s. */
     void reconnect() {
+        if (!isReady() && everConnected) {
+            markSuspect(); // The next connection may lead to a process that has just started.
+        }
         long now = nanoTime.getAsLong();
         boolean due = now - reconnectAtNanos >= 0;
         for (NodeChannel lane : channels) {

@@ -20,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>As long as any node is connected, requests go only to connected nodes: the key's replicas (primary first), then
  * other members, then seeds. A node whose advertised address is unreachable is therefore never chosen and causes no
- * delay.
+ * delay. A node that warms up comes after all healthy members.
  *
  * <p>Thread-safe. Only {@link Discovery} changes the topology.
  */
@@ -121,16 +123,28 @@ final class NodePool implements AutoCloseable {
             if (leader != null && leader.isUsableAsLeader() && !tried.contains(leader)) {
                 return leader;
             }
-            for (Member replica : ring.replicas(partition)) {
-                Node node = known.nodesByStore().get(replica.getStoreId());
-                // A lost store's address leads to its replacement, which is busy healing and would only forward the
-                // request.
-                if (node != null && !replica.getDiskGone() && node.isHealthy() && !tried.contains(node)) {
-                    return node;
-                }
+            List<Member> replicas = ring.replicas(partition);
+            Node node = firstOf(replicas, known, tried, Node::isHealthy);
+            node = node != null ? node : firstOf(ring.members(), known, tried, Node::isHealthy);
+            node = node != null ? node : firstOf(replicas, known, tried, Node::isResponsive);
+            if (node != null) {
+                return node;
             }
         }
         return chooseAny(tried);
+    }
+
+    private static @Nullable Node firstOf(
+            List<Member> members, Topology known, Set<Node> tried, Predicate<Node> usable) {
+        for (Member member : members) {
+            Node node = known.nodesByStore().get(member.getStoreId());
+            // A lost store's address leads to its replacement, which is busy healing and would only forward the
+            // request.
+            if (node != null && !member.getDiskGone() && usable.test(node) && !tried.contains(node)) {
+                return node;
+            }
+        }
+        return null;
     }
 
     /**
@@ -159,7 +173,7 @@ final class NodePool implements AutoCloseable {
         return forwardUntil - nanoTime.getAsLong() > 0;
     }
 
-    /** Chooses a healthy node that has not been tried, otherwise any connected node, otherwise a seed. */
+    /** Chooses an untried node that is healthy or at least responsive, otherwise any connected node, otherwise a seed. */
     Node chooseAny(Set<Node> tried) {
         List<Node> ready = new ArrayList<>();
         for (Node node : membersAndSeeds()) {
@@ -170,8 +184,18 @@ final class NodePool implements AutoCloseable {
                 ready.add(node);
             }
         }
+        for (Node node : ready) {
+            if (node.isResponsive() && !tried.contains(node)) {
+                return node;
+            }
+        }
         int index = Math.floorMod(nextSeed.getAndIncrement(), 1 << 20);
         return ready.isEmpty() ? seeds.get(index % seeds.size()) : ready.get(index % ready.size());
+    }
+
+    /** Forgets the redirects to nodes that have lost their connection, because a restart ends their leadership. */
+    void forgetDisconnectedLeaders() {
+        leaders.values().removeIf(leader -> !leader.isReady());
     }
 
     /** Returns the node of the member with this store ID. */
@@ -209,6 +233,8 @@ final class NodePool implements AutoCloseable {
             }
         }
         addresses.forEach((storeId, address) -> parseAddress(address).ifPresent(at -> byStore.put(storeId, node(at))));
+        views.forEach(view -> Optional.ofNullable(byStore.get(view.getStoreId()))
+                .ifPresent(node -> applyState(view, node, before)));
         views.stream()
                 .filter(NodeView::getUp)
                 .map(view -> byStore.get(view.getStoreId()))
@@ -220,6 +246,18 @@ final class NodePool implements AutoCloseable {
         }
         shutDownAllExcept(byStore.values());
         firstRing.complete(ring);
+    }
+
+    /** A member that is down, new or at a new address has probably just started when it responds. */
+    private void applyState(NodeView view, Node node, Topology before) {
+        boolean moved =
+                before.ring().isPresent() && !node.equals(before.nodesByStore().get(view.getStoreId()));
+        if (moved || (!view.getUp() && !node.isReady())) {
+            node.markSuspect();
+        }
+        if (view.getWarmingUp()) {
+            node.setServing(false);
+        }
     }
 
     /** Updates only the member states, if the responding node has no ring or one that this client cannot parse. */

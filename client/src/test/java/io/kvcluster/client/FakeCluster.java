@@ -120,7 +120,7 @@ public final class FakeCluster implements AutoCloseable {
         return watches;
     }
 
-    /** Makes all nodes report another address for this node, which keeps serving at the old one. */
+    /** Makes all nodes report another address for this node, which keeps serving at the old one until it restarts. */
     void relocate(int node, String address) {
         relocated.put(node, address);
     }
@@ -212,11 +212,12 @@ public final class FakeCluster implements AutoCloseable {
                     ? NettyServerBuilder.forAddress(
                             new InetSocketAddress("127.0.0.1", fake.port),
                             access.map(FakeAccess::serverCredentials).orElseGet(InsecureServerCredentials::create))
-                    : InProcessServerBuilder.forName(id + "/" + fake.name());
+                    : InProcessServerBuilder.forName(id + "/" + address(node));
             access.ifPresent(builder::intercept);
             Server server = builder.addService(fake.kv)
                     .addService(fake.cluster)
                     .addService(fake.repair)
+                    .addService(fake.health())
                     .directExecutor()
                     .build();
             servers.set(node, server.start());

@@ -2,12 +2,15 @@ package io.kvcluster.client;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Int32Value;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.kvcluster.proto.kv.BatchOperation;
 import io.kvcluster.proto.kv.BatchRequest;
@@ -110,6 +113,9 @@ public final class FakeNode {
     private volatile long lastTtlMillis;
     private final Queue<io.kvcluster.proto.kv.Replication> replications = new ConcurrentLinkedQueue<>();
     private volatile boolean up = true;
+    private volatile boolean reportedWarmingUp;
+    private volatile boolean serving = true;
+    private final AtomicInteger healthChecks = new AtomicInteger();
     private volatile String ownAddress = "";
     private volatile Supplier<Behaviour> behaviour = () -> SERVE;
     private volatile boolean behaviourAppliesToGets = true;
@@ -233,6 +239,32 @@ public final class FakeNode {
     /** Sets whether GetNodes reports this node as up. The node serves requests either way. */
     public void setReportedUp(boolean nowUp) {
         up = nowUp;
+    }
+
+    /** Sets whether GetNodes reports this node as warming up, and its health as NOT_SERVING. It serves either way. */
+    public void setWarmingUp(boolean warmingUp) {
+        reportedWarmingUp = warmingUp;
+        serving = !warmingUp;
+    }
+
+    /** Sets only the result of the health check. */
+    void setServing(boolean nowServing) {
+        serving = nowServing;
+    }
+
+    int healthChecks() {
+        return healthChecks.get();
+    }
+
+    /** Serves grpc.health.v1, whose status is 1 for SERVING and 2 for NOT_SERVING. */
+    ServerServiceDefinition health() {
+        return ServerServiceDefinition.builder("grpc.health.v1.Health")
+                .addMethod(HealthCheck.METHOD, ServerCalls.asyncUnaryCall((_, observer) -> {
+                    observer.onNext(Int32Value.of(serving ? 1 : 2));
+                    observer.onCompleted();
+                    healthChecks.incrementAndGet();
+                }))
+                .build();
     }
 
     /** Returns the number of sessions opened so far. */
@@ -745,6 +777,7 @@ public final class FakeNode {
                 .setAddress(owner.address(index))
                 .setState("NORMAL")
                 .setUp(up)
+                .setWarmingUp(reportedWarmingUp)
                 .setSinceEpochMillis(1_700_000_000_000L)
                 .setLastHeartbeatEpochMillis(1_700_000_000_000L)
                 .setPartitions(ring.partitionsOf(storeId()).size())
