@@ -70,6 +70,7 @@ final class ClusterQueries {
         ObjectNode json = Output.object();
         json.put("name", node.getName()).put("storeId", node.getStoreId()).put("zone", node.getZone());
         json.put("address", node.getAddress()).put("state", node.getState()).put("up", node.getUp());
+        json.put("warmingUp", node.getWarmingUp());
         json.put("sinceEpochMillis", node.getSinceEpochMillis());
         json.put("lastHeartbeatEpochMillis", node.getLastHeartbeatEpochMillis());
         json.put("partitions", node.getPartitions()).put("primaryPartitions", node.getPrimaryPartitions());

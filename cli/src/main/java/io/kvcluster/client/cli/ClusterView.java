@@ -39,6 +39,14 @@ record ClusterView(Ring ring, List<NodeView> nodes, String reportedBy) {
         return count(partition -> upReplicas(partition) < ring.majority(partition));
     }
 
+    /** The names of the members that have just started and do not take clients yet. */
+    List<String> warmingUp() {
+        return nodes.stream()
+                .filter(NodeView::getWarmingUp)
+                .map(NodeView::getName)
+                .toList();
+    }
+
     /** The names of the members that are up and have a full disk. */
     List<String> fullDisks() {
         return nodes.stream()

@@ -52,7 +52,8 @@ final class NodesCommand implements Callable<Integer> {
                 "+PARTITIONS",
                 "+PRIMARY",
                 "+EPOCH",
-                "STORE");
+                "STORE",
+                "WARM");
         for (NodeView node : nodes.getNodesList()) {
             table.row(
                     node.getName(),
@@ -65,7 +66,8 @@ final class NodesCommand implements Callable<Integer> {
                     node.getPartitions(),
                     node.getPrimaryPartitions(),
                     node.getRingEpoch(),
-                    node.getStoreId());
+                    node.getStoreId(),
+                    !node.getUp() ? "-" : node.getWarmingUp() ? "warming-up" : "yes");
         }
         return table;
     }

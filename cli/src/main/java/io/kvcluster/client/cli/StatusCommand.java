@@ -71,6 +71,7 @@ final class StatusCommand implements Callable<Integer> {
         json.put("partitionsWithoutMajority", cluster.withoutMajority());
         json.put("partitionsWithoutSpace", cluster.withoutSpace());
         json.set("diskFull", Output.JSON.valueToTree(cluster.fullDisks()));
+        json.set("warmingUp", Output.JSON.valueToTree(cluster.warmingUp()));
         json.put("asked", cluster.reportedBy());
         json.set(
                 "down",
@@ -87,8 +88,11 @@ final class StatusCommand implements Callable<Integer> {
         out.printf(
                 "cluster      %s, ring epoch %d, reported by %s%n", ring.cluster(), ring.epoch(), cluster.reportedBy());
         out.printf(
-                "members      %d of %d up%s%n",
-                cluster.membersUp(), cluster.nodes().size(), down(cluster));
+                "members      %d of %d up%s%s%n",
+                cluster.membersUp(),
+                cluster.nodes().size(),
+                down(cluster),
+                cluster.warmingUp().isEmpty() ? "" : "; warming up: " + String.join(", ", cluster.warmingUp()));
         out.printf(
                 "partitions   %d, %d replicas each; default level %s, %s, %s%n",
                 ring.partitions(),

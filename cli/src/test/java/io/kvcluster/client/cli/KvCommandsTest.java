@@ -354,6 +354,24 @@ class KvCommandsTest {
     }
 
     @Test
+    void statusAndNodesShowAMemberThatWarmsUp() {
+        cluster.node(1).setWarmingUp(true);
+        Kv status = Kv.run("status", server);
+        assertThat(status.code()).as(status.err()).isEqualTo(0);
+        assertThat(status.out()).contains("3 of 3 up; warming up: fake-1");
+        assertThat(Kv.run("status", server, "-o", "json").json().path("warmingUp"))
+                .map(JsonNode::asText)
+                .containsExactly("fake-1");
+        assertThat(Kv.run("nodes", server).out().lines().filter(line -> line.contains("warming-up")))
+                .singleElement()
+                .asString()
+                .contains("fake-1", " UP ");
+        assertThat(Kv.run("nodes", server, "-o", "json").json())
+                .map(node -> node.path("warmingUp").asBoolean())
+                .containsExactly(false, true, false);
+    }
+
+    @Test
     void statusFailsWhileARestoreIsLoading() {
         cluster.startLoading();
         Kv status = Kv.run("status", server);
