@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards a command to the nearest live replica when this node does not hold the partition. There is at most one hop.
+ * Forwards a command to the nearest warm replica when this node does not hold the partition. There is at most one hop.
  * Reads fail over to the next replica. A write that may have arrived does not, because it would get a second dot.
  */
 final class Forward {
@@ -45,7 +45,7 @@ final class Forward {
         for (int replica = 0; replica < replicas.size(); replica++) {
             live |= node.peers().isUp(replicas.get(replica).getStoreId()) ? 1 << replica : 0;
         }
-        int next = Proximity.nearest(node.peers(), replicas, (untried & live) == 0 ? untried : untried & live, 0);
+        int next = Proximity.preferred(node.peers(), replicas, (untried & live) == 0 ? untried : untried & live, 0);
         untried &= ~(1 << next);
         sendTo(replicas.get(next));
     }

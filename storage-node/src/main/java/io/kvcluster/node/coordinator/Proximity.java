@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Selects replicas and hedge delays by round-trip time (ADR 37). A set of replicas is a bit mask of indexes into a list of
+ * Selects replicas and hedge delays by warm-up state and round-trip time (ADR 37). A set of replicas is a bit mask of indexes into a list of
  * members. This node, and a peer that has not been measured yet, have a round-trip time of 0.
  */
 final class Proximity {
@@ -16,11 +16,26 @@ final class Proximity {
     private Proximity() {}
 
     /**
-     * Returns the first candidate that is within noise of the nearest one, or -1 if there are no candidates.
+     * Returns the nearest candidate that is not warming up, otherwise the nearest one, or -1 if there are no candidates.
      *
      * @param first the index at which the search starts; it wraps around
      */
-    static int nearest(Peers peers, List<Member> members, int candidates, int first) {
+    static int preferred(Peers peers, List<Member> members, int candidates, int first) {
+        if (Integer.bitCount(candidates) == 1) {
+            return Integer.numberOfTrailingZeros(candidates);
+        }
+        for (int remaining = candidates; remaining != 0; ) {
+            int replica = nearest(peers, members, remaining, first);
+            if (!peers.isWarmingUp(members.get(replica).getStoreId())) {
+                return replica;
+            }
+            remaining &= ~(1 << replica);
+        }
+        return nearest(peers, members, candidates, first);
+    }
+
+    /** Returns the first candidate that is within noise of the nearest one, or -1 if there are no candidates. */
+    private static int nearest(Peers peers, List<Member> members, int candidates, int first) {
         long shortest = Long.MAX_VALUE;
         for (int i = 0; i < members.size(); i++) {
             int replica = (first + i) % members.size();

@@ -5,10 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one request to a partition's replicas and counts the responses. It contacts as few as needed: this node first,
- * then live
- * replicas from near to far, then suspected ones. Each failure adds one replica, and a slow response adds all. While a
- * response is outstanding, failed replicas are retried, because they may have reconnected. Confined to the operation's
- * loop.
+ * then warm replicas from near to far, then those that warm up, then suspected ones. Each failure adds one replica, and a
+ * slow response adds all. While a response is outstanding, failed replicas are retried, because they may have
+ * reconnected. Confined to the operation's loop.
  */
 final class ReplicaRound {
     interface Request {
@@ -156,12 +155,14 @@ final class ReplicaRound {
     }
 
     private int next() {
+        int self = replication.self();
+        if (states[self] == UNASKED && replication.isReader(self)) {
+            return self; // even while this node warms up, because a local read costs it less than a request
+        }
         int live = 0;
         int dead = -1;
         for (int i = 0; i < states.length; i++) {
-            int replica =
-                    // starting at this node spreads the load across coordinators
-                    (replication.self() + i) % states.length;
+            int replica = (self + i) % states.length; // starting at this node spreads the load across coordinators
             if (states[replica] == UNASKED && replication.isReader(replica)) {
                 if (replication.isUp(replica)) {
                     live |= 1 << replica;
@@ -170,6 +171,6 @@ final class ReplicaRound {
                 }
             }
         }
-        return live == 0 ? dead : replication.nearest(live, replication.self());
+        return live == 0 ? dead : replication.preferred(live, self);
     }
 }

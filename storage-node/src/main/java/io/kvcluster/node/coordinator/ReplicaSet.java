@@ -145,9 +145,9 @@ record ReplicaSet(
         return replica == self || node.peers().isUp(storeId(replica));
     }
 
-    /** See {@link Proximity#nearest}. */
-    int nearest(int candidates, int first) {
-        return Proximity.nearest(node.peers(), replicas, candidates, first);
+    /** See {@link Proximity#preferred}. */
+    int preferred(int candidates, int first) {
+        return Proximity.preferred(node.peers(), replicas, candidates, first);
     }
 
     /** See {@link Proximity#slowAfterNanos}. */

@@ -46,7 +46,7 @@ final class ValueFetch {
         }
         int remaining = (1 << responses.length) - 1;
         while (remaining != 0 && coming < needed) {
-            int replica = read.replicaSet.nearest(remaining, 0);
+            int replica = read.replicaSet.preferred(remaining, 0);
             remaining &= ~(1 << replica);
             QuorumRead.ReplicaResponse response = responses[replica];
             if (response != null

@@ -113,7 +113,7 @@ final class WriteBack {
     private void sendAsNeeded(KeyRecord merged, byte[] encoded, boolean respondersOnly) {
         int remaining = ((1 << replicas) - 1) & ~(holders | tried);
         while (remaining != 0) {
-            int replica = replication.nearest(remaining, 0);
+            int replica = replication.preferred(remaining, 0);
             remaining &= ~(1 << replica);
             if (((holders | tried) & 1 << replica) == 0
                     && (!respondersOnly || read.response(replica) != null)

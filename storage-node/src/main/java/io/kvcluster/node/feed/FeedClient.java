@@ -57,6 +57,11 @@ final class FeedClient {
         return isLocal(storeId) || (peers.isReachable(storeId) && peers.protocol(storeId) >= PeerProtocol.FEED);
     }
 
+    /** Whether the store is another node that has just started, and responds slowly. */
+    boolean isColdPeer(String storeId) {
+        return !isLocal(storeId) && node.peers().isWarmingUp(storeId);
+    }
+
     void reportMalformed(String storeId, MalformedMessageException cause) {
         node.peers().reportMalformed(storeId, cause);
     }

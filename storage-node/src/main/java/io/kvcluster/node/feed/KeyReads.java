@@ -99,6 +99,7 @@ final class KeyReads {
     private boolean starting;
     private boolean retryScheduled;
     private int rotation;
+    private boolean lastReadFailed;
 
     KeyReads(Feed feed) {
         this.feed = feed;
@@ -331,9 +332,15 @@ final class KeyReads {
         return isIncluded(oldest, local) ? local.getFirst() : oldest;
     }
 
-    /** Takes turns among the reachable replicas, so that a retry avoids one that cannot serve. */
+    /** Takes turns among the warm replicas. A retry also uses those that warm up, and avoids one that cannot serve. */
     private String anyReplica(int partition) {
         List<Member> readers = feed.ring().readers(partition);
+        for (int tries = 0; tries < readers.size() && !lastReadFailed; tries++) {
+            String storeId = readers.get(Math.floorMod(rotation++, readers.size())).getStoreId();
+            if (host.client().canReach(storeId) && !host.client().isColdPeer(storeId)) {
+                return storeId;
+            }
+        }
         String storeId = "";
         for (int tries = 0; tries < readers.size(); tries++) {
             storeId = readers.get(Math.floorMod(rotation++, readers.size())).getStoreId();
@@ -351,6 +358,7 @@ final class KeyReads {
             @Nullable ReadRecord read) {
         long bytes = lease.bytes();
         lease.close(); // The consumer charges what it keeps.
+        lastReadFailed = read == null;
         if (read == null || !feed.acceptsResultOf(read.recoveryEpoch())) {
             onReadFailed(state, coordinator);
             release(bytes);

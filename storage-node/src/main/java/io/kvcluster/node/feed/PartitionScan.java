@@ -113,6 +113,9 @@ final class PartitionScan {
                 participants.add(new Participant(cursor));
             }
         }
+        if (initial && partition.scanAttempts == 0 && hasWarmQuorum()) {
+            participants.removeIf(this::isCold); // A later scan gets their positions, without delaying the consumer.
+        }
         Participant chosen = participants.stream()
                 .filter(each -> each.cursor.hasPosition() && !each.cursor.refused)
                 .min(Comparator.comparing(each -> !feed.host().client().isLocal(each.cursor.member.storeId())))
@@ -127,6 +130,18 @@ final class PartitionScan {
 
     long expiringFromMillis() {
         return expiringFromMillis;
+    }
+
+    private boolean isCold(Participant participant) {
+        return feed.host().client().isColdPeer(participant.cursor.member.storeId());
+    }
+
+    private boolean hasWarmQuorum() {
+        ListingQuorum quorum = new ListingQuorum(feed.ring(), partition.number());
+        participants.stream()
+                .filter(each -> !isCold(each))
+                .forEach(each -> quorum.add(each.cursor.member.storeId(), false));
+        return quorum.isReached();
     }
 
     private boolean findsExpiries() {

@@ -27,6 +27,7 @@ import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingLink;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -223,6 +224,8 @@ final class Receiver {
                     reachable.add(services.isSelf(replica) ? 0 : reachable.size(), replica);
                 }
             }
+            reachable.sort(Comparator.comparing(replica ->
+                    !services.isSelf(replica) && services.node().peers().isWarmingUp(replica.getStoreId())));
             return reachable;
         }
 

@@ -178,6 +178,8 @@ final class SimulatedCluster {
         /** Peers have no link to this node, but do not yet consider it down. */
         boolean unlinked;
 
+        boolean warmingUp;
+
         /** The clock skew reason that the peer layer reports, or null if there is no skew. */
         @Nullable String skewReason;
 
@@ -427,6 +429,11 @@ final class SimulatedCluster {
         public boolean isUp(String storeId) {
             // failure detection lags: a paused or cut-off node still appears to be up
             return byStoreId(storeId).up;
+        }
+
+        @Override
+        public boolean isWarmingUp(String storeId) {
+            return byStoreId(storeId).warmingUp;
         }
 
         private SimulatedNode byStoreId(String storeId) {
