@@ -123,7 +123,9 @@ final class HintReplay {
                 stopped = true;
                 break;
             }
-            long wait = client.waitNanos(notBeforeNanos);
+            long wait = client.slowStart().allows(storeId)
+                    ? client.waitNanos(notBeforeNanos)
+                    : setup.config().tick().toNanos();
             if (wait > 0) {
                 sleeping = true;
                 loop.schedule(wait, () -> {

@@ -152,6 +152,15 @@ public final class NodeRepair {
                 .orElse(0);
     }
 
+    /**
+     * Returns whether this node has received the leaderless writes that it missed before it started: no replica is
+     * suspect, and each has completed a session with every other reachable replica, and with at least one. Stays true
+     * from then on. Thread-safe.
+     */
+    public boolean hasCaughtUp() {
+        return schedulers.stream().allMatch(RepairScheduler::hasCaughtUp);
+    }
+
     /** Keeps this replica from letting the partition's watermark rise above the HLC timestamp. Thread-safe. */
     public void hold(int partition, long hlc) {
         loopOf(partition).post(() -> partitions.get(partition).watermark().hold(hlc));

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -286,6 +287,24 @@ final class PartitionRepair {
     }
 
     // --- repair sessions
+
+    /** Returns whether reads, a Raft group, a move or a user wait for the next session of this pair. */
+    boolean isUrgent(ReplicaPair pair) {
+        return suspect() || pair.priority || pair.requested || isMoving();
+    }
+
+    /** See {@link NodeRepair#hasCaughtUp}. */
+    boolean hasCaughtUp(Predicate<String> reachable) {
+        boolean any = pairs().isEmpty();
+        for (ReplicaPair pair : pairs()) {
+            if (pair.lastCompletedMillis != 0) {
+                any = true;
+            } else if (reachable.test(pair.storeId)) {
+                return false;
+            }
+        }
+        return any && !suspect();
+    }
 
     /** Reserves the replica for a session initiated by a peer. Returns false if the peer must retry later. */
     boolean tryReserve(String storeId) {

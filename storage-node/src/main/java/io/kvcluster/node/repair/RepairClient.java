@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the repair requests of one loop on the bulk lane, with the current ring epoch, and charges them to the loop's
- * rate limit.
+ * rate limit and slow start.
  */
 final class RepairClient {
     /** Larger messages do not fit into a bulk frame, and use the foreground lane like client traffic. */
@@ -26,6 +26,7 @@ final class RepairClient {
     private final RepairEvents events;
     private final Loop loop;
     private final ByteRateLimiter rateLimiter;
+    private final RepairSlowStart slowStart;
 
     RepairClient(RepairContext setup, RepairEvents events, Loop loop) {
         this.setup = setup;
@@ -33,6 +34,11 @@ final class RepairClient {
         this.loop = loop;
         this.rateLimiter = new ByteRateLimiter(
                 setup.config().bytesPerSecond(), setup.node().clock().nanos());
+        this.slowStart = new RepairSlowStart(setup.node(), setup.config().tick().toNanos());
+    }
+
+    RepairSlowStart slowStart() {
+        return slowStart;
     }
 
     /**
@@ -57,7 +63,7 @@ final class RepairClient {
         PeerResponseListener listener = new PeerResponseListener() {
             @Override
             public void onResponse(PeerMessage response) {
-                charge(response.getSerializedSize());
+                charge(storeId, 0, response.getSerializedSize());
                 onSuccess.accept(response);
             }
 
@@ -66,7 +72,7 @@ final class RepairClient {
                 onError.accept(why);
             }
         };
-        charge(request.build().getSerializedSize());
+        charge(storeId, 1, request.build().getSerializedSize());
         if (bytes > BULK_MESSAGE_BYTES) {
             setup.node().peers().sendRequest(storeId, request, loop, deadline, listener);
         } else {
@@ -74,7 +80,8 @@ final class RepairClient {
         }
     }
 
-    private void charge(int bytes) {
+    private void charge(String storeId, int requests, int bytes) {
+        slowStart.charge(storeId, requests, bytes);
         rateLimiter.charge(bytes, setup.node().clock().nanos());
         events.bytesTransferred(bytes);
     }

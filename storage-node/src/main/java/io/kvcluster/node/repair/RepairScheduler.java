@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,7 @@ final class RepairScheduler {
     private boolean stopped;
     private volatile RepairReport report = RepairReport.EMPTY;
     private volatile long drainedEpoch;
+    private volatile boolean caughtUp;
 
     /**
      * @param partitions the partitions of this loop
@@ -104,6 +106,11 @@ final class RepairScheduler {
     /** Returns the value described in {@link RepairContext#drainedEpochListener} for this loop's partitions. Thread-safe. */
     long drainedEpoch() {
         return drainedEpoch;
+    }
+
+    /** See {@link NodeRepair#hasCaughtUp}. Thread-safe. */
+    boolean hasCaughtUp() {
+        return caughtUp;
     }
 
     /** Cancels the scrubs and the running sessions of the selected partitions. The sessions are retried later. */
@@ -153,6 +160,7 @@ final class RepairScheduler {
                 partition.expediteCollection();
             }
         }
+        client.slowStart().tick(ring);
         startDrains();
         buildTrees();
         startSessions();
@@ -161,6 +169,10 @@ final class RepairScheduler {
         restoreCorruptRecord();
         hints.startNext(ring);
         publishReport(ring);
+        caughtUp = caughtUp
+                || partitions.stream()
+                        .filter(PartitionRepair::isAssigned)
+                        .allMatch(partition -> partition.hasCaughtUp(client::isReachable));
     }
 
     // --- trees
@@ -218,7 +230,7 @@ final class RepairScheduler {
         ReplicaPair nextPair = null;
         for (int i = 0; i < partitions.size() && (nextPair == null || !nextPair.priority); i++) {
             PartitionRepair partition = partitions.get((nextPartition + i) % partitions.size());
-            ReplicaPair pair = mayStartSession(partition) ? partition.schedule().nextDue(client::isReachable) : null;
+            ReplicaPair pair = mayStartSession(partition) ? nextDue(partition) : null;
             if (pair != null && (nextPair == null || pair.priority)) {
                 next = partition;
                 nextPair = pair;
@@ -230,6 +242,14 @@ final class RepairScheduler {
         nextPartition = (partitions.indexOf(next) + 1) % partitions.size();
         startSession(next, nextPair);
         return true;
+    }
+
+    /** A slow start delays only the start of a session. A slow session would block urgent ones on both replicas. */
+    private @Nullable ReplicaPair nextDue(PartitionRepair partition) {
+        return partition
+                .schedule()
+                .nextDue(pair -> client.isReachable(pair.storeId)
+                        && (client.slowStart().allows(pair.storeId) || partition.isUrgent(pair)));
     }
 
     private void startSession(PartitionRepair partition, ReplicaPair pair) {

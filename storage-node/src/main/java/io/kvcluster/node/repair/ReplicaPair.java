@@ -26,6 +26,9 @@ final class ReplicaPair {
     /** The session takes priority over those of other pairs and partitions, because a Raft group is waiting for it. */
     boolean priority;
 
+    /** A user or a ring change has asked for the session, so {@link RepairSlowStart} does not delay it. */
+    boolean requested;
+
     long dueNanos;
     long backoffNanos;
     int busyTries;

@@ -85,21 +85,24 @@ final class SessionSchedule {
         pairs.values().forEach(this::markDirty);
     }
 
-    /** Makes all sessions due immediately and resets their backoff. */
+    /** Makes all sessions due immediately, regardless of their backoff and of a slow start. */
     void markAllDueNow() {
-        pairs.values().forEach(pair -> pair.backoffNanos = 0);
+        for (ReplicaPair pair : pairs.values()) {
+            pair.backoffNanos = 0;
+            pair.requested = true;
+        }
         markAllDirty();
     }
 
     /**
-     * Returns the next due pair with a reachable peer: a priority pair if there is one, otherwise the most overdue.
+     * Returns the next due pair that may start: a priority pair if there is one, otherwise the most overdue.
      * Returns null if none is due.
      */
-    @Nullable ReplicaPair nextDue(Predicate<String> reachable) {
+    @Nullable ReplicaPair nextDue(Predicate<ReplicaPair> mayStart) {
         long now = setup.node().clock().nanos();
         ReplicaPair mostOverdue = null;
         for (ReplicaPair pair : pairs.values()) {
-            boolean due = pair.dueNanos - now <= 0 && reachable.test(pair.storeId);
+            boolean due = pair.dueNanos - now <= 0 && mayStart.test(pair);
             if (due && pair.priority) {
                 return pair;
             }
@@ -116,6 +119,7 @@ final class SessionSchedule {
      */
     void onCompleted(ReplicaPair pair) {
         pair.priority = false;
+        pair.requested &= pair.dirty;
         pair.backoffNanos = 0;
         pair.dueNanos = setup.node().clock().nanos()
                 + (pair.dirty ? 0 : setup.config().interval().toNanos());

@@ -13,6 +13,7 @@ import io.kvcluster.node.coordinator.OperationEvents;
 import io.kvcluster.node.coordinator.OperationSettings;
 import io.kvcluster.node.feed.FeedSettings;
 import io.kvcluster.node.link.LinkSettings;
+import io.kvcluster.node.membership.Readiness;
 import io.kvcluster.node.peer.PeerConfig;
 import io.kvcluster.node.replica.ReplicaEvents;
 import io.kvcluster.node.seams.SimClock;
@@ -104,6 +105,7 @@ final class RepairCluster {
         final String name;
         final SimClock clock = new SimClock(world);
         SimulatedDisk disk;
+        boolean warmingUp;
         private int boots;
         private @Nullable SimEnvironment environment;
         private String storeId = "";
@@ -154,7 +156,17 @@ final class RepairCluster {
                                 counts,
                                 GroupEvents.NONE,
                                 membership -> {}),
-                        () -> true);
+                        new Readiness() {
+                            @Override
+                            public boolean ready() {
+                                return true;
+                            }
+
+                            @Override
+                            public boolean warmingUp() {
+                                return warmingUp;
+                            }
+                        });
                 made.start();
                 core = made;
                 storeId = made.store().identity().storeIdText();
