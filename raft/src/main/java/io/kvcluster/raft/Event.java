@@ -5,8 +5,17 @@ import java.util.Set;
 
 /** An input to {@link Raft#step}. */
 public sealed interface Event {
-    /** One tick has elapsed. All timeouts in {@link RaftConfig} count ticks. */
-    record Tick() implements Event {}
+    /**
+     * One tick has elapsed. All timeouts in {@link RaftConfig} count ticks.
+     *
+     * @param heartbeat a leader sends a heartbeat to each follower that has its whole log, even if none is due. A host
+     *     sets this once per heartbeat interval, on the same tick for all groups, to send their heartbeats together.
+     */
+    record Tick(boolean heartbeat) implements Event {
+        public Tick() {
+            this(false);
+        }
+    }
 
     /**
      * Messages between the members are delayed, so the election timeout is this many times longer until the next such event.
@@ -58,6 +67,16 @@ public sealed interface Event {
     /** The members, this one included, whose disks are full. They lead only while no other member can accept writes. */
     record DisksFull(Set<String> members) implements Event {
         public DisksFull {
+            members = Set.copyOf(members);
+        }
+    }
+
+    /**
+     * The members, this one included, that have just started and are still slow. The others campaign first, and receive
+     * leadership first. This affects only liveness, so the members need not agree on the set.
+     */
+    record WarmingUp(Set<String> members) implements Event {
+        public WarmingUp {
             members = Set.copyOf(members);
         }
     }

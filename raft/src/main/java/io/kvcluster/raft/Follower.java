@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 final class Follower implements Role {
     private final RaftState state;
     private final @Nullable String leader;
-    private final int electionTimeout;
+    private int position;
+    private int electionTimeout;
     private int elapsedTicks;
     /** This replica voted for another candidate, which gets a full timeout to win. */
     private boolean voted;
@@ -19,14 +20,19 @@ final class Follower implements Role {
     Follower(RaftState state, @Nullable String leader) {
         this.state = state;
         this.leader = leader;
-        this.electionTimeout = randomizedElectionTimeout(state);
+        this.position = Math.max(0, state.electionPosition(leader));
+        this.electionTimeout = randomizedElectionTimeout(state, position);
     }
 
     /** The election timeout in ticks, staggered by ring position and randomized to avoid split votes. */
     static int randomizedElectionTimeout(RaftState state) {
+        return randomizedElectionTimeout(state, Math.max(0, state.members.positionOf(state.self)));
+    }
+
+    private static int randomizedElectionTimeout(RaftState state, int position) {
         RaftConfig config = state.config;
         return config.electionTimeoutTicks()
-                + config.electionStaggerTicks() * Math.max(0, state.members.positionOf(state.self))
+                + config.electionStaggerTicks() * position
                 + state.random.nextInt(config.electionJitterTicks() + 1);
     }
 
@@ -53,6 +59,17 @@ final class Follower implements Role {
     }
 
     @Override
+    public void warmingUpChanged() {
+        int before = position;
+        int left = electionTimeout - elapsedTicks;
+        position = Math.max(0, state.electionPosition(leader));
+        electionTimeout += state.config.electionStaggerTicks() * (position - before);
+        if (left <= 1) {
+            elapsedTicks = Math.max(elapsedTicks, electionTimeout - 1); // an election that is due is not postponed
+        }
+    }
+
+    @Override
     public Role campaignNow() {
         return leader == null && !voted && state.mayCampaign() ? Candidate.startPreVote(state) : this;
     }
@@ -65,14 +82,13 @@ final class Follower implements Role {
     }
 
     /**
-     * A leader whose connection broke has probably failed. The next voter in ring order campaigns immediately, and the
-     * others follow at staggered intervals.
+     * A leader whose connection broke has probably failed. The next warm voter in ring order campaigns immediately, and
+     * the others follow at staggered intervals.
      */
     @Override
     public void linkLost(String peer) {
         if (peer.equals(leader)) {
-            int own = state.members.positionOf(state.self);
-            int before = own > state.members.positionOf(peer) ? own - 1 : own;
+            int before = position > state.members.positionOf(peer) ? position - 1 : position;
             int left = 1 + state.config.electionStaggerTicks() * Math.max(0, before);
             elapsedTicks =
                     Math.max(elapsedTicks, Math.max(state.config.electionTimeoutTicks(), electionTimeout - left));

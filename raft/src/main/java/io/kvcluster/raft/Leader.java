@@ -15,6 +15,9 @@ final class Leader implements Role {
     /** A leader steps down when a disk write takes this many election timeouts. */
     private static final int DISK_TIMEOUTS = 4;
 
+    /** A member that warms up gets one append at a time, of at most this size, unless commits need it. */
+    private static final int PACED_APPEND_BYTES = 32 << 10;
+
     private final RaftState state;
     private final Map<String, Progress> followers = new LinkedHashMap<>();
     /** Index of the no-op entry that starts this term. */
@@ -36,6 +39,12 @@ final class Leader implements Role {
      * After a failed leadership transfer, the next attempt waits until this tick, because a transfer blocks proposals.
      */
     private long nextTransferAt;
+
+    /** Transfers that follow the end of a warm-up wait until this tick. */
+    private long rebalanceAt;
+
+    /** The current step sends heartbeats early. */
+    private boolean idleHeartbeats;
 
     Leader(RaftState state) {
         this.state = state;
@@ -155,6 +164,21 @@ final class Leader implements Role {
         return this;
     }
 
+    /** See {@link Event.Tick#heartbeat}. */
+    void sendIdleHeartbeats() {
+        idleHeartbeats = true;
+    }
+
+    boolean isUpToDate(String member) {
+        return progress(member).matchIndex() == state.log.lastIndex();
+    }
+
+    /** Each group draws its own delay, so that their transfers do not block proposals at the same time. */
+    @Override
+    public void warmingUpChanged() {
+        rebalanceAt = state.now + state.random.nextInt(state.config.preferredLeaderDelayTicks() / 2 + 1);
+    }
+
     /** Unlike a heartbeat, a leadership check names no log position, so the transport can send it ahead of entries. */
     private void checkCongestedFollowers() {
         followers.forEach((member, progress) -> {
@@ -177,28 +201,45 @@ final class Leader implements Role {
     }
 
     /**
-     * Transfers leadership in three cases: this replica is leaving the group; its disk is full and the others can
-     * accept writes; or the partition's first replica has been back for a while. The last case balances leaders across
-     * nodes and lets clients find them directly. The delay is shorter if the first replica only missed the first
-     * election under a ring.
+     * Transfers leadership in four cases: this replica is leaving the group; its disk is full and the others can accept
+     * writes; it warms up and the warm members can commit; or the partition's first replica has been back for a while.
+     * The last case balances leaders across nodes and lets clients find them directly. The delay is shorter if the first
+     * replica only missed the first election under a ring.
      */
     private void maybeTransferLeadership() {
+        if (state.now < nextTransferAt) {
+            return;
+        }
         List<String> next = state.members.sets().getLast().voters();
         boolean leaving = !next.contains(state.self);
         boolean full = state.fullDisks.contains(state.self);
         boolean yields = full && state.members.canCommit(member -> !state.fullDisks.contains(member));
-        if (state.now < nextTransferAt || !(leaving || yields || state.now - electedAt >= preferredLeaderDelay())) {
-            return;
+        List<String> successors = leaving || yields ? state.warmFirst(next) : betterLeaders(next);
+        for (String voter : successors) {
+            if ((leaving || (full && !yields) || !state.fullDisks.contains(voter))
+                    && !voter.equals(state.self)
+                    && progress(voter).isComplete()
+                    && progress(voter).respondedWithin(1, state.now)
+                    && progress(voter).matchIndex() >= state.commitIndex()) {
+                transferTo(voter);
+                return;
+            }
         }
-        next.stream()
-                .limit(leaving || yields ? next.size() : 1)
-                .filter(voter -> leaving || (full && !yields) || !state.fullDisks.contains(voter))
-                .filter(voter -> !voter.equals(state.self)
-                        && progress(voter).isComplete()
-                        && progress(voter).respondedWithin(1, state.now)
-                        && progress(voter).matchIndex() >= state.commitIndex())
-                .findFirst()
-                .ifPresent(this::transferTo);
+    }
+
+    /** The voters that should lead instead of this replica, although it could continue. */
+    private List<String> betterLeaders(List<String> voters) {
+        if (state.now < rebalanceAt) {
+            return List.of();
+        }
+        if (state.isSpared(state.self)) {
+            return voters.stream()
+                    .filter(voter -> !state.warmingUp.contains(voter))
+                    .toList();
+        }
+        String first = voters.getFirst();
+        boolean colder = state.warmingUp.contains(first) && !state.warmingUp.contains(state.self);
+        return colder || state.now - electedAt < preferredLeaderDelay() ? List.of() : List.of(first);
     }
 
     private int preferredLeaderDelay() {
@@ -333,6 +374,7 @@ final class Leader implements Role {
             reads.begin(state.commitIndex(), state.now);
         }
         followers.forEach(this::replicateTo);
+        idleHeartbeats = false;
         reads.releaseConfirmed(this::isConfirmed, state);
         maybeSendTimeoutNow();
     }
@@ -377,13 +419,18 @@ final class Leader implements Role {
 
     private void replicateTo(String member, Progress progress) {
         while (progress.nextIndex() <= state.log.lastIndex() && progress.canSend(state.config)) {
+            boolean paced = state.isSpared(member) && !member.equals(transferee) && areWarmMembersResponding();
+            if (paced && progress.hasAppendsInFlight()) {
+                break;
+            }
             if (progress.nextIndex() <= state.log.start().index()) {
                 requestStateTransfer(member, progress);
                 break;
             }
-            sendAppend(member, progress, state.log.entriesFrom(progress.nextIndex(), state.config.maxAppendBytes()));
+            int maxBytes = Math.min(state.config.maxAppendBytes(), paced ? PACED_APPEND_BYTES : Integer.MAX_VALUE);
+            sendAppend(member, progress, state.log.entriesFrom(progress.nextIndex(), maxBytes));
         }
-        if (isHeartbeatDue(progress)) {
+        if (isHeartbeatDue(progress) || (idleHeartbeats && isUpToDate(member))) {
             if (progress.nextIndex() <= state.log.start().index()) {
                 requestStateTransfer(member, progress);
             } else {
@@ -392,6 +439,13 @@ final class Leader implements Role {
         } else if (progress.sentRound() < reads.latest() && confirmers.contains(member)) {
             sendLeadershipCheck(member, progress);
         }
+    }
+
+    /** Whether the warm members that have responded to their last heartbeat can commit. */
+    private boolean areWarmMembersResponding() {
+        int ticks = state.config.heartbeatTicks() + 1;
+        return state.isCommitQuorum(member -> !state.warmingUp.contains(member)
+                && (member.equals(state.self) || progress(member).respondedWithin(ticks, state.now)));
     }
 
     private void sendLeadershipCheck(String member, Progress progress) {

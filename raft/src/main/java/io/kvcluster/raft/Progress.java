@@ -98,6 +98,10 @@ final class Progress {
                 : inFlight.size() < config.maxInFlightAppends() && inFlightBytes < config.maxInFlightBytes();
     }
 
+    boolean hasAppendsInFlight() {
+        return !inFlight.isEmpty();
+    }
+
     /** Whether the member may be silent only because its heartbeats wait behind large entries. */
     boolean isCongested(long now) {
         return inFlightBytes > CONGESTION_BYTES && !respondedWithin(1, now);

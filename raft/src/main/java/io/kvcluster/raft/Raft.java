@@ -31,11 +31,14 @@ public final class Raft {
     /** Processes one event and returns the effects that the host must execute, in order. */
     public List<Effect> step(Event event) {
         switch (event) {
-            case Event.Tick _ -> {
+            case Event.Tick(boolean heartbeat) -> {
                 state.now++;
                 // The other roles use ticks only for their election timeouts.
                 if (role instanceof Leader || state.now % state.timeoutFactor == 0) {
                     become(role.tick());
+                }
+                if (heartbeat && role instanceof Leader leader) {
+                    leader.sendIdleHeartbeats();
                 }
             }
             case Event.Congestion(int factor) -> state.timeoutFactor = factor;
@@ -72,6 +75,10 @@ public final class Raft {
                 if (role instanceof Leader leader) {
                     leader.resendUnanswered();
                 }
+            }
+            case Event.WarmingUp(Set<String> members) -> {
+                state.warmingUp = members;
+                role.warmingUpChanged();
             }
             case Event.MembershipChanged(RaftMembers members) -> changeMembership(members);
         }
@@ -128,11 +135,11 @@ public final class Raft {
         }
     }
 
-    /** The previous leader campaigns, because its log is up to date. Without one, the preferred leader does. */
+    /** The previous leader campaigns, because its log is up to date. Without one, the first warm voter does. */
     private boolean isFirstToCampaign(@Nullable String before) {
         return before != null && state.members.isVoter(before)
                 ? before.equals(state.self)
-                : state.members.positionOf(state.self) == 0;
+                : state.electionPosition(null) == 0;
     }
 
     private void receive(String from, Message message) {
@@ -259,6 +266,16 @@ public final class Raft {
     /** Whether this replica leads and has committed an entry of its term, so that it can serve reads. */
     public boolean servesReads() {
         return role instanceof Leader leader && leader.mayRead();
+    }
+
+    /** Whether this replica is asking for pre-votes or votes. */
+    public boolean isCandidate() {
+        return role instanceof Candidate;
+    }
+
+    /** Whether this replica leads, and the member has acknowledged its whole log. */
+    public boolean isUpToDate(String member) {
+        return role instanceof Leader leader && leader.isUpToDate(member);
     }
 
     /** The number of entries by which the slowest member lags; 0 unless this replica is the leader. */

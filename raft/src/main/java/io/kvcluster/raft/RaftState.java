@@ -1,6 +1,7 @@
 package io.kvcluster.raft;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +21,7 @@ final class RaftState {
     long now;
     int timeoutFactor = 1;
     Set<String> fullDisks = Set.of();
+    Set<String> warmingUp = Set.of();
     private Term term;
     private @Nullable String votedFor;
     private Message.ReplicaState replicaState;
@@ -50,6 +52,33 @@ final class RaftState {
         this.commitIndex = Math.max(stored.applied(), stored.start().index());
         this.appliedIndex = commitIndex;
         this.disk = new DiskWrites(log.lastIndex());
+    }
+
+    // --- members that warm up
+
+    /** The same members, with those that warm up last. */
+    List<String> warmFirst(List<String> candidates) {
+        return candidates.stream()
+                .sorted(Comparator.comparing(warmingUp::contains))
+                .toList();
+    }
+
+    /** Whether the member warms up, and the warm members can commit without it. */
+    boolean isSpared(String member) {
+        return warmingUp.contains(member) && members.canCommit(each -> !warmingUp.contains(each));
+    }
+
+    /**
+     * The ring position whose election timeout this replica uses; -1 for a learner. The leader's followers exchange their
+     * positions so that the warm ones come first. The first of them therefore campaigns no later than it would otherwise.
+     */
+    int electionPosition(@Nullable String leader) {
+        if (warmingUp.isEmpty() || !members.isVoter(self)) {
+            return members.positionOf(self);
+        }
+        List<String> followers = new ArrayList<>(members.voters());
+        followers.remove(leader);
+        return members.positionOf(followers.get(warmFirst(followers).indexOf(self)));
     }
 
     // --- term and vote

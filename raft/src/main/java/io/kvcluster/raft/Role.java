@@ -54,6 +54,9 @@ sealed interface Role permits Follower, Candidate, Leader {
     /** Messages to and from the peer may have been lost. */
     void linkLost(String peer);
 
+    /** The set of members that warm up has changed. */
+    default void warmingUpChanged() {}
+
     /** Called at the end of every step. */
     default void finishStep() {}
 

@@ -43,7 +43,10 @@ public final class PeerProtocol {
     /** Forwarded Redis commands, and records that hold a hash or a set. */
     public static final int REDIS = 14;
 
-    public static final int NEWEST = 14;
+    /** One message for the heartbeats of many Raft groups. Older peers get a message from each group. */
+    public static final int BATCHED_HEARTBEATS = 15;
+
+    public static final int NEWEST = 15;
 
     private PeerProtocol() {}
 }

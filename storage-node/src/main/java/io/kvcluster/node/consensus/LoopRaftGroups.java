@@ -14,6 +14,7 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
+import io.kvcluster.proto.raft.GroupHeartbeats;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Mode;
 import io.kvcluster.proto.txn.TxnStep;
@@ -23,6 +24,7 @@ import io.kvcluster.raft.RaftMembers;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +32,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +64,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     private volatile List<MovingGroup> moving = List.of();
     private volatile Set<Integer> incomplete = Set.of();
 
-    private volatile RaftGroups.Health health = RaftGroups.Health.GOOD;
+    private volatile RaftGroups.Health health = RaftGroups.Health.STARTING;
     private volatile long memoryUsed;
     private volatile long oldestLockMillis;
 
@@ -71,6 +72,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     private boolean marking;
 
     private Set<String> fullDisks = Set.of();
+    private Set<String> warmingUp = Set.of();
     private long shrunkNanos;
     private long ticks;
     private boolean leaving;
@@ -131,16 +133,11 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         if (setup.storage().hasTypedRecords().getAsBoolean()) {
             raftSupport.markTypesStored();
         }
-        List<String> returned = currentRing == null ? List.of() : links.among(currentRing.members());
-        for (Hosted hosted : groups.values()) {
-            if (hosted.replica().isLeader()) {
-                returned.forEach(hosted.replica()::linkLost);
-            }
-            hosted.replica().tick();
-            LeaderTerm term = hosted.operations().term();
-            if (term != null) {
-                term.tick(marking ? setup.markerMillis() : 0);
-            }
+        refreshWarmingUp();
+        if (ticks % setup.settings().raft().heartbeatTicks() == 0) {
+            context.heartbeats().collect(() -> tickGroups(new Event.Tick(true)));
+        } else {
+            tickGroups(new Event.Tick());
         }
         refreshFullDisks();
         relieveMemory();
@@ -156,12 +153,14 @@ final class LoopRaftGroups implements GroupRecovery.Host {
             groups.values().forEach(hosted -> hosted.replica().maintain());
         }
         if (ticks % TICKS_BETWEEN_REPORTS == 0) {
-            groups.values().forEach(hosted -> hosted.replica().adaptElectionTimeout());
+            boolean anyPeerIsSlow = !members(this::isSlow).isEmpty();
+            long oldest = 0;
+            for (Hosted hosted : groups.values()) {
+                hosted.replica().adaptElectionTimeout(anyPeerIsSlow);
+                oldest = Math.max(oldest, oldestLockMillis(hosted));
+            }
+            oldestLockMillis = oldest;
             memoryUsed = context.memory().used();
-            oldestLockMillis = groups.values().stream()
-                    .mapToLong(LoopRaftGroups::oldestLockMillis)
-                    .max()
-                    .orElse(0);
             health = new RaftGroups.Health(
                     partitions(RaftReplica::isLeaderless),
                     partitions(group -> !group.isComplete()),
@@ -171,10 +170,30 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         }
     }
 
+    private void tickGroups(Event.Tick tick) {
+        List<String> returned = currentRing == null ? List.of() : links.among(currentRing.members());
+        for (Hosted hosted : groups.values()) {
+            if (!returned.isEmpty() && hosted.replica().isLeader()) {
+                returned.forEach(hosted.replica()::linkLost);
+            }
+            hosted.replica().tick(tick);
+            LeaderTerm term = hosted.operations().term();
+            if (term != null) {
+                term.tick(marking ? setup.markerMillis() : 0);
+            }
+        }
+    }
+
+    private boolean isSlow(String store) {
+        return setup.settings().timeoutFactorAt(context.peers().queueingDelayNanos(store)) > 1;
+    }
+
     private static long oldestLockMillis(Hosted hosted) {
         LeaderTerm term = hosted.operations().term();
         long timestamp = term == null ? Long.MAX_VALUE : term.participant.oldestTimestamp();
-        return Math.max(0, Hlc.millis(hosted.replica().stateMachine().now()) - Hlc.millis(timestamp));
+        return timestamp == Long.MAX_VALUE
+                ? 0
+                : Math.max(0, Hlc.millis(hosted.replica().stateMachine().now()) - Hlc.millis(timestamp));
     }
 
     /** The age of the oldest lock in the groups that this loop leads. A snapshot from the last few ticks. Thread-safe. */
@@ -198,10 +217,13 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     }
 
     private List<Integer> partitions(Predicate<RaftReplica> selected) {
-        return groups.entrySet().stream()
-                .filter(each -> selected.test(each.getValue().replica()))
-                .map(Map.Entry::getKey)
-                .toList();
+        List<Integer> found = new ArrayList<>();
+        for (Map.Entry<Integer, Hosted> each : groups.entrySet()) {
+            if (selected.test(each.getValue().replica())) {
+                found.add(each.getKey());
+            }
+        }
+        return found;
     }
 
     /** A snapshot from the last few ticks. Thread-safe. */
@@ -214,17 +236,34 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         return memoryUsed;
     }
 
+    /** The store IDs of the selected members of the ring. */
+    private Set<String> members(Predicate<String> selected) {
+        Set<String> found = new HashSet<>();
+        for (Member member : currentRing == null ? List.<Member>of() : currentRing.members()) {
+            if (selected.test(member.getStoreId())) {
+                found.add(member.getStoreId());
+            }
+        }
+        return found;
+    }
+
+    /** <b>Must</b>: runs before the groups tick, which could transfer leadership to a member that has just returned. */
+    private void refreshWarmingUp() {
+        Set<String> cold = members(context.peers()::isWarmingUp);
+        if (!cold.equals(warmingUp)) {
+            warmingUp = Set.copyOf(cold);
+            groups.values().forEach(hosted -> hosted.replica().warmingUp(warmingUp));
+        }
+    }
+
     private void refreshFullDisks() {
         if (currentRing == null || groups.isEmpty()) {
             return;
         }
-        Set<String> full = currentRing.members().stream()
-                .map(Member::getStoreId)
-                .filter(context.peers()::isDiskFull)
-                .collect(Collectors.toUnmodifiableSet());
+        Set<String> full = members(context.peers()::isDiskFull);
         if (!full.equals(fullDisks)) {
-            fullDisks = full;
-            groups.values().forEach(hosted -> hosted.replica().disksFull(full));
+            fullDisks = Set.copyOf(full);
+            groups.values().forEach(hosted -> hosted.replica().disksFull(fullDisks));
         }
     }
 
@@ -293,17 +332,12 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         if (ring == null) {
             return;
         }
-        for (Map.Entry<Integer, Hosted> each : List.copyOf(groups.entrySet())) {
-            if (each.getValue().replica().hasLostData()) {
-                close(each.getKey(), each.getValue());
-                recovery.open(each.getKey());
-            }
+        for (int partition : partitions(RaftReplica::hasLostData)) {
+            close(partition, Objects.requireNonNull(groups.get(partition)));
+            recovery.open(partition);
         }
         moving = moving(ring);
-        incomplete = groups.entrySet().stream()
-                .filter(each -> !each.getValue().replica().isComplete())
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toUnmodifiableSet());
+        incomplete = Set.copyOf(partitions(group -> !group.isComplete()));
     }
 
     /** Partitions whose replicas lost data and are not restored yet, as of the last tick. Thread-safe. */
@@ -420,6 +454,9 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         if (!fullDisks.isEmpty()) {
             group.disksFull(fullDisks);
         }
+        if (!warmingUp.isEmpty()) {
+            group.warmingUp(warmingUp);
+        }
         LeaderExecutor operations = new LeaderExecutor(context, group, partition, this::ring, setup.policies());
         groups.put(partition, new Hosted(group, operations, new ReleaseScanner(stateMachine, operations::release)));
     }
@@ -435,6 +472,22 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     void receive(int partition, String from, ByteString message) {
         applyNewRing();
         relieveMemory();
+        deliver(partition, from, message);
+    }
+
+    /** Handles the messages of the batch that belong to this loop, and batches the responses. */
+    void receive(String from, GroupHeartbeats batch) {
+        applyNewRing();
+        context.heartbeats().collect(() -> {
+            for (int i = 0; i < batch.getPartitionsCount(); i++) {
+                if (batch.getPartitions(i) % setup.node().loops().size() == loopIndex) {
+                    deliver(batch.getPartitions(i), from, batch.getMessages(i));
+                }
+            }
+        });
+    }
+
+    private void deliver(int partition, String from, ByteString message) {
         withGroup(partition, () -> {
             Hosted hosted = groups.get(partition);
             if (hosted != null && !stopped) {
@@ -549,17 +602,22 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     private void withLeader(int partition, Requester callback, Consumer<Hosted> then) {
         shutdown.requestArrived();
         relieveMemory();
-        withGroup(partition, () -> {
-            Hosted hosted = groups.get(partition);
-            if (hosted == null || stopped || leaving) {
-                callback.refused(LeaderRefusal.NOT_THE_LEADER);
-            } else if (hosted.replica().isLeader()) {
-                then.accept(hosted);
-            } else {
-                hosted.replica().requestElection();
-                callback.refused(
-                        hosted.replica().lacksVoters() ? LeaderRefusal.NO_QUORUM : LeaderRefusal.NOT_THE_LEADER);
+        withGroup(partition, () -> serveIfLeader(partition, callback, then, true));
+    }
+
+    private void serveIfLeader(int partition, Requester callback, Consumer<Hosted> then, boolean mayWait) {
+        Hosted hosted = groups.get(partition);
+        if (hosted == null || stopped || leaving) {
+            callback.refused(LeaderRefusal.NOT_THE_LEADER);
+        } else if (hosted.replica().isLeader()) {
+            then.accept(hosted);
+        } else {
+            RaftReplica replica = hosted.replica();
+            replica.requestElection();
+            Runnable retry = () -> serveIfLeader(partition, callback, then, false);
+            if (!mayWait || !replica.awaitElection(callback.deadlineNanos(), retry)) {
+                callback.refused(replica.lacksVoters() ? LeaderRefusal.NO_QUORUM : LeaderRefusal.NOT_THE_LEADER);
             }
-        });
+        }
     }
 }

@@ -33,6 +33,7 @@ record RaftContext(
         GroupEvents events,
         ReplicationDelays delays,
         LeadershipChecks confirmations,
+        HeartbeatBatches heartbeats,
         FollowedLeaders followed,
         RaftSupport support,
         TxnRouter router,

@@ -4,7 +4,9 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.coordinator.GroupLeaders;
+import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.NodeContext;
+import io.kvcluster.node.peer.PeerRequest;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.redis.ScriptThreads;
 import io.kvcluster.node.replica.PartitionReplica;
@@ -13,7 +15,9 @@ import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
+import io.kvcluster.proto.raft.GroupHeartbeats;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -113,7 +117,7 @@ public final class RaftGroups implements GroupLeaders {
             List<Integer> stalled,
             boolean usesRaft,
             boolean catchingUp) {
-        static final Health GOOD = new Health(List.of(), List.of(), List.of(), false, false);
+        static final Health STARTING = new Health(List.of(), List.of(), List.of(), false, true);
 
         public Health {
             leaderless = List.copyOf(leaderless);
@@ -170,6 +174,7 @@ public final class RaftGroups implements GroupLeaders {
                             setup.node().loops().get(i),
                             setup.node().clock(),
                             setup.node().peers()),
+                    new HeartbeatBatches(setup.node().peers()),
                     followed,
                     raftSupport,
                     router,
@@ -226,9 +231,29 @@ public final class RaftGroups implements GroupLeaders {
                                 request.partition(),
                                 request.storeId(),
                                 request.message().getGroupMessage()));
+        table.registerPartitionService(BodyCase.GROUP_HEARTBEATS, this::receiveHeartbeats);
         table.registerPartitionService(BodyCase.TXN_STEP, router::serve);
         table.registerNodeService(BodyCase.CONFIRM_REQUEST, followed::serve);
         table.registerPartitionService(BodyCase.FENCE_REQUEST, new FenceRequests(setup.replicas())::serve);
+    }
+
+    /** A batch concerns several loops if the sender has another number of loops. */
+    private void receiveHeartbeats(PeerRequest request) throws MalformedMessageException {
+        GroupHeartbeats batch = request.message().getGroupHeartbeats();
+        HeartbeatBatches.validate(batch, setup.replicas().size());
+        BitSet concerned = new BitSet();
+        for (int i = 0; i < batch.getPartitionsCount(); i++) {
+            concerned.set(batch.getPartitions(i) % loops.size());
+        }
+        for (int i = concerned.nextSetBit(0); i >= 0; i = concerned.nextSetBit(i + 1)) {
+            LoopRaftGroups groups = loops.get(i);
+            if (groups.loop().isCurrent()) {
+                groups.receive(request.storeId(), batch);
+            } else {
+                // A full mailbox drops the batch, like any other Raft message.
+                boolean _ = groups.loop().offer(() -> groups.receive(request.storeId(), batch));
+            }
+        }
     }
 
     /**
@@ -336,7 +361,16 @@ public final class RaftGroups implements GroupLeaders {
                 sorted(all, Health::incomplete),
                 sorted(all, Health::stalled),
                 all.stream().anyMatch(Health::usesRaft),
-                all.stream().anyMatch(Health::catchingUp));
+                catchingUp());
+    }
+
+    /**
+     * True from the start of the node until each of its groups has been loaded and has reached a leader's commit index,
+     * but for at most a minute. A group that starts within that minute makes it true again until it has a leader.
+     * Thread-safe.
+     */
+    public boolean catchingUp() {
+        return loops.stream().anyMatch(loop -> loop.health().catchingUp());
     }
 
     private static List<Integer> sorted(List<Health> all, Function<Health, List<Integer>> partitions) {

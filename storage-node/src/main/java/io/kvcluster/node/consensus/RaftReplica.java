@@ -16,6 +16,7 @@ import io.kvcluster.raft.RaftMembers;
 import io.kvcluster.raft.Term;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -55,6 +56,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     private boolean busy;
     private boolean closed;
     private final Successors successors;
+    private final ElectionWaiters electionWaiters;
 
     private @Nullable String leader;
     private Runnable leaderListener = () -> {};
@@ -95,6 +97,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         this.context = context;
         this.proposals = new Proposals(context.loop());
         this.successors = new Successors(context);
+        this.electionWaiters = new ElectionWaiters(context.loop(), context.clock());
         this.partition = partition;
         this.stateMachine = stateMachine;
         this.generation = stateMachine.generation();
@@ -157,7 +160,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     private void execute(Effect effect, long first, List<RaftEntry> newEntries) {
         switch (effect) {
             case Effect.Persist persist -> persist(persist, first, newEntries);
-            case Effect.Send(String to, Message message) -> sender.send(to, message);
+            case Effect.Send(String to, Message message) -> send(to, message);
             case Effect.Commit(long upTo) -> applier.commit(upTo);
             case Effect.Readable(long index, List<Long> readable) ->
                 readable.forEach(token -> reads.readable(token, index, applier.appliedIndex()));
@@ -168,15 +171,32 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
                 leader = peer;
                 context.events().leaderChanged(partition, peer, term);
                 leaderListener.run();
+                if (peer != null) {
+                    electionWaiters.release();
+                }
             }
+        }
+    }
+
+    /** <b>Must</b>: a heartbeat is not batched while appends are in flight. It could overtake them and be rejected. */
+    private void send(String to, Message message) {
+        boolean batched = context.heartbeats().isOpenFor(to)
+                && (message instanceof Message.Appended
+                        || (message instanceof Message.Append append
+                                && append.entries().isEmpty()
+                                && core.isUpToDate(to)));
+        if (batched) {
+            context.heartbeats().add(to, partition, message);
+        } else {
+            sender.send(to, message);
         }
     }
 
     // --- events
 
-    void tick() {
+    void tick(Event.Tick tick) {
         checkLeaderLink();
-        run(() -> step(new Event.Tick()));
+        run(() -> step(tick));
         acceptsValues = false;
         leaderlessTicks = leader == null ? leaderlessTicks + 1 : 0;
         long applied = applier.appliedIndex();
@@ -190,7 +210,10 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     }
 
     /** Lengthens the election timeout while a member is slow. An election would add to the load, and might time out itself. */
-    void adaptElectionTimeout() {
+    void adaptElectionTimeout(boolean anyPeerIsSlow) {
+        if (!anyPeerIsSlow && timeoutFactor == 1) {
+            return;
+        }
         long delayNanos = members.all().stream()
                 .mapToLong(context.peers()::queueingDelayNanos)
                 .max()
@@ -255,6 +278,11 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         run(() -> step(new Event.DisksFull(stores)));
     }
 
+    /** @param stores the stores that warm up */
+    void warmingUp(Set<String> stores) {
+        run(() -> step(new Event.WarmingUp(stores)));
+    }
+
     private void checkLeaderLink() {
         String followed = leader;
         if (followed != null && !context.peers().isLinked(followed)) {
@@ -284,16 +312,23 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
 
     /**
      * A client needs a leader and none is known. Only the first reachable voter in ring order campaigns, to avoid a
-     * split vote.
+     * split vote. Voters that warm up come last.
      */
     void requestElection() {
         String first = members.sets().getLast().voters().stream()
                 .filter(voter -> context.peers().isLinked(voter))
-                .findFirst()
+                .min(Comparator.comparing(context.peers()::isWarmingUp))
                 .orElse(context.storeId());
         if (leader == null && first.equals(context.storeId())) {
             run(() -> step(new Event.Campaign()));
         }
+    }
+
+    /** Returns true if this replica has just started to campaign, and will run the retry when that ends or takes too long. */
+    boolean awaitElection(long deadlineNanos, Runnable retry) {
+        return core.isCandidate()
+                && leaderlessTicks <= context.settings().raft().electionTimeoutTicks()
+                && electionWaiters.tryAdd(deadlineNanos, retry);
     }
 
     void receive(String from, ByteString message) throws MalformedMessageException {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends one replica's Raft messages, reading evicted entries back when needed. Confined to the partition's loop. */
 final class RaftSender {
     /** How long a message may wait at the receiver for the ring under which it was sent. */
-    private static final int MESSAGE_MILLIS = 10_000;
+    static final int MESSAGE_MILLIS = 10_000;
 
     private final RaftContext context;
     private final int partition;

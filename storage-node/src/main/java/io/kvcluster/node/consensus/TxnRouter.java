@@ -115,13 +115,19 @@ final class TxnRouter {
             }
         }
 
-        /** A request to a replica of a dormant group starts an election. */
+        /** A request to a replica of a dormant group starts an election, so warm replicas come first. */
         private @Nullable String choose(List<Member> holders, @Nullable String preferred) {
             String first = null;
             for (Member holder : holders) {
                 String store = holder.getStoreId();
                 if (!tried.contains(store) && node.peers().isUp(store)) {
-                    first = first == null || store.equals(preferred) ? store : first;
+                    if (store.equals(preferred)) {
+                        return store;
+                    }
+                    if (first == null
+                            || (node.peers().isWarmingUp(first) && !node.peers().isWarmingUp(store))) {
+                        first = store;
+                    }
                 }
             }
             return first;

@@ -17,9 +17,11 @@ import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,11 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
             Reason.NO_LEADER,
             Reason.TIMEOUT,
             Reason.NOT_BUILT);
+
+    /** An election or a leadership transfer usually takes a few milliseconds. The delay doubles with each try. */
+    private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private static final int MAX_DOUBLINGS = 16;
 
     private final Execution execution;
     private final ReplicaSet.NodeServices node;
@@ -109,8 +116,8 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
     }
 
     /**
-     * The leader, or each replica in turn if the leader is unknown or down. A request to a replica triggers an election,
-     * whereas a write to a leader that is down would have an unknown outcome.
+     * The leader, or each replica in turn if the leader is unknown or down, the warm ones first. A request to a replica
+     * triggers an election, whereas a write to a leader that is down would have an unknown outcome.
      */
     private Member target(Ring ring, @Nullable String leader) {
         List<Member> members = ring.holders(execution.partition());
@@ -119,8 +126,13 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
                 return member;
             }
         }
+        List<Member> warmFirst = new ArrayList<>(members.size());
+        int warm = 0;
+        for (Member member : members) {
+            warmFirst.add(node.peers().isWarmingUp(member.getStoreId()) ? warmFirst.size() : warm++, member);
+        }
         for (int i = 0; i < members.size(); i++) {
-            Member member = members.get((tries + i) % members.size());
+            Member member = warmFirst.get((tries + i) % members.size());
             if (node.peers().isReady(member.getStoreId())) {
                 return member;
             }
@@ -251,6 +263,8 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
                         || (why.reason() == Reason.DISK_FULL && !mayFindSpace()));
         if (why != null && hopeless) {
             finish(why);
+        } else if (why == null || why.reason() == Reason.NO_LEADER) {
+            retryAfter(Math.min(node.settings().retryAfterNanos(), FIRST_RETRY_NANOS << Math.min(tries, MAX_DOUBLINGS)));
         } else {
             retryLater();
         }
@@ -306,8 +320,12 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
     }
 
     private void retryLater() {
+        retryAfter(node.settings().retryAfterNanos());
+    }
+
+    private void retryAfter(long nanos) {
         tries++;
-        execution.loop().schedule(node.settings().retryAfterNanos(), () -> {
+        execution.loop().schedule(nanos, () -> {
             if (!finished) {
                 start();
             }

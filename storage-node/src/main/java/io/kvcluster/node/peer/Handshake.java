@@ -51,6 +51,7 @@ final class Handshake {
                 .setRingEpoch(ring == null ? 0 : ring.getEpoch())
                 .setRingHash(ring == null ? "" : ring.getHash())
                 .setExpectedStoreId(expectedStoreId)
+                .setWarmingUp(self.warmingUp())
                 .build();
     }
 

@@ -130,7 +130,8 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
 
     boolean offerOneWay(PeerMessage message) {
         OutgoingMessage outgoing = new OutgoingMessage(message);
-        if (outgoing.bytes <= CONTROL_MESSAGE_BYTES) {
+        // A batch takes less memory than its heartbeats would take as separate messages.
+        if (outgoing.bytes <= CONTROL_MESSAGE_BYTES || message.hasGroupHeartbeats()) {
             return !closed && outbox.offerRequest(outgoing) && wake();
         }
         outgoing.whileQueued = memory.requests;

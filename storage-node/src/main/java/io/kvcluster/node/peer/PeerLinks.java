@@ -231,6 +231,9 @@ final class PeerLinks {
         peer.name = hello.getName();
         peer.learnedAddress = session.remoteAddress();
         recordHello(peer, hello);
+        if (lane.lane == Lane.FOREGROUND) {
+            peer.warmingUp = hello.getWarmingUp();
+        }
         peer.recordReceived(wiring.clock().nanos());
         activate(peer, lane, session);
         lane.established = session;

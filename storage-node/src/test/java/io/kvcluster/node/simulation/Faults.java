@@ -36,6 +36,7 @@ final class Faults {
     /** May be called again after {@link #stop}. */
     void start() {
         stopped = false;
+        cluster.warmsUpAfterRestarts = true;
         cluster.network.lossPerMillion(cluster.plan.lossPerMillion());
         for (SimMachine machine : cluster.machines) {
             setClock(machine);

@@ -48,6 +48,8 @@ final class FrameObserver {
                 case FORWARD_REQUEST ->
                     cluster.reachedIf(!message.getForwardRequest().hasGet(), Mark.WRITE_FORWARDED);
                 case GROUP_MESSAGE -> groupMessage(from, message);
+                case GROUP_HEARTBEATS ->
+                    cluster.reachedIf(message.getGroupHeartbeats().getMessagesCount() > 1, Mark.HEARTBEATS_BATCHED);
                 case RING_UPDATE ->
                     ring(from, to, message.getRingUpdate().getRing().getEpoch());
                 default -> {}

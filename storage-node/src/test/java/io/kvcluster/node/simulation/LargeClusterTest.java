@@ -25,6 +25,7 @@ class LargeClusterTest {
     private static final Duration IDLE = Duration.ofSeconds(15);
     private static final long MAX_MESSAGES_PER_PEER = 3;
     private static final long MAX_MESSAGES_PER_GROUP = 30;
+    private static final long MAX_RAFT_MESSAGES_PER_PEER = 14;
 
     private MoveScript script;
 
@@ -81,7 +82,9 @@ class LargeClusterTest {
         List<PeerMessage> messages = frames.stream()
                 .flatMap(frame -> frame.getMessagesList().stream())
                 .toList();
-        long raft = messages.stream().filter(PeerMessage::hasGroupMessage).count();
+        long raft = messages.stream()
+                .filter(message -> message.hasGroupMessage() || message.hasGroupHeartbeats())
+                .count();
         long other = (messages.size() - raft) / nodeSeconds;
         long links = script.cluster.network.openLinkEnds() / nodes;
         System.out.printf(
@@ -100,7 +103,8 @@ class LargeClusterTest {
                 .isLessThanOrEqualTo(MAX_MESSAGES_PER_PEER * (nodes - 1L));
         assertThat(raft / IDLE.toSeconds())
                 .as("Raft messages per second")
-                .isLessThanOrEqualTo(MAX_MESSAGES_PER_GROUP * PARTITIONS / 2);
+                .isLessThanOrEqualTo(Math.min(
+                        MAX_MESSAGES_PER_GROUP * PARTITIONS / 2, MAX_RAFT_MESSAGES_PER_PEER * nodes * (nodes - 1)));
     }
 
     /** One key per partition. Raft owns every second one. */

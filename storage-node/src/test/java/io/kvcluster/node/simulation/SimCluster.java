@@ -71,6 +71,9 @@ final class SimCluster {
     /** Whether unreachable members and failed disks are replaced. A replaced member that returns joins again. */
     boolean replacesMembers;
 
+    /** Whether some of the processes that start from now on warm up for a random time. */
+    boolean warmsUpAfterRestarts;
+
     private boolean underLoad = true;
 
     SimCluster(SimPlan plan, NodeComponents components, boolean traced) {
@@ -152,7 +155,7 @@ final class SimCluster {
         return new NodeCore.Settings(
                 name,
                 name,
-                plan.loops(),
+                machine(name).loops,
                 new StoreConfig(
                         setup.partitions(),
                         setup.durability(),

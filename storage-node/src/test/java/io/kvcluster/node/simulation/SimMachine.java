@@ -6,6 +6,7 @@ import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.membership.Membership;
+import io.kvcluster.node.membership.Readiness;
 import io.kvcluster.node.peer.PeerReport;
 import io.kvcluster.node.seams.PowerCut;
 import io.kvcluster.node.seams.ProcessHalted;
@@ -84,6 +85,13 @@ final class SimMachine {
     /** Writes that lost to an older value because a Raft group owned the key. */
     int discardedWrites;
 
+    /** Applies to the processes that start afterwards. */
+    int loops;
+
+    /** While this is set, every process of the machine reports that it warms up. */
+    boolean staysCold;
+
+    private long warmAtNanos;
     private boolean suspected;
 
     private @Nullable NodeProcess process;
@@ -107,6 +115,7 @@ final class SimMachine {
     SimMachine(SimCluster cluster, String name) {
         this.cluster = cluster;
         this.name = name;
+        this.loops = cluster.plan.loops();
         this.clock = new SimClock(cluster.world);
         clock.offsetMillis(
                 cluster.setup.restore().map(RestoreScript.Source::clockMillis).orElse(SimClock.START_MILLIS)
@@ -133,6 +142,10 @@ final class SimMachine {
         return process != null && process.core != null && !process.paused;
     }
 
+    boolean isWarmingUp() {
+        return staysCold || cluster.world.nanos() < warmAtNanos;
+    }
+
     /** Returns the number of processes started on this machine. */
     int starts() {
         return starts;
@@ -149,6 +162,10 @@ final class SimMachine {
         }
         powerIsOff = false;
         starts++;
+        if (cluster.warmsUpAfterRestarts) {
+            int millis = cluster.newRandom(name + " warm-up " + starts).nextInt(-1_000, 3_000);
+            warmAtNanos = cluster.world.nanos() + millis * 1_000_000L;
+        }
         NodeProcess mine = new NodeProcess(new SimEnvironment(
                 cluster.world, clock, timed, name + "#" + starts, name + " boot " + boots, this::died));
         process = mine;
@@ -163,7 +180,7 @@ final class SimMachine {
                     cluster.settings(name),
                     new TracingComponents(cluster.components, this),
                     cluster.listeners(this),
-                    () -> mine.core != null && mine.core.keeper().membership() instanceof Membership.Member);
+                    readiness(mine));
             mine.core = core;
             recovered(core.store().recovery(), core);
             core.start();
@@ -172,6 +189,20 @@ final class SimMachine {
         } catch (IOException unreadable) {
             cluster.reportViolation(name + " cannot start: " + unreadable);
         }
+    }
+
+    private Readiness readiness(NodeProcess mine) {
+        return new Readiness() {
+            @Override
+            public boolean ready() {
+                return mine.core != null && mine.core.keeper().membership() instanceof Membership.Member;
+            }
+
+            @Override
+            public boolean warmingUp() {
+                return isWarmingUp();
+            }
+        };
     }
 
     private void recovered(RecoveryReport report, NodeCore core) {

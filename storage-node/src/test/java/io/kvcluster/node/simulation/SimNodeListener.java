@@ -5,6 +5,7 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.consensus.GroupEvents;
 import io.kvcluster.node.coordinator.OperationEvents;
+import io.kvcluster.node.peer.PeerReport;
 import io.kvcluster.node.repair.RepairEvents;
 import io.kvcluster.node.replica.ReplicaEvents;
 import io.kvcluster.node.storage.RecoveryProgress;
@@ -43,6 +44,10 @@ final class SimNodeListener implements StoreListener, OperationEvents, ReplicaEv
         NodeCore core = machine.core();
         if (core != null && core.store().identity().storeIdText().equals(leader)) {
             cluster.possibleLeaders.elected(machine.name, partition);
+            cluster.reachedIf(machine.isWarmingUp(), Mark.ELECTED_WHILE_WARMING_UP);
+            cluster.reachedIf(
+                    !machine.isWarmingUp() && core.peers().reports().stream().anyMatch(PeerReport::warmingUp),
+                    Mark.ELECTED_WHILE_PEER_WARMS_UP);
         }
         cluster.reachedIf(leader != null && term.election() > 2, Mark.LEADER_CHANGED);
     }

@@ -9,6 +9,7 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** A scripted cluster whose Raft groups have leaders, with the steps that tests of their recovery share. */
@@ -83,6 +84,13 @@ final class StrongScript {
 
     void runForMillis(int millis) {
         script.cluster.world.runForMillis(millis);
+    }
+
+    /** Returns the virtual time until the condition holds. */
+    long millisUntil(String what, BooleanSupplier condition) {
+        long start = nowMillis();
+        script.await(what, condition);
+        return nowMillis() - start;
     }
 
     long nowMillis() {
