@@ -41,13 +41,24 @@ final class Forward {
             execution.complete(noReplicaAvailable());
             return;
         }
-        int live = 0;
-        for (int replica = 0; replica < replicas.size(); replica++) {
-            live |= node.peers().isUp(replicas.get(replica).getStoreId()) ? 1 << replica : 0;
-        }
-        int next = Proximity.preferred(node.peers(), replicas, (untried & live) == 0 ? untried : untried & live, 0);
+        int next = Proximity.preferred(node.peers(), replicas, candidates(), 0);
         untried &= ~(1 << next);
         sendTo(replicas.get(next));
+    }
+
+    /** The untried replicas that are ready, otherwise those that are up but may be stopping, otherwise all. */
+    private int candidates() {
+        int ready = 0;
+        int up = 0;
+        for (int replica = 0; replica < replicas.size(); replica++) {
+            String storeId = replicas.get(replica).getStoreId();
+            if (node.peers().isReady(storeId)) {
+                ready |= untried & 1 << replica;
+            } else if (node.peers().isUp(storeId)) {
+                up |= untried & 1 << replica;
+            }
+        }
+        return ready != 0 ? ready : up != 0 ? up : untried;
     }
 
     private Outcome noReplicaAvailable() {

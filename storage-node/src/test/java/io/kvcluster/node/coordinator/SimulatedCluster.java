@@ -179,6 +179,7 @@ final class SimulatedCluster {
         boolean unlinked;
 
         boolean warmingUp;
+        boolean stopping;
 
         /** The clock skew reason that the peer layer reports, or null if there is no skew. */
         @Nullable String skewReason;
@@ -429,6 +430,11 @@ final class SimulatedCluster {
         public boolean isUp(String storeId) {
             // failure detection lags: a paused or cut-off node still appears to be up
             return byStoreId(storeId).up;
+        }
+
+        @Override
+        public boolean isReady(String storeId) {
+            return isUp(storeId) && !byStoreId(storeId).stopping;
         }
 
         @Override

@@ -58,6 +58,18 @@ class WarmReplicasSimTest {
     }
 
     @Test
+    void forwardsToAStoppingReplicaOnlyIfNoOtherIsReady() {
+        replicas.get(0).crash();
+        replicas.get(1).stopping = true;
+        assertThat(run(outsider, put())).isInstanceOf(Outcome.Applied.class);
+        assertThat(asked("FORWARD")).containsExactly(2);
+
+        replicas.get(2).stopping = true;
+        assertThat(run(outsider, put())).isInstanceOf(Outcome.Applied.class);
+        assertThat(asked("FORWARD")).containsExactly(1);
+    }
+
+    @Test
     void keepsTheOrderIfAllReplicasWarmUp() {
         cluster.nodes.forEach(node -> node.warmingUp = true);
         assertThat(run(outsider, get())).isInstanceOf(Outcome.Read.class);
