@@ -21,7 +21,7 @@ final class NetworkLoop implements Loop {
      * Each operation sets and cancels a deadline or two. In Netty's scheduler, each of those would cost a heap
      * operation.
      */
-    private final DeadlineWheel deadlines = new DeadlineWheel(this, new SystemClock());
+    private final DeadlineWheel deadlines = new DeadlineWheel(this::scheduleInNetty, new SystemClock());
 
     NetworkLoop(EventLoop eventLoop, int capacity, Consumer<Throwable> onBug) {
         this.eventLoop = eventLoop;
@@ -67,6 +67,10 @@ final class NetworkLoop implements Loop {
             deadlines.add(deadline);
             return deadline;
         }
+        return scheduleInNetty(nanos, task);
+    }
+
+    private Timer scheduleInNetty(long nanos, Runnable task) {
         NettyTimer due = new NettyTimer(task);
         try {
             due.future = eventLoop.schedule(due, Math.max(0, nanos), TimeUnit.NANOSECONDS);

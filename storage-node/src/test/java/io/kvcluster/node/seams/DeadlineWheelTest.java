@@ -11,7 +11,14 @@ class DeadlineWheelTest {
 
     private final SimWorld world = new SimWorld(1);
     private final SimClock clock = new SimClock(world);
-    private final DeadlineWheel wheel = new DeadlineWheel(new SimLoop(world, "wheel", 1_000), clock);
+    private final SimLoop loop = new SimLoop(world, "wheel", 1_000);
+    private int timers;
+    private final DeadlineWheel wheel = new DeadlineWheel(
+            (nanos, task) -> {
+                timers++;
+                return loop.schedule(nanos, task);
+            },
+            clock);
     private final List<Long> expired = new ArrayList<>();
 
     private final class RecordingEntry extends DeadlineWheel.Entry {
@@ -57,6 +64,18 @@ class DeadlineWheelTest {
         wheel.remove(sameBucket.get(3));
         world.runForMillis(100);
         assertThat(expired).containsExactlyInAnyOrder(50L, 52L);
+    }
+
+    @Test
+    void theWheelSleepsUntilTheEarliestDeadline() {
+        add(5_000);
+        world.runForMillis(1_000);
+        add(100);
+        world.runForMillis(121);
+        assertThat(expired).containsExactly(100L);
+        world.runForMillis(3_900);
+        assertThat(expired).containsExactly(100L, 5_000L);
+        assertThat(timers).isEqualTo(3);
     }
 
     @Test
