@@ -2,6 +2,7 @@
 <configuration>
   <!-- One line per event, key=value, to stdout. A stack trace follows its event on the same line. -->
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
+  <turboFilter class="io.kvcluster.node.telemetry.ScratchLogFilter"/>
   <turboFilter class="io.kvcluster.node.telemetry.KeyLogFilter"/>
   <appender name="stdout" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>

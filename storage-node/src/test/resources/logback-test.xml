@@ -1,4 +1,5 @@
 <configuration>
+  <turboFilter class="io.kvcluster.node.telemetry.ScratchLogFilter"/>
   <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} %msg%n</pattern></encoder>
   </appender>

@@ -1,5 +1,12 @@
 package io.kvcluster.node;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import io.kvcluster.node.redis.RedisSettings;
+import io.kvcluster.node.warmup.WarmUpRun;
+import io.kvcluster.node.warmup.WarmUp;
+import io.opentelemetry.api.OpenTelemetry;
 import io.kvcluster.node.admin.BackupService;
 import io.kvcluster.node.admin.NodeAdminService;
 import io.kvcluster.node.admin.NodeStatusReport;
@@ -72,6 +79,7 @@ final class Node {
 
     private static final Duration MOUNTED_RING_POLL = Duration.ofSeconds(5);
     private static final Duration CLOCK_POLL = Duration.ofMillis(50);
+    private static final int DISCARD_SECONDS = 10;
 
     private final NodeConfig config;
     private final NodeHealth health;
@@ -82,18 +90,20 @@ final class Node {
     private final GrpcTransport transport;
     private final GrpcRemoteCluster remoteCluster;
     private final NodeCore core;
+    private final NodeMetrics metrics;
+    private final SecurityComponents security;
+    private final WarmUpHost warmUpHost;
 
     /**
      * Starts the node and blocks while the log is recovered. Probes are served immediately, clients once the node has a
      * ring.
      */
     static Node start(NodeConfig config) throws StoreException, IOException {
-        return new Node(config);
+        return new Node(config, NodeSeams.of(config));
     }
 
-    private Node(NodeConfig config) throws StoreException, IOException {
+    Node(NodeConfig config, NodeSeams seams) throws StoreException, IOException {
         this.config = config;
-        NodeSeams seams = NodeSeams.of(config);
         environment = seams.environment();
         MemoryBudget memory = environment.memory();
         long heap = memory.heapBytes();
@@ -121,18 +131,23 @@ final class Node {
                     config.partitions(),
                     partitions);
         }
-        health = new NodeHealth();
+        health = new NodeHealth(config.warmUpSeconds() > 0);
         NodeInfo info = new NodeInfo(config.cluster(), config.name(), NodeVersion.text());
-        NodeMetrics metrics = new NodeMetrics(info.cluster(), info.name(), info.version());
+        NodeMetrics own = new NodeMetrics(info.cluster(), info.name(), info.version());
+        metrics = seams.isScratch() ? own : own.withJvmMetrics();
+        metrics.warmUp().init(health.warmingUp(), Stream.of(WarmUp.Result.values()).map(WarmUp.Result::label).toList());
         MetricsView page = accept -> page(metrics.render(accept));
         ClientAccess access = new ClientAccess();
         RpcLimits rpcLimits = RpcLimits.of(memory, environment.clock());
-        Tracing tracing = new Tracing(GlobalOpenTelemetry.get(), info.name());
+        Tracing tracing = new Tracing(seams.isScratch() ? OpenTelemetry.noop() : GlobalOpenTelemetry.get(), info.name());
         RpcBackend httpBackend =
                 new RpcBackend(info, new EntriesAsJson(access), access, health::forClients, page, tracing.requests());
         EventLoops eventLoops = environment.network(config.loops());
+        if (seams.isScratch()) {
+            eventLoops.group().forEach(loop -> loop.execute(Tracing::suppressOnThisThread));
+        }
         ListenAddresses httpAddresses = listenAddresses(config.httpPort(), config.leaderHttpPort());
-        SecurityComponents security = SecurityComponents.load(
+        security = seams.isScratch() ? SecurityComponents.of(seams.scratchSecurity().orElseThrow(), environment, metrics.security()) : SecurityComponents.load(
                 config.securityDir(),
                 environment,
                 metrics.security(),
@@ -165,6 +180,7 @@ final class Node {
                 .filter(port -> port.settings().scripts())
                 .map(_ -> ScriptThreads.start(environment))
                 .orElse(ScriptThreads.OFF);
+        StoreConfig store = StoreConfig.of(partitions, config.durability(), cacheBytes);
         core = new NodeCore(
                 new NodeCore.Dependencies(
                         environment,
@@ -179,8 +195,7 @@ final class Node {
                         config.name(),
                         config.address(),
                         config.loops(),
-                        StoreConfig.of(partitions, config.durability(), cacheBytes)
-                                .forDiskSize(environment.disk().totalBytes()),
+                        seams.isScratch() ? store.forScratch() : store.forDiskSize(environment.disk().totalBytes()),
                         PeerConfig.withSuspectAfter(Duration.ofMillis(config.suspectAfterMillis())),
                         OperationSettings.DEFAULT,
                         RepairConfig.defaults(),
@@ -191,13 +206,15 @@ final class Node {
                         link),
                 NodeComponents.PRODUCTION,
                 new NodeCore.Listeners(
-                        new StoreEvents(metrics),
+                        new StoreEvents(),
                         operations,
                         operations,
                         new RepairTelemetry(metrics.repair(), metrics.replication()),
                         GroupEvents.NONE,
-                        membership -> onMembershipChange(membership, metrics)),
-                () -> health.current().ready());
+                        this::onMembershipChange),
+                health);
+        warmUpHost = new WarmUpHost(core, health, config.restore().isPresent());
+        health.reportData(warmUpHost::hasData);
         LOG.info(
                 "event=recovered store={} {}",
                 core.store().identity(),
@@ -255,6 +272,7 @@ final class Node {
                 startedMillis,
                 new NodeStatusReport.Components(
                         health,
+                        health,
                         core.store(),
                         core.keeper(),
                         core.members(),
@@ -287,12 +305,35 @@ final class Node {
         if (ring != null && (ring.members().size() == 1 || core.peers().hasComparedClocks())) {
             health.clocksCompared();
             clients.healthChanged();
+            if (health.warmingUp()) {
+                warmUp();
+            }
         } else {
             core.peerLoop().schedule(CLOCK_POLL.toNanos(), this::awaitClockComparison);
         }
     }
 
-    private void onMembershipChange(Membership membership, NodeMetrics metrics) {
+    private void warmUp() {
+        Optional<RedisSettings> redis = config.resp().map(RespConfig::settings);
+        WarmUp.start(
+                core.peerLoop(),
+                environment.clock(),
+                Duration.ofSeconds(config.warmUpSeconds()),
+                warmUpHost,
+                () -> WarmUpRun.start(
+                        core.store().identity().storeIdText(),
+                        ScratchMember.starter(config.loops(), redis),
+                        security.volume().current(),
+                        redis,
+                        environment.memory()),
+                (result, duration) -> {
+                    metrics.warmUp().ended(result.label(), duration);
+                    health.warmedUp();
+                    clients.healthChanged();
+                });
+    }
+
+    private void onMembershipChange(Membership membership) {
         if (health.current().phase() == Phase.DRAINING) {
             return;
         }
@@ -342,6 +383,40 @@ final class Node {
         environment.close();
     }
 
+    /** Stops a scratch node. Its clients and peers are stopping too, so nothing is drained. */
+    void discard() throws InterruptedException {
+        try {
+            var _ = clients.stop(Duration.ZERO);
+            http.close();
+            core.stopServing();
+            remoteCluster.close();
+            transport.close();
+            CountDownLatch closed = new CountDownLatch(1);
+            core.close(closed::countDown);
+            var _ = closed.await(DISCARD_SECONDS, TimeUnit.SECONDS);
+        } finally {
+            environment.close();
+        }
+    }
+
+    NodeCore core() {
+        return core;
+    }
+
+    boolean takesClients() {
+        return health.forClients().ready();
+    }
+
+    /** Returns 0 if the port is closed. */
+    int httpsPort() {
+        return http.httpsPorts().stream().findFirst().orElse(0);
+    }
+
+    /** Returns 0 if the port is closed. */
+    int redisPort() {
+        return resp.map(RespServer::port).orElse(0);
+    }
+
     int clientPort() {
         return clients.port();
     }
@@ -355,12 +430,6 @@ final class Node {
     }
 
     private final class StoreEvents implements StoreListener {
-        private final NodeMetrics metrics;
-
-        StoreEvents(NodeMetrics metrics) {
-            this.metrics = metrics;
-        }
-
         @Override
         public void progress(RecoveryProgress progress) {
             LOG.info("event=recovering {}", progress);

@@ -1,11 +1,12 @@
 package io.kvcluster.node;
 
+import java.nio.file.Path;
+import io.kvcluster.node.warmup.Training;
 import io.kvcluster.node.config.NodeConfig;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.telemetry.Logging;
 import java.io.IOException;
 import java.security.Security;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The entry point of a storage node. Exit codes: 143 graceful shutdown after SIGTERM, 2 invalid settings, 74 disk error, 75 data
- * directory in use, 1 any other startup failure.
+ * directory in use, 1 any other startup failure. With {@code --train DIRECTORY}, it runs the {@link Training} instead.
  */
 public final class NodeMain {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
@@ -29,6 +30,9 @@ public final class NodeMain {
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
         Logging.install();
+        if (args.length == 2 && args[0].equals("--train")) {
+            System.exit(train(Path.of(args[1])));
+        }
         NodeConfig config;
         try {
             config = NodeConfig.from(System.getenv());
@@ -52,6 +56,16 @@ public final class NodeMain {
         }
     }
 
+    private static int train(Path directory) {
+        try {
+            Training.run(directory, ScratchMember.starter(2, Optional.of(Training.REDIS)));
+            return 0;
+        } catch (Exception failed) {
+            LOG.error("event=training-failed", failed);
+            return EXIT_FAILED;
+        }
+    }
+
     /** Other threads would keep the process alive and unready. Halts even if logging fails, as it can without free memory. */
     private static void abortStart(Thread thread, Throwable bug) {
         try {
@@ -68,17 +82,6 @@ public final class NodeMain {
         } else {
             LOG.error("event=thread-failed failedThread=\"{}\"", thread.getName(), thrown);
         }
-    }
-
-    /**
-     * Starts a node inside the current process.
-     *
-     * @param environment the variables that {@link #main} would read from the process environment
-     * @return a task that shuts the node down gracefully and blocks until it has stopped
-     * @throws Exception if the settings are invalid or the store cannot be opened
-     */
-    public static Runnable start(Map<String, String> environment) throws Exception {
-        return Node.start(NodeConfig.from(environment))::stop;
     }
 
     private static void run(NodeConfig config) throws StoreException, IOException, InterruptedException {

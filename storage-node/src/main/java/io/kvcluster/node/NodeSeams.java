@@ -1,5 +1,10 @@
 package io.kvcluster.node;
 
+import java.util.function.Consumer;
+import java.util.Optional;
+import io.kvcluster.node.warmup.ScratchNode;
+import io.kvcluster.security.SecurityVolume;
+import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.node.config.NodeConfig;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.Loop;
@@ -11,17 +16,28 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses, once at startup, between the real clock, disk and network and their fault-injecting wrappers. */
+/** Chooses, once at startup, between the real clock, disk and network, their fault-injecting wrappers, and those of a scratch node. */
 final class NodeSeams {
     private static final int MAILBOX = 1_024;
 
     private final SystemEnvironment environment;
     private final @Nullable Experiment experiment;
+    private final @Nullable NodeSecurity scratchSecurity;
 
-    private NodeSeams(SystemEnvironment environment, @Nullable Experiment experiment) {
-
+    private NodeSeams(
+            SystemEnvironment environment, @Nullable Experiment experiment, @Nullable NodeSecurity scratchSecurity) {
         this.environment = environment;
         this.experiment = experiment;
+        this.scratchSecurity = scratchSecurity;
+    }
+
+    /** For a node of the warm-up's scratch cluster. */
+    static NodeSeams scratch(Path directory, Optional<SecurityVolume> security, Consumer<Throwable> failed)
+            throws IOException {
+        return new NodeSeams(
+                SystemEnvironment.scratch(FileDisk.scratch(directory), ScratchNode.HEAP_BYTES, failed),
+                null,
+                security.map(NodeSecurity::of).orElseGet(NodeSecurity::none));
     }
 
     /** @throws IOException if the data directory is unusable or the fault file is invalid */
@@ -29,14 +45,23 @@ final class NodeSeams {
         FileDisk files = new FileDisk(config.dataDir());
         Path faults = config.experimentFile();
         if (faults == null) {
-            return new NodeSeams(new SystemEnvironment(files), null);
+            return new NodeSeams(new SystemEnvironment(files), null, null);
         }
         Experiment experiment = Experiment.watching(faults, SystemEnvironment.systemClock());
-        return new NodeSeams(new SystemEnvironment(experiment.disk(files), experiment.clock()), experiment);
+        return new NodeSeams(new SystemEnvironment(experiment.disk(files), experiment.clock()), experiment, null);
     }
 
     SystemEnvironment environment() {
         return environment;
+    }
+
+    boolean isScratch() {
+        return scratchSecurity != null;
+    }
+
+    /** Empty unless this is a scratch node. */
+    Optional<NodeSecurity> scratchSecurity() {
+        return Optional.ofNullable(scratchSecurity);
     }
 
     /** Call once. */

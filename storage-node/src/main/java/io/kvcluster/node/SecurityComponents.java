@@ -45,6 +45,11 @@ final class SecurityComponents {
         volume.listen(metrics::adopted);
     }
 
+    /** For a volume that never changes. */
+    static SecurityComponents of(NodeSecurity volume, Environment environment, SecurityMetrics metrics) {
+        return new SecurityComponents(volume, Optional.empty(), environment, metrics);
+    }
+
     /**
      * Blocks until the volume is usable, because a node that started without it would be unprotected.
      *
@@ -58,7 +63,7 @@ final class SecurityComponents {
             Probes probes)
             throws IOException {
         if (directory == null) {
-            return new SecurityComponents(NodeSecurity.none(), Optional.empty(), environment, metrics);
+            return of(NodeSecurity.none(), environment, metrics);
         }
         MountedSecurity mounted = new MountedSecurity(
                 () -> MountedFiles.read(directory, SecurityVolume.FILES), environment.clock(), metrics::reloadFailed);

@@ -43,7 +43,7 @@ class ArchitectureTest {
     /**
      * The project packages that each package may import, in addition to itself and seams. An entry includes its
      * subpackages, so "peer" covers peer.clock and "storage" covers storage.index. "ring", "proto", "raft", "spi" and "formats"
-     * are other modules, and "node" is the root package.
+     * are other modules.
      */
     private static final Map<String, Set<String>> MAY_IMPORT = new TreeMap<>(Map.ofEntries(
             Map.entry("seams", Set.of()),
@@ -138,7 +138,7 @@ class ArchitectureTest {
                             "repair",
                             "backup",
                             "redis")),
-            Map.entry("training", Set.of("node", "formats", "telemetry", "ring", "proto"))));
+            Map.entry("warmup", Set.of("redis", "formats", "telemetry", "ring", "proto"))));
 
     static List<String> packages() {
         return new ArrayList<>(MAY_IMPORT.keySet());
@@ -170,7 +170,6 @@ class ArchitectureTest {
             case "raft" -> "io.kvcluster.raft..";
             case "formats" -> "io.kvcluster.security..";
             case "spi" -> "io.kvcluster.resolver..";
-            case "node" -> ROOT;
             default -> ROOT + "." + name + "..";
         };
     }
@@ -212,10 +211,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTrainingDependsOnTheRootPackage() {
+    void noPackageDependsOnTheRootPackage() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(ROOT, packageOf("training"))
+                .resideOutsideOfPackage(ROOT)
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(ROOT)
@@ -247,7 +246,7 @@ class ArchitectureTest {
 
     @Test
     void onlyNetworkPackagesImportGrpc() {
-        onlyIn("io.grpc..", "security", "peer", "admin", "rpc", "seams", "training")
+        onlyIn("io.grpc..", "security", "peer", "admin", "rpc", "seams", "warmup")
                 .check(NODE);
     }
 

@@ -39,9 +39,14 @@ final class ThreeNodes implements AutoCloseable {
 
     /** @param settings further environment variables of each node */
     ThreeNodes(Path directory, String subnet, Map<String, String> settings) {
-        this.settings = settings;
+        this.settings = new HashMap<>(settings);
         this.directory = directory;
         this.subnet = subnet;
+    }
+
+    /** Changes a variable for the nodes that start from now on. */
+    void set(String variable, String value) {
+        settings.put(variable, value);
     }
 
     String address(int node) {
@@ -52,7 +57,7 @@ final class ThreeNodes implements AutoCloseable {
         Map<String, String> environment = new HashMap<>(settings);
         environment.putIfAbsent("KV_SHUTDOWN_GRACE_MILLIS", "500"); // Tests leave idle connections open.
         environment.put("KV_CLUSTER", "three");
-        environment.put("KV_WARM_UP_SECONDS", "0");
+        environment.putIfAbsent("KV_WARM_UP_SECONDS", "0");
         environment.put("KV_NODE_NAME", "three-" + node);
         environment.put("KV_ZONE", "zone-" + node);
         environment.put("KV_ADDRESS", "three-" + node + ".three-nodes.default.svc");
@@ -137,9 +142,9 @@ final class ThreeNodes implements AutoCloseable {
     @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
-        for (Node node : nodes) {
-            if (node != null) {
-                node.stop();
+        for (int node = 0; node < nodes.length; node++) {
+            if (nodes[node] != null) {
+                stop(node);
             }
         }
     }

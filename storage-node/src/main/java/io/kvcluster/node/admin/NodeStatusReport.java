@@ -1,5 +1,6 @@
 package io.kvcluster.node.admin;
 
+import io.kvcluster.node.membership.Readiness;
 import io.kvcluster.node.backup.Backups;
 import io.kvcluster.node.link.Links;
 import io.kvcluster.node.membership.Members;
@@ -23,6 +24,7 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
     /** The components that contribute to the status. */
     public record Components(
             HealthView health,
+            Readiness readiness,
             Store store,
             RingKeeper keeper,
             Members members,
@@ -61,6 +63,7 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
                 .setIncarnation(storage.identity().incarnation())
                 .setClusterId(storage.identity().clusterId())
                 .setPhase(health.phase())
+                .setWarmingUp(components.readiness().warmingUp())
                 .setPhaseMessage(clocks.skewed() ? clocks.message() : health.message())
                 .setDurableLsn(storage.durableLsn())
                 .setStartedEpochMillis(startedMillis)

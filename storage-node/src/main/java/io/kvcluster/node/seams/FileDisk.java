@@ -39,10 +39,21 @@ public final class FileDisk implements Disk {
     private static final long FILL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
     private final Path root;
+    private final boolean durable;
 
     /** @param root the data directory; created with its parents if it does not exist */
     public FileDisk(Path root) throws IOException {
+        this(root, true);
+    }
+
+    private FileDisk(Path root, boolean durable) throws IOException {
         this.root = Files.createDirectories(root.toAbsolutePath()).toRealPath();
+        this.durable = durable;
+    }
+
+    /** Returns a disk for data that need not survive a crash. It never syncs, and its files are sparse. */
+    public static FileDisk scratch(Path root) throws IOException {
+        return new FileDisk(root, false);
     }
 
     /** Resolves a name to a file system path, for libraries that open files themselves. */
@@ -77,7 +88,9 @@ public final class FileDisk implements Disk {
         OpenFile file = new OpenFile(name, path(name), channel);
         try {
             // Filling also reports why the allocation failed, if the cause is a full disk.
-            if (written || !Libc.allocate(path(name), length)) {
+            if (!durable) {
+                file.write(ByteBuffer.allocate(length == 0 ? 0 : 1), Math.max(0, length - 1));
+            } else if (written || !Libc.allocate(path(name), length)) {
                 file.fill(length, urgent);
             }
             return file;
@@ -139,7 +152,9 @@ public final class FileDisk implements Disk {
     public void syncDirectory(String name) throws IOException {
         try (FileChannel directory = FileChannel.open(path(name), StandardOpenOption.READ)) {
             withFileName(name, () -> {
-                directory.force(true);
+                if (durable) {
+                    directory.force(true);
+                }
                 return directory;
             });
         }
@@ -211,7 +226,7 @@ public final class FileDisk implements Disk {
         }
     }
 
-    private static final class OpenFile implements DiskFile {
+    private final class OpenFile implements DiskFile {
         private final String name;
         private final FileChannel channel;
         private final PageCacheReader pageCache;
@@ -279,7 +294,9 @@ public final class FileDisk implements Disk {
         @Override
         public void force() throws IOException {
             try {
-                channel.force(false);
+                if (durable) {
+                    channel.force(false);
+                }
             } catch (IOException failed) {
                 throw translateException(name, failed);
             }

@@ -32,6 +32,11 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
     private final MemoryBudget memory;
     private final List<ThreadLoop> loops = new CopyOnWriteArrayList<>();
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
+    private final String threadPrefix;
+
+    /** Replaces the halt of the process, for a scratch node. */
+    private final @Nullable Consumer<Throwable> scratchFailure;
+
     private @Nullable EventLoops network;
 
     public SystemEnvironment(Disk disk) {
@@ -40,9 +45,24 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
 
     /** Creates an environment with a custom clock, for experiment mode. */
     public SystemEnvironment(Disk disk, Clock clock) {
+        this(disk, clock, Runtime.getRuntime().maxMemory(), null);
+    }
+
+    private SystemEnvironment(Disk disk, Clock clock, long heapBytes, @Nullable Consumer<Throwable> scratchFailure) {
         this.disk = disk;
         this.clock = clock;
-        this.memory = new MemoryBudget(Runtime.getRuntime().maxMemory(), EventLoops.directMemoryBytes(), clock);
+        this.memory = new MemoryBudget(heapBytes, EventLoops.directMemoryBytes(), clock);
+        this.scratchFailure = scratchFailure;
+        this.threadPrefix = scratchFailure == null ? "" : "warm-up-";
+    }
+
+    /**
+     * Returns the environment of a temporary node that shares the process with a real one.
+     *
+     * @param failed called instead of halting the process
+     */
+    public static SystemEnvironment scratch(Disk disk, long heapBytes, Consumer<Throwable> failed) {
+        return new SystemEnvironment(disk, systemClock(), heapBytes, failed);
     }
 
     public static Clock systemClock() {
@@ -61,7 +81,7 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
 
     @Override
     public Loop newLoop(String name, int mailbox) {
-        ThreadLoop loop = new ThreadLoop(name, mailbox, haltOnFailure(name));
+        ThreadLoop loop = new ThreadLoop(threadPrefix + name, mailbox, haltOnFailure(name));
         loops.add(loop);
         loop.start();
         return loop;
@@ -71,7 +91,7 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
     public EventLoops network(int threads) {
         EventLoops existing = network;
         if (existing == null) {
-            existing = new EventLoops("core", threads, haltOnFailure("a core loop"));
+            existing = new EventLoops(threadPrefix + "core", threads, haltOnFailure("a core loop"));
             network = existing;
         }
         return existing;
@@ -89,7 +109,7 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
 
     @Override
     public Worker newWorker(String name, int threads, int queue, long stackBytes) {
-        Worker worker = new ThreadWorker(name, threads, queue, stackBytes, haltOnFailure(name));
+        Worker worker = new ThreadWorker(threadPrefix + name, threads, queue, stackBytes, haltOnFailure(name));
         workers.add(worker);
         return worker;
     }
@@ -123,6 +143,11 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
 
     @Override
     public void halt(int exitCode, String reason) {
+        if (scratchFailure != null) {
+            IllegalStateException failure = new IllegalStateException(reason);
+            scratchFailure.accept(failure);
+            throw failure;
+        }
         try {
             log.error("Halting with exit code {}: {}", exitCode, reason);
         } finally {
@@ -141,6 +166,9 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
     }
 
     private Consumer<Throwable> haltOnFailure(String name) {
+        if (scratchFailure != null) {
+            return scratchFailure;
+        }
         return bug -> {
             try {
                 log.error("Uncaught exception in {}", name, bug);

@@ -38,6 +38,8 @@ public record StoreConfig(
     private static final long INDEX_RESERVE_BYTES = 64L << 20;
     private static final long SMALL_DISK_BYTES = 512L << 20;
     private static final int SMALL_SEGMENT_BYTES = 8 << 20;
+    private static final int SCRATCH_BATCH_BYTES = 256 << 10;
+    private static final int SCRATCH_CACHE_BYTES = 1 << 20;
 
     public StoreConfig {
         LogConfig.checkRange("partitions", partitions, 1, 4096);
@@ -85,6 +87,23 @@ public record StoreConfig(
                         readerQueue,
                         hints,
                         compaction);
+    }
+
+    /** Returns a configuration for a temporary store, which uses little memory and disk space. */
+    public StoreConfig forScratch() {
+        return new StoreConfig(
+                partitions,
+                durability,
+                SMALL_SEGMENT_BYTES,
+                SCRATCH_BATCH_BYTES,
+                queueRecords,
+                queueBytes,
+                Math.min(cacheBytes, SCRATCH_CACHE_BYTES),
+                0,
+                1,
+                readerQueue,
+                hints,
+                compaction);
     }
 
     LogConfig log() {

@@ -22,8 +22,8 @@ public final class NodeMetrics {
     private final LogMetrics log = new LogMetrics(registry);
     private final ArchiveMetrics archive = new ArchiveMetrics(registry);
     private final SecurityMetrics security = new SecurityMetrics(registry);
+    private final WarmUpMetrics warmUp = new WarmUpMetrics(registry);
 
-    /** JVM and process metrics cover the whole process. */
     public NodeMetrics(String cluster, String node, String version) {
         Info.builder()
                 .name("kvstore_node_info")
@@ -31,7 +31,16 @@ public final class NodeMetrics {
                 .labelNames("cluster", "node", "version")
                 .register(registry)
                 .setLabelValues(cluster, node, version);
+    }
+
+    /** Adds the metrics of the JVM and the process. They register listeners that are never removed. */
+    public NodeMetrics withJvmMetrics() {
         JvmMetrics.builder().register(registry);
+        return this;
+    }
+
+    public WarmUpMetrics warmUp() {
+        return warmUp;
     }
 
     public OperationMetrics operations() {

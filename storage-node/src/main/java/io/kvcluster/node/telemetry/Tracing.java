@@ -1,5 +1,8 @@
 package io.kvcluster.node.telemetry;
 
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import io.opentelemetry.api.impl.InstrumentationUtil;
 import io.kvcluster.node.command.RequestTracing;
 import io.kvcluster.node.coordinator.OperationEvents.Kind;
 import io.opentelemetry.api.OpenTelemetry;
@@ -106,5 +109,13 @@ public final class Tracing {
                         hex.substring(2 * TRACE_ID_BYTES, 2 * (TRACE_ID_BYTES + SPAN_ID_BYTES)),
                         TraceFlags.fromByte(context[CONTEXT_BYTES - 1]),
                         TraceState.getDefault())));
+    }
+
+    /** Keeps the Java agent from recording spans and metrics for the libraries that this thread calls from now on. */
+    @SuppressWarnings("MustBeClosedChecker") // The scope lasts as long as the thread.
+    public static void suppressOnThisThread() {
+        AtomicReference<Context> suppressed = new AtomicReference<>(Context.current());
+        InstrumentationUtil.suppressInstrumentation(() -> suppressed.set(Context.current()));
+        var _ = Objects.requireNonNull(suppressed.get()).makeCurrent();
     }
 }

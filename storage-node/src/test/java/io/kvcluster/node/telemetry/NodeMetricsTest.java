@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class NodeMetricsTest {
     private static final Outcome.ServingInfo SERVING_INFO = new Outcome.ServingInfo("n", ConsistencyLevel.QUORUM, 2, 1);
 
-    private final NodeMetrics metrics = new NodeMetrics("demo", "demo-0", "0.1.0");
+    private final NodeMetrics metrics = new NodeMetrics("demo", "demo-0", "0.1.0").withJvmMetrics();
 
     NodeMetricsTest() {
         metrics.registerGauges(new FixedGauges());

@@ -82,6 +82,11 @@ public final class MemoryBudget {
         return limit;
     }
 
+    /** Returns the part of the limit that no component uses, apart from the record caches, which can shrink. */
+    public long unusedBytes() {
+        return limit - borrowers.stream().mapToLong(MemoryAccount::used).sum();
+    }
+
     /** Returns the size that the record caches may have now, together. */
     public long cacheLimit() {
         long free = percent(CACHE_FILLS_TO_PERCENT);

@@ -21,6 +21,8 @@ public enum MemoryUse {
     ARCHIVE(3, 10, Priority.LOW),
     /** Records that a restore has read. The node serves no clients meanwhile. */
     RESTORE(0, 10, Priority.HIGH),
+    /** The scratch cluster of the warm-up. */
+    WARM_UP(0, 100, Priority.HIGH),
     /** Records that are being sent to or imported from a linked cluster. */
     LINK(1, 10, Priority.NORMAL),
     /** Large messages of a linked cluster, which must not wait behind those of clients. */

@@ -1,4 +1,4 @@
-package io.kvcluster.node.training;
+package io.kvcluster.node.warmup;
 
 import io.kvcluster.node.seams.Disk.DiskFile;
 import io.kvcluster.node.seams.FileDisk;
@@ -27,13 +27,12 @@ record TrainingCertificates(X509Certificate ca, KeyedCertificate node, KeyedCert
     private static final String CA = "ca";
     private static final int KEYTOOL_TIMEOUT_SECONDS = 60;
 
-    /** @param addresses the nodes' IP addresses, which HTTPS clients verify */
-    static TrainingCertificates issue(FileDisk folder, List<String> addresses)
+    static TrainingCertificates issue(FileDisk folder)
             throws IOException, InterruptedException, GeneralSecurityException {
         try {
             keytool(folder, CA, "-ext", "bc:critical=ca:true", "-ext", "ku:critical=keyCertSign");
-            issue(folder, TlsNames.NODE, addresses);
-            issue(folder, TlsNames.OPERATOR, List.of());
+            issue(folder, TlsNames.NODE);
+            issue(folder, TlsNames.OPERATOR);
             KeyStore store = read(folder);
             return new TrainingCertificates(
                     (X509Certificate) store.getCertificate(CA),
@@ -44,16 +43,15 @@ record TrainingCertificates(X509Certificate ca, KeyedCertificate node, KeyedCert
         }
     }
 
-    private static void issue(FileDisk folder, String name, List<String> addresses)
+    private static void issue(FileDisk folder, String name)
             throws IOException, InterruptedException {
-        String names = "dns:" + name + addresses.stream().map(",ip:"::concat).collect(Collectors.joining());
         keytool(
                 folder,
                 name,
                 "-signer",
                 CA,
                 "-ext",
-                "san=" + names,
+                "san=dns:" + name,
                 "-ext",
                 "ku:critical=digitalSignature",
                 "-ext",

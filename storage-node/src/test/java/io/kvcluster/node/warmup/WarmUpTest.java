@@ -1,0 +1,153 @@
+package io.kvcluster.node.warmup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.seams.SimClock;
+import io.kvcluster.node.seams.SimLoop;
+import io.kvcluster.node.seams.SimWorld;
+import io.kvcluster.node.warmup.WarmUp.Result;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WarmUpTest implements WarmUp.Host, WarmUp.Workload {
+    private final SimWorld world = new SimWorld(1);
+    private final List<Result> results = new ArrayList<>();
+    private boolean clientsWait;
+    private boolean catchingUp;
+    private boolean stopping;
+    private boolean lacksMemory;
+    private int started;
+    private boolean done;
+    private boolean cancelled;
+    private Throwable failure;
+
+    @Test
+    void theNodeTakesClientsOnceItIsWarmAndHasCaughtUp() {
+        catchingUp = true;
+        start();
+        done = true;
+        assertThat(after(10_000)).isEmpty();
+        catchingUp = false;
+        assertThat(after(100)).containsExactly(Result.WARM);
+        assertThat(after(120_000)).hasSize(1);
+        assertThat(started).isOne();
+    }
+
+    @Test
+    void theTimeLimitEndsTheWorkloadAndTheWaitForReplicas() {
+        catchingUp = true;
+        start();
+        assertThat(after(58_000)).isEmpty();
+        assertThat(after(1_200)).containsExactly(Result.TIME_LIMIT);
+        assertThat(cancelled).isTrue();
+    }
+
+    @Test
+    void noWorkloadStartsInAnOutage() {
+        clientsWait = true;
+        catchingUp = true;
+        start();
+        assertThat(results).containsExactly(Result.OUTAGE);
+        assertThat(started).isZero();
+    }
+
+    @Test
+    void anOutageEndsARunningWarmUp() {
+        catchingUp = true;
+        start();
+        clientsWait = true;
+        assertThat(after(100)).containsExactly(Result.OUTAGE);
+        assertThat(cancelled).isTrue();
+    }
+
+    @Test
+    void afterAFailureTheNodeStillWaitsForItsReplicas() {
+        catchingUp = true;
+        start();
+        failure = new IllegalStateException("no space left");
+        assertThat(after(1_000)).isEmpty();
+        catchingUp = false;
+        assertThat(after(100)).containsExactly(Result.FAILED);
+    }
+
+    @Test
+    void aStoppingNodeCancelsTheWorkload() {
+        start();
+        stopping = true;
+        assertThat(after(100)).containsExactly(Result.STOPPED);
+        assertThat(cancelled).isTrue();
+    }
+
+    @Test
+    void theWorkloadYieldsItsMemory() {
+        start();
+        lacksMemory = true;
+        assertThat(after(100)).containsExactly(Result.STOPPED);
+        assertThat(cancelled).isTrue();
+    }
+
+    @Test
+    void noWorkloadStartsWithoutMemory() {
+        lacksMemory = true;
+        start();
+        assertThat(results).containsExactly(Result.STOPPED);
+        assertThat(started).isZero();
+    }
+
+    private void start() {
+        SimLoop loop = new SimLoop(world, "peer", 100);
+        loop.post(() -> WarmUp.start(
+                loop,
+                new SimClock(world),
+                Duration.ofSeconds(60),
+                this,
+                () -> {
+                    started++;
+                    return this;
+                },
+                (result, _) -> results.add(result)));
+        world.runForMillis(1_000);
+    }
+
+    private List<Result> after(long millis) {
+        world.runForMillis(millis);
+        return results;
+    }
+
+    @Override
+    public boolean clientsAreWaiting() {
+        return clientsWait;
+    }
+
+    @Override
+    public boolean isCatchingUp() {
+        return catchingUp;
+    }
+
+    @Override
+    public boolean isStopping() {
+        return stopping;
+    }
+
+    @Override
+    public boolean lacksMemory() {
+        return lacksMemory;
+    }
+
+    @Override
+    public boolean isDone() {
+        return done;
+    }
+
+    @Override
+    public Throwable failure() {
+        return failure;
+    }
+
+    @Override
+    public void cancel() {
+        cancelled = true;
+    }
+}
