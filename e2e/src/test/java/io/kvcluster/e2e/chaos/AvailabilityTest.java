@@ -41,6 +41,7 @@ class AvailabilityTest {
                 List.of(),
                 faults,
                 List.of(new Population("keys", Level.STRONG, new History(operations), Map.of())),
+                List.of(),
                 Map.of(),
                 Duration.ZERO,
                 new Digests.Comparison(1, Set.of(), 0, 0),

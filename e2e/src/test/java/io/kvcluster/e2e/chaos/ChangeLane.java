@@ -26,7 +26,8 @@ final class ChangeLane implements Runnable {
     /** Single-leader mode, with read quorum 1 and write quorum 2. */
     private static final Shape SINGLE_LEADER_SHAPE = new Shape(3, 3, 1, 2);
 
-    private static final Duration LIMIT = Duration.ofMinutes(8 * Settings.slowness());
+    private static final Duration LIMIT =
+            Duration.ofMinutes(8 * Settings.slowness()).plus(ChaosState.WARM_UP.multipliedBy(3));
     private static final Duration STEP_PAUSE = Duration.ofSeconds(1);
     private static final Duration SINGLE_LEADER_DURATION = Duration.ofSeconds(15);
 
@@ -97,8 +98,13 @@ final class ChangeLane implements Runnable {
         }
     }
 
+    /** A zone can be cut only at this stage, and node faults pause while the new members warm up. So the next step waits for the cut. */
     private void scaleUp() {
+        long cuts = state.injections(FaultKind.ZONE_CUT);
         change(FaultKind.SCALE_UP, "3 to 6", "{\"replicas\": 6}", SIX_MEMBERS);
+        if (kinds.contains(FaultKind.ZONE_CUT) && cuts < ChaosChecker.MIN_INJECTIONS) {
+            state.await("a zone is cut", LIMIT, () -> state.isOver() || state.injections(FaultKind.ZONE_CUT) > cuts);
+        }
     }
 
     private void scaleDown() {

@@ -272,22 +272,16 @@ final class ChaosChecker {
     }
 
     private static void checkUnknownOutcomes(ChaosRun run, List<Violation> problems) {
-        long all = 0;
-        List<Operation> unknown = new ArrayList<>();
-        for (Population population : run.populations()) {
-            all += population.history().operations().size();
-            population.history().operations().stream()
-                    .filter(operation -> operation.outcome() instanceof Unknown)
-                    .forEach(unknown::add);
-        }
+        long all = run.populations().stream()
+                .mapToLong(population -> population.history().operations().size())
+                .sum();
+        List<UnknownOutcome> unknown = UnknownOutcome.of(run);
         if (unknown.size() > MAX_UNKNOWN_SHARE * all) {
             problems.add(
                     new Violation(Guarantee.UNKNOWN_RARE, unknown.size() + " of " + all + " outcomes are unknown"));
         }
-        List<Operation> inexcusable = unknown.stream()
-                .filter(operation ->
-                        run.faults().stream().noneMatch(fault -> fault.excuses(operation.completedNanos())))
-                .toList();
+        List<UnknownOutcome> inexcusable =
+                unknown.stream().filter(outcome -> outcome.cause().isEmpty()).toList();
         if (!inexcusable.isEmpty()) {
             problems.add(new Violation(
                     Guarantee.UNKNOWN_RARE,

@@ -45,6 +45,7 @@ class ChaosCheckerTest {
     private final Map<String, Acknowledged> newestEventual = new HashMap<>();
     private final Map<String, List<ReplicaValue>> copies = new HashMap<>();
     private final List<InjectedFault> faults = new ArrayList<>();
+    private final List<Containers.Start> containers = new ArrayList<>();
     private Digests.Comparison digests = new Digests.Comparison(64, Set.of(), 0, 0);
     private Duration length = Duration.ofSeconds(SECONDS);
     private List<String> flaws = List.of();
@@ -108,6 +109,7 @@ class ChaosCheckerTest {
                 List.of(
                         new Population("hot", Level.QUORUM, new History(quorum), newestQuorum),
                         new Population("weak", Level.EVENTUAL, new History(eventual), newestEventual)),
+                containers,
                 copies,
                 Duration.ofSeconds(1),
                 digests,
@@ -270,6 +272,79 @@ class ChaosCheckerTest {
         put(quorum, "q-unknown", "v", 1_150, Outcome.unknown("timeout"));
         copies.put("q-unknown", List.of(new ReplicaValue("kv-0", "", 0, "")));
         assertViolates(Guarantee.UNKNOWN_RARE);
+    }
+
+    /** Leaves one fault, from 5 s to 7 s. */
+    private void onlyFault(FaultKind kind) {
+        faults.clear();
+        addFault(kind);
+    }
+
+    private void unknownWrite(long sentMillis, long completedMillis, String reason) {
+        quorum.add(new Operation(
+                quorum.size() + 1,
+                "waiting-" + quorum.size(),
+                "q-unknown",
+                Action.put("v" + quorum.size()),
+                Outcome.unknown(reason),
+                sentMillis * 1_000_000,
+                completedMillis * 1_000_000));
+    }
+
+    @Test
+    void aFaultExcusesAWriteThatWasInFlightDuringItOrCompletedJustAfterIt() {
+        onlyFault(FaultKind.KILL_9);
+        unknownWrite(6_999, 12_100, "sent during the fault");
+        unknownWrite(4_000, 12_100, "sent before the fault");
+        unknownWrite(7_100, 12_000, "completed in the grace period");
+        assertThat(problems()).isEmpty();
+        assertThat(FaultFigures.of(run()).getFirst().unknown()).isEqualTo(3);
+
+        unknownWrite(7_001, 12_001, "sent after the fault");
+        unknownWrite(1_000, 4_999, "completed before the fault");
+        assertThat(problems())
+                .singleElement()
+                .asString()
+                .contains("2 unknown outcomes", "sent after the fault", "completed before the fault");
+    }
+
+    @Test
+    void aPodDeletionDoesNotExcuseAWriteInFlight() {
+        onlyFault(FaultKind.POD_DELETE);
+        unknownWrite(6_000, 12_100, "timeout");
+        assertViolates(Guarantee.UNKNOWN_RARE);
+    }
+
+    @Test
+    void namesTheTargetPodOfAnUnknownOutcomeAndItsAge(@TempDir Path folder) throws IOException {
+        onlyFault(FaultKind.KILL_9);
+        containers.addAll(List.of(
+                new Containers.Start("kv-0", "10.0.0.1", 8 * SECOND),
+                new Containers.Start("kv-0", "10.0.0.1", -30 * SECOND),
+                new Containers.Start("kv-1", "10.0.0.11", 0),
+                new Containers.Start("kv-10", "10.0.0.3", 15 * SECOND),
+                new Containers.Start("kv-2", "10.0.0.1", 60 * SECOND)));
+        unknownWrite(5_000, 10_000, "NO_ANSWER: no response from 10.0.0.1:50051");
+        unknownWrite(20_000, 25_000, "NO_ANSWER: no response from 10.0.0.1:50051");
+        unknownWrite(30_000, 31_000, "PEER_LOST: lost 10.0.0.1:50052 (sent to kv-10:6379)");
+        unknownWrite(40_000, 45_000, "NO_ANSWER: no response from kv-1.kv-nodes.default.svc:50051");
+        unknownWrite(70_000, 75_000, "NO_ANSWER: no response from 10.0.0.1:50051");
+        unknownWrite(80_000, 81_000, "INTERRUPTED: interrupted while waiting");
+
+        assertThat(problems())
+                .singleElement()
+                .asString()
+                .containsSubsequence(
+                        "5 unknown outcomes",
+                        "the write of q-unknown to kv-0, 12 s old, after 5.0 s: NO_ANSWER",
+                        "to kv-10, 15 s old",
+                        "to kv-1, 40 s old",
+                        "to kv-2, 10 s old",
+                        "to an unidentified pod");
+        assertThat(page(folder))
+                .containsSubsequence(
+                        "| 20.0 | 25.0 | q-unknown | kv-0, 12 s old | **none**; the latest was kill -9 (kv-0) until 7.0 s |",
+                        "| 5.0 | 10.0 | q-unknown | kv-0, 35 s old | kill -9 (kv-0) | NO_ANSWER");
     }
 
     @Test

@@ -83,8 +83,8 @@ final class ChaosE2E {
         List<DrillCluster> drills = RecoveryDrills.selected(target);
         ChaosRun run;
         try (Production production = new Production(target, directory)) {
-            Cluster cluster =
-                    production.create(NAME, production.spec(Production.MEMORY).with("partitions", PARTITIONS));
+            Spec spec = production.spec(Production.MEMORY).with("partitions", PARTITIONS);
+            Cluster cluster = production.create(NAME, Settings.text("warmUp").isPresent() ? spec : spec.withWarmUp());
             try (Regions link = LINK
                             ? Regions.protectedLink(
                                     cluster, production.absent(NAME + "-secondary"), oneMember(production))
@@ -113,7 +113,8 @@ final class ChaosE2E {
             Supplier<Map<Guarantee, List<String>>> checkCopies)
             throws Exception {
         ClusterHealth health = new ClusterHealth(cluster);
-        try (KvClient client = cluster.connect();
+        try (Containers containers = new Containers(cluster);
+                KvClient client = cluster.connect();
                 Probes probes = new Probes(client);
                 WatchWorkload watchers = WATCH ? new WatchWorkload(cluster, "") : null;
                 Populations clients = new Populations(cluster);
@@ -168,6 +169,7 @@ final class ChaosE2E {
                     kinds,
                     state.injectedFaults(),
                     populations,
+                    containers.starts(),
                     settled.replicaValues(),
                     settled.equalAfter(),
                     digests,
@@ -262,6 +264,8 @@ final class ChaosE2E {
         List<String> properties = Stream.of(
                         "slowness",
                         "loops",
+                        "warmUp",
+                        "chaos.maxSeconds",
                         "storage.size",
                         "chaos.load",
                         "chaos.retriedLoad",

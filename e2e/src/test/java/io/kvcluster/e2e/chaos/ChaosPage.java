@@ -31,7 +31,7 @@ final class ChaosPage {
 
             | column | meaning |
             |---|---|
-            | errors | For a node fault, the failed operations until 5 s after it, or until the next one. Otherwise, the failures that no node fault explains. |
+            | errors | For a node fault, the failed operations that were in flight during it or completed within 5 s after it, until the next one. Otherwise, the failures that no node fault explains. |
             | duration | For a change, the time from the spec edit until members, replication factor and quorums match and no partition is moving. |
             | first success | From the start of the fault to the first success on a hot key whose first replica is the faulty node. |
             | recovered | From the end of the fault until every member serves and sees every other, or until the operator works. |
@@ -39,8 +39,9 @@ final class ChaosPage {
 
             ### Configuration
 
-            The pods of the main run have a 512Mi memory limit, require TLS and tokens, and archive to S3. By default, the zones' members have 1, 3 and 8 event
-            loops. With fewer than four cores, they have 1, 2 and 3, and the clients offer 35% of the load.
+            The pods of the main run have a 512Mi memory limit, require TLS and tokens, and archive to S3. They warm up after each start, and a member counts as
+            serving only once it is ready. By default, the zones' members have 1, 3 and 8 event loops.
+            With fewer than four cores, they have 1, 2 and 3, and the clients offer 35% of the load.
             Two groups of clients, at `quorum` and `strong`, write incompressible values from 0 bytes to 1 MiB, and every read verifies every byte.
 
             A pod may restart once for each time that the suite killed its process or its machine. Any further restart is a violation, and so is an OOM kill or
@@ -63,6 +64,11 @@ final class ChaosPage {
 
             The levels "with retries" resend unknown writes: at `strong` with an idempotency key, and at `eventual` at least once. `-De2e.chaos.load` does not scale
             their load; `-De2e.chaos.retriedLoad` does, as a percentage.
+
+            ### Unknown outcomes
+
+            A node fault other than a graceful pod deletion explains an unknown outcome if the write was in flight during the fault, or completed within 5 s
+            after it. The target is the pod that the client's error names. Its age is the time from the start of its container until the write was sent.
 
             ### Transactions
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -80,6 +81,10 @@ final class ChaosReport {
 
                 %s
 
+                ### Unknown outcomes
+
+                %s
+
                 ### Watches
 
                 %s
@@ -116,9 +121,51 @@ final class ChaosReport {
                                 : "an annotation and, with `OTHER_NODE_IMAGE`, in the image",
                         availability.shareTable(),
                         availability.failureTable(),
+                        unknownOutcomes(),
                         run.watches().map(WatchRun::table).orElse("This run had no watchers."),
                         RecoveryCheck.BOUND.toSeconds(),
                         RecoveryReport.table(run));
+    }
+
+    /** Lists every unknown outcome, starting with those that no fault explains. */
+    private String unknownOutcomes() {
+        List<UnknownOutcome> all = UnknownOutcome.of(run);
+        if (all.isEmpty()) {
+            return "No outcome is unknown.";
+        }
+        return all.stream()
+                .sorted(Comparator.comparing(unknown -> unknown.cause().isPresent()))
+                .map(unknown -> String.format(
+                        Locale.ROOT,
+                        "| %.1f | %.1f | %s | %s | %s | %s |",
+                        timeline.at(unknown.operation().invokedNanos()),
+                        timeline.at(unknown.operation().completedNanos()),
+                        unknown.operation().key(),
+                        unknown.describeTarget(),
+                        unknown.cause().map(ChaosReport::describe).orElseGet(() -> unexplained(unknown)),
+                        unknown.reason().replaceAll("[|\\n]", " ")))
+                .collect(Collectors.joining(
+                        "\n",
+                        "| sent, s | completed, s | key | target pod | fault | reason |\n|---|---|---|---|---|---|\n",
+                        ""));
+    }
+
+    /** Names the latest fault or change that disabled a replica, as a lead for the diagnosis. */
+    private String unexplained(UnknownOutcome unknown) {
+        return run.faults().stream()
+                .filter(fault -> fault.kind().disablesReplica()
+                        && fault.fault().fromNanos() <= unknown.operation().completedNanos())
+                .max(Comparator.comparingLong(fault -> fault.fault().fromNanos()))
+                .map(fault -> String.format(
+                        Locale.ROOT,
+                        "**none**; the latest was %s until %.1f s",
+                        describe(fault),
+                        timeline.at(fault.fault().toNanos())))
+                .orElse("**none**");
+    }
+
+    private static String describe(InjectedFault fault) {
+        return fault.kind().label() + " (" + fault.subject() + ")";
     }
 
     /** Lists the fault types that were injected rarely or never. */

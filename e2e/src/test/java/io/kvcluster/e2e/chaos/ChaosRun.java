@@ -13,6 +13,7 @@ import java.util.Optional;
  *
  * @param length the duration of the fault phase
  * @param kinds the fault types that were enabled
+ * @param containers the starts of the storage containers
  * @param replicaValues the final state of every key on each replica
  * @param equalAfter the time from the last operation until the replicas converged, or the time limit if they did not
  * @param digests the comparison of whole partitions after convergence
@@ -28,6 +29,7 @@ record ChaosRun(
         List<FaultKind> kinds,
         List<InjectedFault> faults,
         List<Population> populations,
+        List<Containers.Start> containers,
         Map<String, List<ReplicaValue>> replicaValues,
         Duration equalAfter,
         Digests.Comparison digests,
@@ -41,6 +43,7 @@ record ChaosRun(
         kinds = List.copyOf(kinds);
         faults = List.copyOf(faults);
         populations = List.copyOf(populations);
+        containers = List.copyOf(containers);
         replicaValues = Map.copyOf(replicaValues);
         flaws = List.copyOf(flaws);
         timeouts = List.copyOf(timeouts);
@@ -54,6 +57,7 @@ record ChaosRun(
                 kinds,
                 faults,
                 populations,
+                containers,
                 replicaValues,
                 equalAfter,
                 digests,

@@ -3,6 +3,7 @@ package io.kvcluster.e2e.chaos;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvcluster.e2e.chaos.Violation.Guarantee;
 import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -29,12 +30,16 @@ final class ChaosState {
     /** The polling interval. Each poll sends two requests to each of up to six nodes. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+    /** The time limit of a node's warm-up, which a wait for a restarted pod must include. */
+    static final Duration WARM_UP = Duration.ofSeconds(Settings.number("warmUp", 60));
+
     final Target target;
     final Cluster cluster;
     final ClusterHealth health;
     final ProgressLine progress;
     private final List<FaultKind> kinds;
     private final Duration length;
+    private final Duration maxLength;
     private final long beginNanos = System.nanoTime();
 
     private final ReentrantLock operator = new ReentrantLock(true);
@@ -63,6 +68,7 @@ final class ChaosState {
         this.progress = progress;
         this.kinds = List.copyOf(kinds);
         this.length = length;
+        this.maxLength = Duration.ofSeconds(Settings.number("chaos.maxSeconds", 4 * length.toSeconds()));
     }
 
     /**
@@ -77,19 +83,20 @@ final class ChaosState {
                 && (!isExtended() || kinds.stream().allMatch(this::isInjectedOftenEnough));
     }
 
-    /**
-     * Returns true during the extension of a long run, which adds up to 150% of its length to inject underrepresented
-     * fault types.
-     */
+    /** Returns true during the extension of a long run, which injects underrepresented fault types. */
     boolean isExtended() {
         Duration elapsed = elapsed();
         return length.compareTo(ChaosChecker.FULL_RUN_LENGTH) >= 0
                 && elapsed.compareTo(length) >= 0
-                && elapsed.compareTo(length.multipliedBy(5).dividedBy(2)) < 0;
+                && elapsed.compareTo(maxLength) < 0;
     }
 
     boolean isInjectedOftenEnough(FaultKind kind) {
-        return recordedFaults.stream().filter(each -> each.kind() == kind).count() >= ChaosChecker.MIN_INJECTIONS;
+        return injections(kind) >= ChaosChecker.MIN_INJECTIONS;
+    }
+
+    long injections(FaultKind kind) {
+        return recordedFaults.stream().filter(each -> each.kind() == kind).count();
     }
 
     Duration elapsed() {
@@ -155,7 +162,10 @@ final class ChaosState {
 
     /** Waits until every member serves and sees every other. On timeout, records a violation and returns false. */
     boolean awaitHealthy(String after) {
-        return await("every member serves and sees every other after " + after, target.patience(), health::isHealthy);
+        return await(
+                "every member serves and sees every other after " + after,
+                target.patience().plus(WARM_UP),
+                health::isHealthy);
     }
 
     /** Waits for the condition. On timeout, records a violation and returns false. */

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The impact of one fault, measured until five seconds after it or until the next node fault. Failures near a node
- * fault are attributed to that fault, not to a concurrent change.
+ * The impact of one fault on the operations that it {@linkplain InjectedFault#affects affects}, until the next node
+ * fault. Failures near a node fault are attributed to that fault, not to a concurrent change.
  *
  * @param failed the failed operations of all clients
  * @param unknown the failed operations whose outcome is unknown
@@ -23,6 +23,8 @@ import java.util.function.Function;
  */
 record FaultFigures(
         InjectedFault injected, long failed, long unknown, Optional<Duration> firstSuccess, double p99Millis) {
+    /** Far above the clients' timeouts. It only bounds the search. */
+    private static final Duration LONGEST_OPERATION = Duration.ofMinutes(1);
 
     /** Returns the figures of every fault of the run, in order. */
     static List<FaultFigures> of(ChaosRun run) {
@@ -49,6 +51,7 @@ record FaultFigures(
                         .filter(begin -> begin > from)
                         .min()
                         .orElse(Long.MAX_VALUE);
+        long end = Math.min(next, injected.fault().toNanos() + LONGEST_OPERATION.toNanos());
         List<Long> latencies = new ArrayList<>();
         Set<String> keys = injected.keys().isEmpty() ? new HashSet<>(hot) : injected.keys();
         Optional<Duration> first = Optional.empty();
@@ -56,8 +59,11 @@ record FaultFigures(
         long unknown = 0;
         for (int i = firstFrom(operations, from); i < operations.size(); i++) {
             Operation operation = operations.get(i);
-            if (!injected.isNear(operation.completedNanos()) || operation.completedNanos() >= next) {
+            if (operation.completedNanos() >= end) {
                 break;
+            }
+            if (!injected.affects(operation)) {
+                continue;
             }
             if (Timeline.isAcknowledged(operation)) {
                 latencies.add(operation.completedNanos() - operation.invokedNanos());
@@ -65,7 +71,7 @@ record FaultFigures(
                     first = Optional.of(Duration.ofNanos(operation.completedNanos() - from));
                 }
             } else if (injected.kind().isAbrupt()
-                    || others.stream().noneMatch(other -> other.excuses(operation.completedNanos()))) {
+                    || others.stream().noneMatch(other -> other.excuses(operation))) {
                 failed++;
                 unknown += operation.outcome() instanceof Unknown ? 1 : 0;
             }

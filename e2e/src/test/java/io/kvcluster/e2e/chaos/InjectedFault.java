@@ -1,6 +1,7 @@
 package io.kvcluster.e2e.chaos;
 
 import io.kvcluster.e2e.traffic.FaultInterval;
+import io.kvcluster.history.Operation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -33,14 +34,16 @@ record InjectedFault(FaultKind kind, String subject, Set<String> keys, FaultInte
         keys = Set.copyOf(keys);
     }
 
-    /** Returns true if this fault explains a request that failed at this time. */
-    boolean excuses(long nanos) {
-        return kind.isAbrupt() && isNear(nanos);
+    /** Returns true if this fault explains a failure of the operation. */
+    boolean excuses(Operation operation) {
+        return kind.isAbrupt() && affects(operation);
     }
 
-    /** Returns true during the fault and for {@link #GRACE_PERIOD} after it. */
-    boolean isNear(long nanos) {
-        return nanos >= fault.fromNanos() && nanos <= fault.toNanos() + GRACE_PERIOD.toNanos();
+    /** Returns true if the operation was in flight during the fault, or completed within {@link #GRACE_PERIOD} after it. */
+    boolean affects(Operation operation) {
+        long completed = operation.completedNanos();
+        return overlaps(operation.invokedNanos(), completed)
+                || (completed >= fault.fromNanos() && completed <= fault.toNanos() + GRACE_PERIOD.toNanos());
     }
 
     boolean overlaps(long fromNanos, long toNanos) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvcluster.client.Level;
+import io.kvcluster.e2e.bench.BenchReport;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.production.CrashWatch;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +44,8 @@ final class OverloadE2E {
     private final Target target;
     private final Keys stored = new Keys("stored/", (int) Settings.number("overload.keys", 20_000), 32);
     private final List<String> violations = new ArrayList<>();
+    private final List<String> smallClient =
+            new ArrayList<>(List.of("| phase | small operations that succeeded | outcomes |", "|---|---|---|"));
     private final long startNanos = System.nanoTime();
 
     OverloadE2E(Target target) {
@@ -57,8 +61,7 @@ final class OverloadE2E {
         List<Keys> all = new ArrayList<>(List.of(stored));
         LEVELS.forEach(level -> all.addAll(List.of(Phase.smallKeys(level), Phase.largeKeys(level))));
         try (Production production = new Production(target, directory)) {
-            Cluster cluster = production.create(
-                    "overload", production.spec(MEMORY.getFirst()).withOptimizingCompiler());
+            Cluster cluster = production.create("overload", spec(production, MEMORY.getFirst()));
             try (CrashWatch watch = new CrashWatch(cluster)) {
                 progress("loading the keys");
                 all.forEach(keys -> keys.writeAll(cluster));
@@ -68,7 +71,7 @@ final class OverloadE2E {
                 overload(cluster, watch, MEMORY.getFirst());
                 for (String memory : MEMORY.subList(1, MEMORY.size())) {
                     progress("changing the memory to " + memory);
-                    rollOut(cluster, production.spec(memory).withOptimizingCompiler());
+                    rollOut(cluster, spec(production, memory));
                     overload(cluster, watch, memory);
                 }
                 progress("reading every key");
@@ -77,9 +80,16 @@ final class OverloadE2E {
                 all.forEach(keys -> keys.writeAll(cluster));
                 violations.addAll(watch.crashes());
             }
+        } finally {
+            new BenchReport("overload-phases").line("%s", String.join("\n", smallClient));
         }
         progress(violations.size() + " violations");
         assertThat(violations).isEmpty();
+    }
+
+    private static Spec spec(Production production, String memory) {
+        Spec spec = production.spec(memory).withOptimizingCompiler();
+        return Settings.text("warmUp").isPresent() ? spec : spec.withWarmUp();
     }
 
     private static void rollOut(Cluster cluster, Spec spec) {
@@ -104,6 +114,12 @@ final class OverloadE2E {
                 Outcomes outcomes = new Phase(level, protocol)
                         .run(cluster, stored, () -> progress("the load starts; " + healing.describe()));
                 progress("the load has ended; " + healing.describe() + "\n" + outcomes.table());
+                smallClient.add(String.format(
+                        Locale.ROOT,
+                        "| %s | %.2f%% | %s |",
+                        name,
+                        outcomes.successPercent(Phase.SMALL),
+                        outcomes.byOutcome(Phase.SMALL)));
                 Phase.violations(outcomes).forEach(violation -> violations.add(name + ": " + violation));
                 neverServed.removeIf(client -> outcomes.successes(client) > 0);
                 assertThat(watch.crashes()).as("crashes at %s", name).isEmpty();

@@ -6,6 +6,7 @@ import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.RespClient;
 import io.kvcluster.e2e.cluster.RespClient.Reply;
+import io.kvcluster.e2e.testbed.PodAddress;
 import io.kvcluster.history.Outcome;
 import io.kvcluster.security.Credentials;
 import java.io.EOFException;
@@ -75,16 +76,18 @@ final class RedisCaller implements AutoCloseable {
                 return succeeded.apply(reply);
             }
             String[] error = reply.text().split(" ", 2);
-            return error[0].equals("UNKNOWN") ? Outcome.unknown(error[1]) : Outcome.notApplied(error[1]);
+            return error[0].equals("UNKNOWN") ? unknown(error[1]) : Outcome.notApplied(error[1]);
         } catch (IOException lost) {
             // A stopping node replies to every command that it has started. The history checks that this one had no
             // effect.
             boolean drained = lost instanceof EOFException && isStopping();
             close();
-            return writes && !drained
-                    ? Outcome.unknown("PEER_LOST: " + lost)
-                    : Outcome.notApplied("PEER_LOST: " + lost);
+            return writes && !drained ? unknown("PEER_LOST: " + lost) : Outcome.notApplied("PEER_LOST: " + lost);
         }
+    }
+
+    private Outcome unknown(String reason) {
+        return Outcome.unknown(reason + " (sent to " + connectedPod + ":" + PodAddress.RESP_PORT + ")");
     }
 
     private boolean isStopping() {
