@@ -281,6 +281,7 @@ K8S_chaos = $(CHAOS) -De2e.otherNodeImage=$(OTHER_NODE_IMAGE)
 K8S_overload = $(OVERLOAD) -De2e.saturation=true
 K8S_healing = $(K8S_scenarios) -Dit.test=HealingBench
 K8S_protected = $(K8S_scenarios) -Dit.test=SecurityBench -De2e.bench.parts=backup -De2e.bench.warm=$(WARM)
+K8S_restart = $(call experiment,RestartBench,1g) '-De2e.bench.parts=$(BENCH)' -De2e.bench.rate=$(RATE) -De2e.bench.round=$(ROUND) -De2e.bench.warm=$(WARM)
 SUITE = scenarios
 
 e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
@@ -288,7 +289,7 @@ e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
 #> OPERATOR_IMAGE= NODE_IMAGE=  images available on its machines
 #> FEATURE= TEST= E2E_ARGS=  as for e2e
 #> SUITE=chaos|overload  run that target there instead (needs S3_HOST)
-	$(if $(K8S_$(SUITE)),,$(error SUITE is "$(SUITE)", but must be scenarios, chaos, overload, healing or protected))
+	$(if $(K8S_$(SUITE)),,$(error SUITE is "$(SUITE)", but must be scenarios, chaos, overload, restart, healing or protected))
 	$(if $(and $(FEATURE)$(TEST),$(filter-out scenarios,$(SUITE))),$(error SUITE=$(SUITE) cannot be combined with FEATURE or TEST))
 	$(K8S_$(SUITE)) -De2e.target=kubernetes -De2e.kubeconfig=$(KUBECONFIG) '-De2e.faults=$(abspath $(FAULTS))' $(IMAGES) \
 	  -De2e.chart=$(CURDIR)/helm/kvcluster -De2e.operator.node=$(OPERATOR_NODE) -De2e.auditLog=$(AUDIT_LOG) \
