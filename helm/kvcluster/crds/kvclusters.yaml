@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "19"
+    kvcluster.io/revision: "18"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -1506,15 +1506,6 @@ spec:
                 required:
                 - zones
                 type: object
-              warmUpSeconds:
-                description: Time limit of a node's warm-up, in seconds. Defaults
-                  to 60; 0 disables the warm-up. A starting node runs internal requests
-                  until they are fast. Meanwhile it serves as a replica, but its pod
-                  is not Ready. A change restarts no pod, and applies to pods that
-                  are created afterwards.
-                maximum: 600.0
-                minimum: 0.0
-                type: integer
             type: object
             x-kubernetes-validations:
             - fieldPath: .replicationFactor

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +21,9 @@ import org.slf4j.LoggerFactory;
  */
 final class AotCache {
     private static final Logger LOG = LoggerFactory.getLogger(AotCache.class);
-    private static final int TRAINING_TIMEOUT_SECONDS = 180;
+    /** Generous, because a training in the background gets only spare CPU time. */
+    private static final int TRAINING_TIMEOUT_SECONDS = 900;
+
     /** Name of the file in the training run's directory that receives the program's output. */
     static final String OUTPUT = "output";
 
@@ -60,7 +63,8 @@ final class AotCache {
     }
 
     /**
-     * Runs the training run and installs the cache. Blocks for about 30 seconds.
+     * Runs the training run and installs the cache. The cache gets the time of the start, so that it is stale if the
+     * program was rebuilt meanwhile.
      *
      * @return whether the cache was created
      */
@@ -69,6 +73,7 @@ final class AotCache {
         try {
             // Use the target's file system so that the move is atomic and no JVM reads a partial cache.
             folder = Files.createTempDirectory(cache.toAbsolutePath().getParent(), "start-cache");
+            FileTime start = Files.getLastModifiedTime(folder);
             Path tempCache = folder.resolve("cache");
             List<String> java = new ArrayList<>();
             java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -77,7 +82,7 @@ final class AotCache {
             java.add("-XX:AOTCacheOutput=" + tempCache);
             boolean succeeded = trainingRun.run(java, folder);
             if (succeeded && Files.exists(tempCache)) {
-                Files.move(tempCache, cache, StandardCopyOption.ATOMIC_MOVE);
+                Files.move(Files.setLastModifiedTime(tempCache, start), cache, StandardCopyOption.ATOMIC_MOVE);
                 return true;
             }
             Path output = folder.resolve(OUTPUT);
@@ -95,14 +100,16 @@ final class AotCache {
         return false;
     }
 
-    /** Waits for the process, kills it on timeout, and returns whether it exited in time with code 0. */
+    /** Returns whether the process exits in time with code 0. A timeout or an interrupt kills it. */
     static boolean awaitSuccess(Process program) throws InterruptedException {
-        boolean ended = program.waitFor(TRAINING_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        if (!ended) {
-            program.descendants().forEach(ProcessHandle::destroyForcibly);
-            program.destroyForcibly().waitFor();
+        try {
+            return program.waitFor(TRAINING_TIMEOUT_SECONDS, TimeUnit.SECONDS) && program.exitValue() == 0;
+        } finally {
+            if (program.isAlive()) {
+                program.descendants().forEach(ProcessHandle::destroyForcibly);
+                program.destroyForcibly().waitFor();
+            }
         }
-        return ended && program.exitValue() == 0;
     }
 
     private static void delete(@Nullable Path folder) {

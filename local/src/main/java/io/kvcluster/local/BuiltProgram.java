@@ -30,26 +30,22 @@ record BuiltProgram(Path jar, Path libraries, Path aotCache) {
         return jar + ":" + libraries + "/*";
     }
 
-    /**
-     * Returns the JVM flag that selects the AOT cache, or empty if no cache is available. The first call after each
-     * build creates the cache, which takes 20 to 30 seconds.
-     *
-     * @param beforeTraining called before the cache is created
-     */
-    Optional<String> aotCacheFlag(Runnable beforeTraining, AotCache.TrainingRun trainingRun) {
+    /** Returns the JVM flag that selects the AOT cache, or empty unless this build has one. */
+    Optional<String> aotCacheFlag() {
         try (Stream<Path> files = Files.list(libraries)) {
-            if (!AotCache.isFresh(aotCache, Stream.concat(Stream.of(jar), files).toList())) {
-                if (!Files.isWritable(jar.toAbsolutePath().getParent())) {
-                    return Optional.empty(); // Read-only installation: run without a cache.
-                }
-                beforeTraining.run();
-                if (!AotCache.create(aotCache, trainingRun)) {
-                    return Optional.empty();
-                }
-            }
+            return AotCache.isFresh(
+                            aotCache, Stream.concat(Stream.of(jar), files).toList())
+                    ? Optional.of("-XX:AOTCache=" + aotCache)
+                    : Optional.empty();
         } catch (IOException e) {
             throw new LocalException("cannot read the program files in " + jar.getParent() + ": " + e, e);
         }
-        return Optional.of("-XX:AOTCache=" + aotCache);
+    }
+
+    /** Creates the AOT cache, unless this build has one or the installation is read-only. Blocks for up to minutes. */
+    void createAotCache(AotCache.TrainingRun trainingRun) {
+        if (aotCacheFlag().isEmpty() && Files.isWritable(jar.toAbsolutePath().getParent())) {
+            var _ = AotCache.create(aotCache, trainingRun);
+        }
     }
 }

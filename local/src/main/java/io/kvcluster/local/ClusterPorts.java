@@ -149,8 +149,8 @@ public final class ClusterPorts {
         });
         existing.forEach((name, object) -> {
             // A secondary becomes ready only after the primary has reached it.
-            boolean usable =
-                    isLinked(object) || Json.text(object, "status", "phase").equals("Ready");
+            String phase = Json.text(object, "status", "phase");
+            boolean usable = isLinked(object) || phase.equals("Ready") || phase.equals("WarmingUp");
             boolean succeeds = pairs.getFirst().owner() == null && !isLinked(object);
             if (usable && (succeeds || portsOf(name).isEmpty())) {
                 assign(name, isLinked(object));

@@ -9,7 +9,6 @@ import io.kvcluster.local.kubelet.RunningPod;
 import io.kvcluster.local.proxy.Forwarder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -121,22 +120,24 @@ final class ExposedService implements AutoCloseable {
         }
     }
 
-    /** Returns the target addresses of the ready pods for the given Service port. */
+    /**
+     * Returns the target addresses of the ready pods for the given Service port. Unlike Kubernetes, it falls back to the
+     * pods that warm up, so that a new cluster is usable sooner.
+     */
     private List<InetSocketAddress> targets(int port) {
         ObjectNode exposed = service;
-        List<InetSocketAddress> targets = new ArrayList<>();
         if (exposed == null) {
-            return targets;
+            return List.of();
         }
         LabelSelector selector = LabelSelector.ofLabels(Json.at(exposed, "spec", "selector"));
-        for (RunningPod pod : kubelet.pods()) {
-            if (pod.ready()
-                    && pod.namespace().equals(Json.text(exposed, "metadata", "namespace"))
-                    && selector.test(pod.pod())) {
-                targets.add(new InetSocketAddress(pod.address(), targetPort(exposed, port, pod.pod())));
-            }
-        }
-        return targets;
+        List<RunningPod> pods = kubelet.pods().stream()
+                .filter(pod -> pod.namespace().equals(Json.text(exposed, "metadata", "namespace")))
+                .filter(pod -> selector.test(pod.pod()))
+                .toList();
+        return pods.stream()
+                .filter(pods.stream().anyMatch(RunningPod::ready) ? RunningPod::ready : RunningPod::warmingUp)
+                .map(pod -> new InetSocketAddress(pod.address(), targetPort(exposed, port, pod.pod())))
+                .toList();
     }
 
     private static int targetPort(JsonNode service, int port, JsonNode pod) {

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -43,8 +42,9 @@ public final class OperatorStart {
     public static List<String> ofCheckout(Path root) {
         BuiltProgram built = BuiltProgram.of(root, "operator");
         String classPath = built.classPath();
-        Optional<String> flag = built.aotCacheFlag(() -> {}, (java, folder) -> runTraining(classPath, java, folder));
-        return Stream.concat(flag.stream(), Stream.of("-cp", classPath, MAIN)).toList();
+        built.createAotCache((java, folder) -> runTraining(classPath, java, folder));
+        return Stream.concat(built.aotCacheFlag().stream(), Stream.of("-cp", classPath, MAIN))
+                .toList();
     }
 
     private static boolean runTraining(String classPath, List<String> java, Path folder) throws Exception {

@@ -39,6 +39,32 @@ class AotCacheTest {
         assertThat(folder).isEmptyDirectory();
     }
 
+    @Test
+    void anInterruptKillsTheTrainingRunAndLeavesNoFiles() throws IOException {
+        Process training = new ProcessBuilder("cat").start();
+        assertThat(AotCache.create(folder.resolve("cache"), (_, _) -> {
+                    Thread.currentThread().interrupt();
+                    return AotCache.awaitSuccess(training);
+                }))
+                .isFalse();
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(training.isAlive()).isFalse();
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void isStaleIfTheProgramWasRebuiltDuringTheTrainingRun() throws IOException {
+        Path cache = folder.resolve("cache");
+        long later = Files.getLastModifiedTime(folder).toMillis() + 3_600_000;
+        assertThat(AotCache.create(cache, (_, directory) -> {
+                    Path written = Files.createFile(directory.resolve("cache"));
+                    Files.setLastModifiedTime(written, FileTime.fromMillis(later + 1_000));
+                    return true;
+                }))
+                .isTrue();
+        assertThat(AotCache.isFresh(cache, List.of(file("program.jar", later)))).isFalse();
+    }
+
     private Path file(String name, long modifiedMillis) throws IOException {
         Path file = folder.resolve(name);
         Files.writeString(file, "x");

@@ -106,6 +106,31 @@ class LocalClusterTest {
     }
 
     @Test
+    @Tag("tier2")
+    void theServiceUsesPodsThatWarmUpOnlyWhileNoneIsReady() throws Exception {
+        try (TinyCluster tiny = TinyCluster.start(folder)) {
+            tiny.createStatefulSet("t", 2, "Parallel");
+            tiny.create(
+                    BuiltInKinds.SERVICE,
+                    "{metadata: {name: t}, spec: {selector: {app: t}, ports: [{name: http, port: 8080, targetPort: http}]}}");
+            tiny.awaitReady("t-0", "t-1");
+            tiny.cluster.expose("default", "t");
+
+            assertThat(tiny.getFromPod("t-0", "/warm-up")).isEqualTo("ok");
+            TinyCluster.await()
+                    .until(() -> tiny.cluster.pod("t-0").orElseThrow().warmingUp());
+            assertThat(List.of(tiny.podBehindService(), tiny.podBehindService()))
+                    .containsOnly("t-1");
+
+            assertThat(tiny.getFromPod("t-1", "/unready")).isEqualTo("ok");
+            TinyCluster.await()
+                    .until(() -> !tiny.cluster.pod("t-1").orElseThrow().ready());
+            assertThat(List.of(tiny.podBehindService(), tiny.podBehindService()))
+                    .containsOnly("t-0");
+        }
+    }
+
+    @Test
     void podsKeepRunningAndRestartDuringApiServerOutage() throws Exception {
         try (TinyCluster tiny = TinyCluster.start(folder)) {
             tiny.createStatefulSet("t", 2, "Parallel");

@@ -134,6 +134,17 @@ final class TinyCluster implements AutoCloseable {
         return get("http://" + cluster.podIp(pod) + ":8080" + path);
     }
 
+    /** Opens a new connection to the exposed Service, and returns the name of the pod that responds. */
+    String podBehindService() throws Exception {
+        try (HttpClient fresh =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            HttpRequest request = HttpRequest.newBuilder(URI.create("http://localhost:" + cluster.httpPort() + "/name"))
+                    .timeout(Duration.ofSeconds(30))
+                    .build();
+            return fresh.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        }
+    }
+
     static String get(String url) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url))
                 .timeout(Duration.ofSeconds(5))

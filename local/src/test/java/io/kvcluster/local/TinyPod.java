@@ -11,10 +11,11 @@ import java.nio.file.StandardOpenOption;
 
 /**
  * A stand-in for a container in tests. It counts its starts in its data directory, serves its environment and mounted
- * file over HTTP, and can be made to become unready or to exit at startup.
+ * file over HTTP, and can be made to become unready, to report a warm-up, or to exit at startup.
  */
 final class TinyPod {
     private static volatile boolean ready = true;
+    private static volatile String reason = "not ready";
 
     private TinyPod() {}
 
@@ -27,7 +28,12 @@ final class TinyPod {
         }
         HttpServer server = HttpServer.create(new InetSocketAddress(System.getenv("KV_BIND_ADDRESS"), 8080), 0);
         server.createContext("/live", exchange -> respond(exchange, 200, "ok"));
-        server.createContext("/ready", exchange -> respond(exchange, ready ? 200 : 503, ready ? "ok" : "not ready"));
+        server.createContext("/ready", exchange -> respond(exchange, ready ? 200 : 503, ready ? "ok" : reason));
+        server.createContext("/warm-up", exchange -> {
+            reason = "{\"status\":\"DOWN\",\"phase\":\"SERVING\"}";
+            ready = false;
+            respond(exchange, 200, "ok");
+        });
         server.createContext("/unready", exchange -> {
             ready = false;
             respond(exchange, 200, "ok");

@@ -53,6 +53,9 @@ final class LocalTarget implements Target {
             default -> throw new IllegalArgumentException("e2e.local.operator must be inside or process");
         };
         delete(FOLDER);
+        if (Settings.text("local.aotCache").orElse("false").equals("true")) {
+            createAotCache();
+        }
         start();
     }
 
@@ -70,6 +73,15 @@ final class LocalTarget implements Target {
                         /* faultInjection= */ true)));
         injected.clear();
         client = cluster.client();
+    }
+
+    /** Fails if that is impossible, which would otherwise go unnoticed, because the nodes only start more slowly. */
+    private static void createAotCache() {
+        StorageNodes.createAotCache(CHECKOUT);
+        if (StorageNodes.ofCheckout(CHECKOUT).javaFlags().stream()
+                .noneMatch(flag -> flag.startsWith("-XX:AOTCache="))) {
+            throw new IllegalStateException("the nodes' AOT cache was not created; the log gives the cause");
+        }
     }
 
     private AutoCloseable startedOperator(KubernetesClient access) {

@@ -9,8 +9,10 @@ import io.kvcluster.local.ClusterName;
 import io.kvcluster.local.ClusterPorts;
 import io.kvcluster.local.LocalCluster;
 import io.kvcluster.local.LocalException;
+import io.kvcluster.local.kubelet.RunningPod;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.function.Predicate;
 
 /** Prints startup progress while waiting for a KvCluster to become available. */
 final class ProgressReport {
@@ -35,7 +37,8 @@ final class ProgressReport {
 
     /**
      * Waits until the Available condition is true and all pods are ready. The condition alone is not enough: after a
-     * restart it still describes the previous run while the pods are starting.
+     * restart it still describes the previous run while the pods are starting. A warm-up has its own time limit, so the
+     * timeout does not end it.
      *
      * @throws LocalException if the cluster is not available within the timeout; the message includes the last progress
      *     line
@@ -49,7 +52,8 @@ final class ProgressReport {
             JsonNode available = condition(found, "Available");
             boolean isAvailable = Json.text(available, "status").equals("True");
             long wanted = Json.at(found, "spec", "replicas").asInt();
-            long ready = countReadyPods(name);
+            long ready = countPods(name, RunningPod::ready);
+            long warming = countPods(name, RunningPod::warmingUp);
             String state = name.name() + ": " + ready + " of " + wanted + " pods ready, ring epoch "
                     + Json.at(found, "status", "ring", "epoch").asInt(0);
             if (Json.at(found, "spec", "stopped").asBoolean()) {
@@ -61,9 +65,17 @@ final class ProgressReport {
                 print(name.name() + ": available");
                 return;
             }
+            boolean onlyWarmsUp = ready + warming >= wanted
+                    && (isAvailable || Json.text(available, "reason").equals("WarmingUp"));
             String reason = isAvailable ? "" : Json.text(available, "message");
+            if (onlyWarmsUp) {
+                reason = "requests are served, nodes warm up"
+                        + ports.portsOf(name)
+                                .map(pair -> " (HTTP port " + pair.http() + ")")
+                                .orElse("");
+            }
             print(state + (reason.isEmpty() ? "" : "; " + reason));
-            if (System.nanoTime() > deadlineNanos) {
+            if (!onlyWarmsUp && System.nanoTime() > deadlineNanos) {
                 if (isAvailable && ready > 0) {
                     return; // Available but degraded; the last progress line shows the number of ready pods.
                 }
@@ -75,10 +87,11 @@ final class ProgressReport {
         }
     }
 
-    private long countReadyPods(ClusterName name) {
+    private long countPods(ClusterName name, Predicate<RunningPod> state) {
         LabelSelector selector = LabelSelector.parse("kvcluster.io/cluster=" + name.name());
         return cluster.pods().stream()
-                .filter(pod -> pod.ready() && pod.namespace().equals(name.namespace()) && selector.test(pod.pod()))
+                .filter(state)
+                .filter(pod -> pod.namespace().equals(name.namespace()) && selector.test(pod.pod()))
                 .count();
     }
 

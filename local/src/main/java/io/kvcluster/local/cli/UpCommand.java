@@ -12,6 +12,7 @@ import io.kvcluster.local.LocalConfig;
 import io.kvcluster.local.LocalException;
 import io.kvcluster.local.PortTable;
 import io.kvcluster.local.StorageNodes;
+import io.kvcluster.local.kubelet.ImageCommand;
 import io.kvcluster.operator.Operator;
 import io.kvcluster.operator.OperatorConfig;
 import java.io.PrintWriter;
@@ -103,6 +104,12 @@ final class UpCommand implements Callable<Integer> {
     private @Nullable String nodeClassPath;
 
     @Option(
+            names = "--optimizing-compiler",
+            description =
+                    "Run the nodes with the JVM flags of the image, as benchmarks need. By default they use only the C1 compiler, which warms up sooner but has a lower peak throughput.")
+    private boolean optimizingCompiler;
+
+    @Option(
             names = "--wait",
             paramLabel = "DURATION",
             defaultValue = "180",
@@ -113,13 +120,17 @@ final class UpCommand implements Callable<Integer> {
 
     private volatile String consoleUrl = "";
 
+    /** Creates the nodes' AOT cache for later starts. It begins once the clusters are ready, so that it delays nothing. */
+    private final Thread training =
+            Thread.ofPlatform().name("training").unstarted(() -> StorageNodes.createAotCache(home()));
+
     @Override
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
         // Must be set before the first logger is created.
         System.setProperty(
                 "kvcluster.local.log", folder.path().resolve("local.log").toString());
-        LocalConfig config = LocalConfig.of(folder.path(), ports(), java.util.List.of(image()), this::startOperator);
+        LocalConfig config = LocalConfig.of(folder.path(), ports(), List.of(image()), this::startOperator);
         CountDownLatch closed = new CountDownLatch(1);
         LocalCluster cluster = LocalCluster.start(config);
         Thread hook = new Thread(() -> stop(cluster, out, closed), "stop");
@@ -143,6 +154,9 @@ final class UpCommand implements Callable<Integer> {
             progress.awaitAvailable(name, maxWait, ports);
         }
         printNextSteps(cluster, awaited.stream().findFirst().flatMap(ports::portsOf), out);
+        if (nodeClassPath == null) {
+            training.start();
+        }
         while (!closed.await(1, TimeUnit.SECONDS)) {
             try {
                 ports.refresh();
@@ -161,11 +175,9 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private io.kvcluster.local.kubelet.ImageCommand image() {
-        if (nodeClassPath != null) {
-            return StorageNodes.of(nodeClassPath);
-        }
-        return StorageNodes.ofCheckout(home());
+    private ImageCommand image() {
+        ImageCommand nodes = nodeClassPath == null ? StorageNodes.ofCheckout(home()) : StorageNodes.of(nodeClassPath);
+        return optimizingCompiler ? nodes : nodes.withJavaFlag("-XX:TieredStopAtLevel=1");
     }
 
     private static Path home() {
@@ -231,7 +243,9 @@ final class UpCommand implements Callable<Integer> {
     private void stop(LocalCluster cluster, PrintWriter out, CountDownLatch closed) {
         out.println("Stopping ...");
         try {
+            training.interrupt();
             cluster.close();
+            training.join();
             folder.markDown();
             out.println("Stopped. Data is kept in " + folder.path());
         } catch (Exception e) {

@@ -237,6 +237,7 @@ public final class Kubelet implements AutoCloseable {
                             worker.key().name(),
                             worker.address(),
                             worker.isReady(),
+                            worker.isWarmingUp(),
                             worker.pod(),
                             is.process())));
         }

@@ -72,6 +72,11 @@ final class PodWorker {
         return ready && container.running().isPresent() && termination == null;
     }
 
+    /** Returns whether the pod is a storage node that serves requests, but is not ready yet. */
+    boolean isWarmingUp() {
+        return started && !ready && termination == null && readiness != null && readiness.isServing();
+    }
+
     /** Returns whether the pod's process has exited and will not be restarted. */
     boolean isFinished() {
         return finished;

@@ -10,6 +10,7 @@ final class ProbeState {
     private int failures;
     private int successes;
     private String lastFailure = "";
+    private boolean serving;
 
     ProbeState(ProbeSpec spec, Instant started) {
         this.spec = spec;
@@ -32,6 +33,7 @@ final class ProbeState {
 
     void record(Prober.Result result) {
         inFlight = false;
+        serving = result.serving();
         if (result.success()) {
             successes++;
             failures = 0;
@@ -48,6 +50,11 @@ final class ProbeState {
 
     boolean hasFailed() {
         return failures >= spec.failureThreshold();
+    }
+
+    /** Returns whether the last response came from a storage node that serves requests. */
+    boolean isServing() {
+        return serving;
     }
 
     String lastFailure() {

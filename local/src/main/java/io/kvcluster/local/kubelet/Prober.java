@@ -11,8 +11,17 @@ import java.util.function.Consumer;
 
 /** Runs each probe on a virtual thread. */
 final class Prober implements AutoCloseable {
-    /** Result of a probe. The message describes a failure. */
-    record Result(boolean success, String message) {}
+    /**
+     * Result of a probe.
+     *
+     * @param message describes a failure
+     * @param serving whether the response is that of a storage node in the phase SERVING
+     */
+    record Result(boolean success, String message, boolean serving) {
+        Result(boolean success, String message) {
+            this(success, message, false);
+        }
+    }
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -45,7 +54,8 @@ final class Prober implements AutoCloseable {
         String body = response.body();
         return new Result(
                 code >= 200 && code < 400,
-                "HTTP probe failed with statuscode: " + code + ": " + body.substring(0, Math.min(200, body.length())));
+                "HTTP probe failed with statuscode: " + code + ": " + body.substring(0, Math.min(200, body.length())),
+                body.contains("\"phase\":\"SERVING\""));
     }
 
     private static Result connect(ProbeSpec probe, String address) throws IOException {

@@ -85,6 +85,7 @@ class FaultFilesTest {
     }
 
     private static RunningPod pod(Process process, boolean ready) {
-        return new RunningPod("default", "kv-0", "127.0.0.9", ready, JsonNodeFactory.instance.objectNode(), process);
+        return new RunningPod(
+                "default", "kv-0", "127.0.0.9", ready, false, JsonNodeFactory.instance.objectNode(), process);
     }
 }
