@@ -19,6 +19,15 @@ groups:
           summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} is not serving clients"
           description: "The node has been unready for 5 minutes. Check the phase and message at its /health/ready endpoint, and status.blockedBy of the KvCluster."
           runbook_url: "docs/guides/troubleshooting.md#kvnodenotready"
+      - alert: KvWarmUpFailed
+        # A warm-up can fail before the first scrape, which increase() would miss.
+        expr: kvstore_warm_ups_total{result="failed"} > 0 unless kvstore_warm_ups_total{result="failed"} offset 15m > 0
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: "The warm-up of node {{ $labels.namespace }}/{{ $labels.pod }} failed"
+          description: "The node serves clients, but its first requests may have been slow. Its log gives the cause."
+          runbook_url: "docs/guides/troubleshooting.md#kvwarmupfailed"
       - alert: KvPeersDown
         expr: kvstore_peers_up < kvstore_peers
         for: 5m
@@ -343,7 +352,7 @@ groups:
           description: "More than 0.1 requests per second have been rejected for 15 minutes. The audit log of the nodes names the identities and addresses."
           runbook_url: "docs/guides/troubleshooting.md#kvclientsrejected"
       - alert: KvClusterUnavailable
-        expr: kvcluster_operator_available == 0 unless kvcluster_operator_stopped > 0 unless kvcluster_operator_awaiting_copy > 0
+        expr: kvcluster_operator_available == 0 unless kvcluster_operator_stopped > 0 unless kvcluster_operator_awaiting_copy > 0 unless kvcluster_operator_awaiting_warm_up > 0
         for: 1m
         labels: {severity: critical}
         annotations:

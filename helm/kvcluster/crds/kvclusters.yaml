@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "18"
+    kvcluster.io/revision: "19"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -1078,8 +1078,9 @@ spec:
                   rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
               resources:
                 description: Resource requests and limits of the storage container.
-                  They replace the defaults, which request 100m of CPU and 512Mi of
-                  memory. Values in podTemplate take precedence.
+                  They replace the defaults, which request 250m of CPU and 1Gi of
+                  memory; a cluster that was created with the earlier defaults of
+                  100m and 512Mi keeps them. Values in podTemplate take precedence.
                 properties:
                   limits:
                     additionalProperties:
@@ -1506,6 +1507,15 @@ spec:
                 required:
                 - zones
                 type: object
+              warmUpSeconds:
+                description: Time limit of a node's warm-up, in seconds. Defaults
+                  to 60; 0 disables the warm-up. A starting node runs internal requests
+                  until they are fast. Meanwhile it serves as a replica, but its pod
+                  is not Ready. A change restarts no pod, and applies to pods that
+                  are created afterwards.
+                maximum: 600.0
+                minimum: 0.0
+                type: integer
             type: object
             x-kubernetes-validations:
             - fieldPath: .replicationFactor
@@ -1852,6 +1862,11 @@ spec:
                       description: ID of the pod's data directory. Omitted until the
                         node has reported it.
                       type: string
+                    warmingUp:
+                      description: True while the node warms up after a start. A member
+                        then serves as a replica, but its pod is not Ready. Omitted
+                        otherwise.
+                      type: boolean
                     zone:
                       description: Zone of the pod. Omitted if it has none.
                       type: string
@@ -1914,9 +1929,9 @@ spec:
                     type: string
                 type: object
               phase:
-                description: 'One-word summary: Pending, Restoring, Copying, Ready,
-                  Updating, Degraded, Unavailable, Paused, Stopping, Stopped or Invalid.
-                  Automation should use conditions instead.'
+                description: 'One-word summary: Pending, Restoring, Copying, WarmingUp,
+                  Ready, Updating, Degraded, Unavailable, Paused, Stopping, Stopped
+                  or Invalid. Automation should use conditions instead.'
                 type: string
               quorums:
                 description: Read and write quorums of consistency level Eventual,

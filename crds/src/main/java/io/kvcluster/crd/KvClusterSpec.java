@@ -204,7 +204,7 @@ public record KvClusterSpec(
         Map<String, Object> podTemplate,
 
         @JsonPropertyDescription(
-                "Resource requests and limits of the storage container. They replace the defaults, which request 100m of CPU and 512Mi of memory. Values in podTemplate take precedence.")
+                "Resource requests and limits of the storage container. They replace the defaults, which request 250m of CPU and 1Gi of memory; a cluster that was created with the earlier defaults of 100m and 512Mi keeps them. Values in podTemplate take precedence.")
         @Nullable Resources resources,
 
         @JsonPropertyDescription("The data volume of each pod.") @Default("{}")

@@ -24,6 +24,10 @@ public record MemberStatus(
         @JsonPropertyDescription("Whether the operator can reach the node.")
         boolean live,
 
+        @JsonPropertyDescription(
+                "True while the node warms up after a start. A member then serves as a replica, but its pod is not Ready. Omitted otherwise.")
+        @Nullable Boolean warmingUp,
+
         @JsonPropertyDescription("Time when live last changed, in RFC 3339 format.") @Nullable String since,
 
         @JsonPropertyDescription("Number of partitions that the ring assigns to the member.")

@@ -89,7 +89,8 @@ final class AlertRulesCheck {
 
     /** Failures that last for hours, in the simulated time of promtool, which is installed beside Prometheus. */
     @ParameterizedTest
-    @ValueSource(strings = {"cluster-down.yaml", "backup.yaml", "link.yaml", "security.yaml", "index.yaml"})
+    @ValueSource(
+            strings = {"cluster-down.yaml", "backup.yaml", "link.yaml", "security.yaml", "index.yaml", "warm-up.yaml"})
     void alertsFollowTheirTimelines(String file) throws IOException, InterruptedException {
         Process promtool = new ProcessBuilder(
                         Prometheus.binary().resolveSibling("promtool").toString(),

@@ -45,7 +45,7 @@ public final class Production implements AutoCloseable {
     /**
      * Returns the spec of three members.
      *
-     * @param memory the memory limit, or {@code default} for the operator's default resources
+     * @param memory the memory limit, or {@code default} for no limit and the operator's default memory request
      */
     public Spec spec(String memory) {
         return EventLoops.configurable(configure(Spec.of(target), memory))
@@ -77,9 +77,9 @@ public final class Production implements AutoCloseable {
                 new HashMap<>(Map.of("size", Settings.text("storage.size").orElse("10Gi"), "reclaim", "Delete"));
         Settings.text("storage.class").ifPresent(name -> storage.put("storageClassName", name));
         Spec spec = base.with("podTemplate", template).with("storage", storage).requiringAuthentication(List.of());
-        return memory.equals("default")
-                ? spec
-                : spec.with("resources", Map.of("requests", Map.of("cpu", "100m"), "limits", Map.of("memory", memory)));
+        // The small CPU request lets all pods of a scenario fit on a machine with two cores.
+        Map<String, String> limits = memory.equals("default") ? Map.of() : Map.of("memory", memory);
+        return spec.with("resources", Map.of("requests", Map.of("cpu", "100m"), "limits", limits));
     }
 
     /** Creates a cluster from a {@link #spec}, and waits until it serves and archives. */

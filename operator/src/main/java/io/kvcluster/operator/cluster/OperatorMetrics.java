@@ -27,6 +27,7 @@ public final class OperatorMetrics {
     private final Gauge recoverable;
     private final Gauge linked;
     private final Gauge awaitingCopy;
+    private final Gauge awaitingWarmUp;
     private final Gauge linkCopying;
     private final Gauge certificateExpiry;
     private final Gauge certificateLifetime;
@@ -90,6 +91,11 @@ public final class OperatorMetrics {
                         "1 if the cluster is a secondary that is unavailable only because of its initial copy, otherwise 0.")
                 .labelNames("namespace", "cluster")
                 .register(registry);
+        awaitingWarmUp = Gauge.builder()
+                .name("kvcluster_operator_awaiting_warm_up")
+                .help("1 if the cluster is unavailable only because its nodes warm up, otherwise 0.")
+                .labelNames("namespace", "cluster")
+                .register(registry);
         certificateExpiry = Gauge.builder()
                 .name("kvcluster_operator_certificate_expiry_timestamp_seconds")
                 .help("Time when the published node, CA or user-provided server certificate expires.")
@@ -136,8 +142,9 @@ public final class OperatorMetrics {
         available.labelValues(namespace, name).set(StatusCalculator.isAvailable(status) ? 1 : 0);
         publish(recoverable, cluster, status, "Recoverable");
         publish(linked, cluster, status, LinkState.CONDITION);
-        awaitingCopy.labelValues(namespace, name).set(isInitialCopy(status, "Available") ? 1 : 0);
-        linkCopying.labelValues(namespace, name).set(isInitialCopy(status, LinkState.CONDITION) ? 1 : 0);
+        publishReason(awaitingCopy, cluster, status, "Available", LinkState.INITIAL_COPY);
+        publishReason(awaitingWarmUp, cluster, status, "Available", StatusCalculator.WARMING_UP);
+        publishReason(linkCopying, cluster, status, LinkState.CONDITION, LinkState.INITIAL_COPY);
     }
 
     private static void publish(Gauge gauge, ClusterKey cluster, KvClusterStatus status, String type) {
@@ -150,10 +157,11 @@ public final class OperatorMetrics {
                         () -> gauge.remove(cluster.namespace(), cluster.name()));
     }
 
-    private static boolean isInitialCopy(KvClusterStatus status, String type) {
-        return status.conditions().stream()
-                .anyMatch(condition ->
-                        type.equals(condition.getType()) && LinkState.INITIAL_COPY.equals(condition.getReason()));
+    private static void publishReason(
+            Gauge gauge, ClusterKey cluster, KvClusterStatus status, String type, String reason) {
+        boolean holds = status.conditions().stream()
+                .anyMatch(condition -> type.equals(condition.getType()) && reason.equals(condition.getReason()));
+        gauge.labelValues(cluster.namespace(), cluster.name()).set(holds ? 1 : 0);
     }
 
     void security(ClusterKey cluster, SecurityResult result) {
@@ -190,6 +198,7 @@ public final class OperatorMetrics {
                         recoverable,
                         linked,
                         awaitingCopy,
+                        awaitingWarmUp,
                         linkCopying,
                         renewalOverdue)
                 .forEach(gauge -> gauge.remove(cluster.namespace(), cluster.name()));

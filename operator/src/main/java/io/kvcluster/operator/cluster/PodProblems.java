@@ -10,7 +10,6 @@ import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.resources.ContainerResources;
 import io.kvcluster.operator.resources.Names;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,6 +65,7 @@ final class PodProblems {
             observation
                     .pod(name)
                     .filter(pod -> !pod.isReady() && pod.pod().getMetadata().getDeletionTimestamp() == null)
+                    .filter(pod -> !observation.isWarmingUp(pod)) // it has recovered from its last exit
                     .flatMap(PodProblems::of)
                     .ifPresent(problem -> {
                         pods.computeIfAbsent(problem.withoutDetail(), _ -> new ArrayList<>())
@@ -147,10 +147,7 @@ final class PodProblems {
                     "container " + container.getName() + " was killed (OOMKilled) because it exceeded its memory limit"
                             + limit(pod, container.getName()),
                     "increase spec.resources.limits.memory, or the limit in spec.podTemplate"
-                            + (Names.CONTAINER.equals(container.getName())
-                                    ? "; start from at least " + ContainerResources.DEFAULT_MEMORY_REQUEST
-                                            + ", the default memory request"
-                                    : ""));
+                            + (Names.CONTAINER.equals(container.getName()) ? "; a node needs at least 512Mi" : ""));
         }
         String last = Optional.ofNullable(end.getMessage()).orElse("").strip();
         return new PodProblem(

@@ -5,16 +5,20 @@ import io.kvcluster.crd.Topology;
 import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
+import io.kvcluster.operator.resources.ContainerResources;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.PodSettings;
 import io.kvcluster.operator.resources.ZoneAffinity;
+import io.kvcluster.operator.volumes.Pvcs;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Computes the pod settings of one StatefulSet. A setting from an earlier release is kept if changing it could prevent
- * pods from restarting, because their volume is in another zone or their files belong to another user.
+ * pods from restarting, because their volume is in another zone, their files belong to another user, or their
+ * Kubernetes node has too little capacity.
  */
 final class StatefulSetSettings {
     private StatefulSetSettings() {}
@@ -28,10 +32,11 @@ final class StatefulSetSettings {
                 existing.map(each -> each.getSpec().getTemplate().getSpec().getSecurityContext())
                                 .filter(security -> security.getRunAsUser() != null)
                                 .isPresent()
-                        && pods.stream().anyMatch(PodView::isReady);
+                        && pods.stream().anyMatch(pod -> pod.isReady() || observation.isWarmingUp(pod));
         return podDefaults
                 .withArchives(new Archives(observation).mounted())
                 .withSecurity(observation.security())
+                .withEarlierRequests(hasEarlierRequests(observation))
                 .withUserIds(observation.environment().assignsUserIds() && !keepsUser)
                 .withPartitions(observation
                         .ring()
@@ -40,6 +45,15 @@ final class StatefulSetSettings {
                 .withZonePinning(zone.isEmpty()
                         || isPinnedToZone(observation, zone, existing)
                         || canPinToZone(observation, zone, pods, existing));
+    }
+
+    /** Decides for the whole cluster. A PVC that never held the cluster's data says nothing about its age. */
+    private static boolean hasEarlierRequests(Observation observation) {
+        return ContainerResources.hasEarlierDefaults(Stream.concat(
+                        observation.statefulSets().stream()
+                                .flatMap(set -> set.getSpec().getVolumeClaimTemplates().stream()),
+                        observation.claims().stream().filter(claim -> Pvcs.clusterId(claim) != null))
+                .toList());
     }
 
     private static boolean isPinnedToZone(Observation observation, String zone, Optional<StatefulSet> existing) {

@@ -109,6 +109,10 @@ final class NodeViews {
                 report.map(NodeReport::phaseMessage)
                         .filter(text -> !text.isEmpty())
                         .orElse(null),
+                state.filter(WatchState::isUp)
+                        .flatMap(WatchState::report)
+                        .map(NodeReport::warmingUp)
+                        .orElse(null),
                 report.map(NodeReport::version).filter(text -> !text.isEmpty()).orElse(null),
                 load.map(NodeReport.Load::keys).orElse(null),
                 load.map(NodeReport.Load::diskFreeBytes).orElse(null),

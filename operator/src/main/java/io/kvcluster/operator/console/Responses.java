@@ -61,6 +61,7 @@ final class Responses {
             long ringEpoch,
             @Nullable String phase,
             @Nullable String phaseMessage,
+            @Nullable Boolean warmingUp,
             @Nullable String version,
             @Nullable Long keys,
             @Nullable Long diskFreeBytes,

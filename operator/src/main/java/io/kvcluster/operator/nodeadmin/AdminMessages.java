@@ -40,6 +40,7 @@ final class AdminMessages {
                     case PHASE_UNSPECIFIED, UNRECOGNIZED -> Phase.UNKNOWN;
                 },
                 status.getPhaseMessage(),
+                status.getWarmingUp(),
                 status.getRingEpoch(),
                 status.getRingHash(),
                 status.getOwnedPartitions(),

@@ -19,6 +19,7 @@ import java.util.Set;
  * @param incarnation the store's incarnation number
  * @param clusterId empty before the store's first ring
  * @param phaseMessage human-readable detail of the phase
+ * @param warmingUp whether the node's warm-up keeps its pod unready; in phase SERVING it still serves as a replica
  * @param ringEpoch 0 before the first ring
  * @param clockSkewed whether clock skew prevents the node from coordinating requests
  * @param leader whether the node leads most of its partitions
@@ -38,6 +39,7 @@ public record NodeReport(
         String clusterId,
         Phase phase,
         String phaseMessage,
+        boolean warmingUp,
         long ringEpoch,
         String ringHash,
         int ownedPartitions,
@@ -116,6 +118,7 @@ public record NodeReport(
     boolean hasSameElectionInputsAs(NodeReport other) {
         return incarnation == other.incarnation
                 && phase == other.phase
+                && warmingUp == other.warmingUp
                 && ringEpoch == other.ringEpoch
                 && peers.equals(other.peers)
                 && health.map(PartitionHealth::suspect).equals(other.health.map(PartitionHealth::suspect));
@@ -239,6 +242,7 @@ public record NodeReport(
                 clusterId,
                 phase,
                 phaseMessage,
+                warmingUp,
                 ringEpoch,
                 ringHash,
                 ownedPartitions,

@@ -50,6 +50,9 @@ public record Observation(
         SecuritySetup security,
         Optional<Instant> watchedSince,
         Instant now) {
+    /** Time for the kubelet to mark a pod as ready after its warm-up. */
+    private static final Duration READINESS_DELAY = Duration.ofSeconds(15);
+
     public Observation {
         supportingObjects = List.copyOf(supportingObjects);
         statefulSets = List.copyOf(statefulSets);
@@ -132,6 +135,27 @@ public record Observation(
                         .map(condition -> Instant.parse(condition.getLastTransitionTime()))
                         .anyMatch(since -> Instant.parse(created).isBefore(since)
                                 && !since.plus(onlineResizeTimeout).isAfter(now));
+    }
+
+    /**
+     * Returns whether the pod's node warms up. This includes the time until the kubelet has noticed the end of the
+     * warm-up, in which the unready pod would otherwise look like a failure.
+     */
+    public boolean isWarmingUp(PodView pod) {
+        return pod.report()
+                .filter(NodeReport::acceptsRings)
+                .filter(report -> report.warmingUp() || (!pod.isReady() && hasJustWarmedUp(pod)))
+                .isPresent();
+    }
+
+    private boolean hasJustWarmedUp(PodView pod) {
+        return cluster.getStatus() != null
+                && cluster.getStatus().members().stream()
+                        .anyMatch(old -> old.name().equals(pod.name()) && Boolean.TRUE.equals(old.warmingUp()))
+                && pod.state()
+                        .filter(state ->
+                                state.steadySince().plus(READINESS_DELAY).isAfter(now))
+                        .isPresent();
     }
 
     /** Returns the member's report if its pod is up and still has the member's store. */

@@ -75,7 +75,7 @@ public final class NodeStatefulSet {
                 .withMatchLabels(Labels.selector(name, zone))
                 .endSelector()
                 .withTemplate(template(cluster, spec, zone, settings))
-                .withVolumeClaimTemplates(claim(name, spec, zone))
+                .withVolumeClaimTemplates(claim(name, spec, zone, settings))
                 .endSpec()
                 .build();
     }
@@ -171,7 +171,7 @@ public final class NodeStatefulSet {
         merged.getSpec().getContainers().stream()
                 .filter(container -> Names.CONTAINER.equals(container.getName()))
                 .forEach(container -> {
-                    ContainerResources.applyDefaults(container);
+                    ContainerResources.applyDefaults(container, settings);
                     NodeSettings.pin(container);
                     fitDrain(container, merged.getSpec().getTerminationGracePeriodSeconds());
                 });
@@ -319,12 +319,13 @@ public final class NodeStatefulSet {
                 .build();
     }
 
-    private static PersistentVolumeClaim claim(String cluster, KvClusterSpec spec, String zone) {
+    private static PersistentVolumeClaim claim(String cluster, KvClusterSpec spec, String zone, PodSettings settings) {
         return new PersistentVolumeClaimBuilder()
                 .withNewMetadata()
                 .withName(Names.DATA_VOLUME)
                 .withLabels(Labels.of(cluster, zone))
                 .withAnnotations(PruneProtection.missingFrom(Map.of()))
+                .addToAnnotations(ContainerResources.mark(settings))
                 .endMetadata()
                 .withNewSpec()
                 .withAccessModes("ReadWriteOnce")

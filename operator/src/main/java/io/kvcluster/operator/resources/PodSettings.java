@@ -14,6 +14,7 @@ import java.util.List;
  * @param pullPolicy pull policy of the default image
  * @param operatorNamespace the operator's namespace; empty if it runs outside Kubernetes
  * @param archives the archives that the pods can access
+ * @param earlierRequests whether the cluster keeps the smaller default requests of earlier releases
  */
 public record PodSettings(
         String defaultImage,
@@ -24,7 +25,8 @@ public record PodSettings(
         ImagePullPolicy pullPolicy,
         String operatorNamespace,
         PodArchives archives,
-        SecuritySetup security) {
+        SecuritySetup security,
+        boolean earlierRequests) {
     public PodSettings {
         pullSecrets = List.copyOf(pullSecrets);
     }
@@ -40,7 +42,8 @@ public record PodSettings(
                 ImagePullPolicy.IF_NOT_PRESENT,
                 "",
                 PodArchives.NONE,
-                SecuritySetup.NONE);
+                SecuritySetup.NONE,
+                false);
     }
 
     public PodSettings withPullSecrets(List<String> names) {
@@ -53,7 +56,8 @@ public record PodSettings(
                 pullPolicy,
                 operatorNamespace,
                 archives,
-                security);
+                security,
+                earlierRequests);
     }
 
     public PodSettings withUserIds(boolean given) {
@@ -66,7 +70,8 @@ public record PodSettings(
                 pullPolicy,
                 operatorNamespace,
                 archives,
-                security);
+                security,
+                earlierRequests);
     }
 
     public PodSettings withZonePinning(boolean holds) {
@@ -79,7 +84,8 @@ public record PodSettings(
                 pullPolicy,
                 operatorNamespace,
                 archives,
-                security);
+                security,
+                earlierRequests);
     }
 
     public PodSettings withPartitions(int count) {
@@ -92,13 +98,23 @@ public record PodSettings(
                 pullPolicy,
                 operatorNamespace,
                 archives,
-                security);
+                security,
+                earlierRequests);
     }
 
     /** Returns a copy with the pull policy and operator namespace of the installation. */
     public PodSettings withInstallation(ImagePullPolicy policy, String namespace) {
         return new PodSettings(
-                defaultImage, pullSecrets, assignsUserIds, pinsZone, partitions, policy, namespace, archives, security);
+                defaultImage,
+                pullSecrets,
+                assignsUserIds,
+                pinsZone,
+                partitions,
+                policy,
+                namespace,
+                archives,
+                security,
+                earlierRequests);
     }
 
     public PodSettings withArchives(PodArchives mounted) {
@@ -111,7 +127,8 @@ public record PodSettings(
                 pullPolicy,
                 operatorNamespace,
                 mounted,
-                security);
+                security,
+                earlierRequests);
     }
 
     public PodSettings withSecurity(SecuritySetup setup) {
@@ -124,6 +141,21 @@ public record PodSettings(
                 pullPolicy,
                 operatorNamespace,
                 archives,
-                setup);
+                setup,
+                earlierRequests);
+    }
+
+    public PodSettings withEarlierRequests(boolean kept) {
+        return new PodSettings(
+                defaultImage,
+                pullSecrets,
+                assignsUserIds,
+                pinsZone,
+                partitions,
+                pullPolicy,
+                operatorNamespace,
+                archives,
+                security,
+                kept);
     }
 }

@@ -83,7 +83,22 @@ public final class Rollout {
         if (idle.isPresent()) {
             return restartIdle(idle.get(), "its template is outdated and it is not serving requests");
         }
-        return waitForPreviousPod().<Decision>map(Blocked::new).orElseGet(() -> firstAllowed(outdated));
+        List<PodView> warming = observation.pods().values().stream()
+                .filter(observation::isWarmingUp)
+                .sorted(Comparator.comparing(PodView::name))
+                .toList();
+        // An outdated pod need not finish its warm-up, but no other pod may stop before it.
+        if (warming.size() > 1 || !outdated.containsAll(warming)) {
+            String name = warming.getFirst().name();
+            return blocked(
+                    Check.PREVIOUS_POD_CATCHING_UP,
+                    "Pod/" + name,
+                    "pods restart one at a time, and " + name + " is warming up",
+                    Wait.NO_ACTION + "the warm-up ends at the latest after spec.warmUpSeconds (default 60)");
+        }
+        return waitForPreviousPod()
+                .<Decision>map(Blocked::new)
+                .orElseGet(() -> firstAllowed(warming.isEmpty() ? outdated : warming));
     }
 
     private String reason(PodView pod) {

@@ -1,5 +1,7 @@
 package io.kvcluster.operator.status;
 
+import static io.kvcluster.operator.status.StatusCalculator.WARMING_UP;
+
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.kvcluster.crd.ArchiveLocation;
@@ -43,8 +45,15 @@ final class Conditions {
      * Returns the summary condition for {@code kubectl wait --for=condition=Ready}.
      *
      * @param valid whether the applied spec is valid
+     * @param warming the names of the pods that warm up
      */
-    Condition ready(boolean valid, boolean podsReady, Condition available, Condition degraded, Condition progressing) {
+    Condition ready(
+            boolean valid,
+            boolean podsReady,
+            List<String> warming,
+            Condition available,
+            Condition degraded,
+            Condition progressing) {
         if (!valid) {
             return make(
                     "Ready",
@@ -60,6 +69,9 @@ final class Conditions {
                 return make("Ready", false, obstacle.getReason(), obstacle.getMessage());
             }
         }
+        if (!warming.isEmpty()) { // in a paused cluster, which is never Progressing
+            return make("Ready", false, WARMING_UP, describeWarmUp(warming));
+        }
         return podsReady
                 ? make(
                         "Ready",
@@ -67,6 +79,11 @@ final class Conditions {
                         "Ready",
                         "all partitions are available, all replicas are live, and the spec is applied")
                 : make("Ready", false, "PodsNotReady", "not every pod is ready yet");
+    }
+
+    private static String describeWarmUp(List<String> pods) {
+        return "warming up: " + String.join(", ", pods)
+                + ". A node takes clients once it is warm, at the latest after spec.warmUpSeconds (default 60)";
     }
 
     static boolean isTrue(Condition condition) {
@@ -111,6 +128,13 @@ final class Conditions {
                     "Loading",
                     "the cluster serves no requests until its restore is complete; see status.restore");
         }
+        if (health.get().awaitsWarmUp()) {
+            return make(
+                    "Available",
+                    false,
+                    WARMING_UP,
+                    "the nodes are warming up, so the client Service has no endpoints yet. They take clients once they are warm, at the latest after spec.warmUpSeconds (default 60)");
+        }
         return make(
                 "Available",
                 true,
@@ -118,7 +142,7 @@ final class Conditions {
                 "all " + ring.get().partitions() + " partitions can serve their quorums");
     }
 
-    Condition progressing(boolean working, List<Wait> waits, Optional<Operation> operation) {
+    Condition progressing(boolean working, List<Wait> waits, Optional<Operation> operation, List<String> warming) {
         Optional<Wait> paused =
                 waits.stream().filter(wait -> wait.check() == Check.PAUSED).findFirst();
         if (paused.isPresent()) {
@@ -139,6 +163,9 @@ final class Conditions {
         }
         if (operation.isPresent()) {
             return make("Progressing", true, operation.get().type(), OperationStatus.text(operation.get()));
+        }
+        if (!warming.isEmpty()) {
+            return make("Progressing", true, WARMING_UP, describeWarmUp(warming));
         }
         return working
                 ? make("Progressing", true, "Applying", "the spec is being applied")

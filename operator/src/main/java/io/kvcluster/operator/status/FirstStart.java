@@ -16,7 +16,7 @@ final class FirstStart {
     static final Problem STARTING =
             new Problem("Starting", "the members are adopting the first ring and connecting to each other");
 
-    private static final Set<String> REASONS_BEFORE = Set.of("NoRing", STARTING.reason());
+    private static final Set<String> REASONS_BEFORE = Set.of("NoRing", STARTING.reason(), StatusCalculator.WARMING_UP);
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(15);
 
     private FirstStart() {}

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param underReplicated number of partitions with a read replica that is not serving
  * @param outage the reason why requests fail at a level that is in use; empty if all partitions serve
  * @param impairment a problem of reachable members
+ * @param awaitsWarmUp whether the client Service has no endpoints only because members warm up
  * @param leader the single leader; empty if there is none or the cluster is leaderless
  */
 record Health(
@@ -27,7 +28,12 @@ record Health(
         int underReplicated,
         Optional<Problem> outage,
         Optional<Problem> impairment,
+        boolean awaitsWarmUp,
         Optional<Member> leader) {
+    private static final Problem NO_ENDPOINTS = Problem.of(
+            "PodsNotReady",
+            "the nodes serve, but no pod is ready, so the client Service has no endpoints",
+            "check the pods' readiness with kubectl describe pod");
 
     /** @param wasAvailable according to the previous status */
     static Health of(Observation observation, Ring ring, boolean wasAvailable) {
@@ -40,15 +46,21 @@ record Health(
             under += ring.readers(p).stream().allMatch(observation::isServing) ? 0 : 1;
             PartitionCheck.of(states, cluster, p).ifPresent(outages::add);
         }
+        boolean hasEndpoints = observation.pods().values().stream().anyMatch(PodView::isReady);
+        boolean awaitsWarmUp = !hasEndpoints
+                && ring.members().stream()
+                        .flatMap(member -> observation.pod(member.getName()).stream())
+                        .anyMatch(observation::isWarmingUp);
         return new Health(
                 ring.members().stream()
                         .filter(member -> isMissing(observation, member))
                         .toList(),
                 under,
                 OutageReport.of(observation, ring, outages)
-                        .or(() -> withoutEndpoints(observation))
+                        .or(() -> hasEndpoints || awaitsWarmUp ? Optional.empty() : Optional.of(NO_ENDPOINTS))
                         .map(outage -> FirstStart.isInProgress(observation, ring) ? FirstStart.STARTING : outage),
                 MemberProblem.summary(states),
+                awaitsWarmUp,
                 leader);
     }
 
@@ -59,15 +71,6 @@ record Health(
                 || ring.members().stream()
                         .flatMap(member -> states.health(member).stream())
                         .anyMatch(PartitionHealth::usesRaft);
-    }
-
-    private static Optional<Problem> withoutEndpoints(Observation observation) {
-        return observation.pods().values().stream().anyMatch(PodView::isReady)
-                ? Optional.empty()
-                : Optional.of(Problem.of(
-                        "PodsNotReady",
-                        "the nodes serve, but no pod is ready, so the client Service has no endpoints",
-                        "check the pods' readiness with kubectl describe pod"));
     }
 
     private static Optional<Member> leader(Observation observation, Ring ring) {

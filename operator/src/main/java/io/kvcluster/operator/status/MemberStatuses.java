@@ -62,6 +62,7 @@ final class MemberStatuses {
                         ? "LOST_STORE"
                         : member.getState().name(),
                 live,
+                live ? warmingUp(member.getName(), old) : null,
                 since(live, old),
                 ring.partitionsOf(member.getStoreId()).size(),
                 observation.report(member).map(NodeReport::ringEpoch).orElse(old == null ? null : old.epoch()),
@@ -89,6 +90,7 @@ final class MemberStatuses {
                 address(name),
                 report.map(nodeReport -> nodeReport.phase().name()).orElse("PENDING"),
                 live,
+                warmingUp(name, old),
                 since(live, old),
                 0,
                 null,
@@ -99,6 +101,14 @@ final class MemberStatuses {
     private boolean live(String name, @Nullable MemberStatus old) {
         return isCarriedOver(name, old)
                 || observation.pod(name).map(PodView::isUp).orElse(false);
+    }
+
+    /** Null instead of false, which omits the field. */
+    private @Nullable Boolean warmingUp(String name, @Nullable MemberStatus old) {
+        if (old != null && isCarriedOver(name, old)) {
+            return old.warmingUp();
+        }
+        return observation.pod(name).filter(observation::isWarmingUp).isPresent() ? Boolean.TRUE : null;
     }
 
     private boolean isCarriedOver(String name, @Nullable MemberStatus old) {

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Computes a cluster's status from an observation and the plan's waits. Pure. */
 public final class StatusCalculator {
+    /** The phase, and the reason of conditions, while the cluster waits only for nodes to warm up. */
+    public static final String WARMING_UP = "WarmingUp";
+
     private static final String NEXT_CHECK = "within 10s, and whenever something changes";
 
     private StatusCalculator() {}
@@ -65,12 +68,17 @@ public final class StatusCalculator {
             all.addAll(conditions.stopped(observation.pods().size()));
         } else {
             Condition available = kept(keeps, conditions, "Available", () -> conditions.available(ring, health));
-            Condition progressing = conditions.progressing(working, waits, operation);
+            List<String> warming = members.stream()
+                    .filter(member -> Boolean.TRUE.equals(member.warmingUp()))
+                    .map(MemberStatus::name)
+                    .distinct()
+                    .toList();
+            Condition progressing = conditions.progressing(working, waits, operation, warming);
             Condition degraded = kept(keeps, conditions, "Degraded", () -> conditions.degraded(health, waits));
             boolean valid = observation.effectiveSpec().problems().isEmpty();
             boolean podsReady = ready >= observation.layout().pods().size();
             all.addAll(List.of(
-                    conditions.ready(valid, podsReady, available, degraded, progressing),
+                    conditions.ready(valid, podsReady, warming, available, degraded, progressing),
                     available,
                     progressing,
                     degraded));
@@ -122,7 +130,7 @@ public final class StatusCalculator {
         List<Wait> waits = List.of(
                 new Wait(Check.INVALID_SPEC, "spec", String.join("; ", effectiveSpec.problems()), "correct the spec"));
         Condition available = conditions.available(Optional.empty(), Optional.empty());
-        Condition progressing = conditions.progressing(false, waits, Optional.empty());
+        Condition progressing = conditions.progressing(false, waits, Optional.empty(), List.of());
         Condition degraded = conditions.degraded(Optional.empty(), List.of());
         return new KvClusterStatus(
                 generation(cluster),
@@ -142,7 +150,7 @@ public final class StatusCalculator {
                 security.state(),
                 List.of(),
                 List.of(
-                        conditions.ready(false, false, available, degraded, progressing),
+                        conditions.ready(false, false, List.of(), available, degraded, progressing),
                         available,
                         progressing,
                         degraded,
@@ -181,6 +189,11 @@ public final class StatusCalculator {
         }
         if (observation.ring().get().isLoading()) {
             return Archives.isRestoring(observation.ring().get()) ? "Restoring" : "Copying";
+        }
+        if (conditions.stream()
+                .anyMatch(condition ->
+                        "Ready".equals(condition.getType()) && WARMING_UP.equals(condition.getReason()))) {
+            return WARMING_UP;
         }
         if (!is(conditions, "Available")) {
             return "Unavailable";

@@ -236,7 +236,7 @@ function members(cluster, colours, now) {
       cell('', '', swatch, node.name, make('small', '', [node.zone, node.address].filter(Boolean).join(' · '))),
       cell('', kinds[node.status], node.status, make('small', '', node.since ? 'for ' + ago(node.since, now) : '')),
       cell('State', node.state === 'NORMAL' ? '' : 'warn', node.state,
-        make('small', '', node.phase && node.phase !== 'SERVING' ? node.phase + (node.phaseMessage ? ': ' + node.phaseMessage : '') : '')),
+        make('small', '', node.phase && node.phase !== 'SERVING' ? node.phase + (node.phaseMessage ? ': ' + node.phaseMessage : '') : node.warmingUp ? 'warming up' : '')),
       cell('Partitions', 'n', String(node.partitions), make('small', '', 'primary for ' + node.primaryPartitions)),
       cell('Leads', 'n', node.leads === undefined ? '–' : String(node.leads),
         make('small', '', node.lag ? node.lag + ' entries behind' : '')),

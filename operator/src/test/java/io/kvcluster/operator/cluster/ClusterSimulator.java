@@ -670,7 +670,14 @@ final class ClusterSimulator {
                     .getRequests()
                     .get("storage")
                     .toString();
-            world.claim(pod, claim -> withSize(claim, size));
+            world.claim(
+                    pod,
+                    claim -> withSize(claim, size)
+                            .edit()
+                            .editMetadata()
+                            .addToAnnotations(template.getMetadata().getAnnotations())
+                            .endMetadata()
+                            .build());
         }
     }
 

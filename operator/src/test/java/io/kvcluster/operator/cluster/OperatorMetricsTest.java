@@ -47,6 +47,18 @@ class OperatorMetricsTest {
     }
 
     @Test
+    void aClusterThatOnlyWarmsUpIsMarkedForTheAlert() {
+        ClusterKey key = ClusterKey.of(world.cluster());
+        metrics.cluster(key, status, false);
+        assertThat(gauges()).containsEntry("kvcluster_operator_awaiting_warm_up", 0.0);
+        world.expectedPods().forEach(world::warmingUp);
+        metrics.cluster(key, Statuses.of(world.observe(), List.of(), false, new MoveProgress.Complete()), false);
+        assertThat(gauges())
+                .containsEntry("kvcluster_operator_available", 0.0)
+                .containsEntry("kvcluster_operator_awaiting_warm_up", 1.0);
+    }
+
+    @Test
     void removesGaugesOfDeletedCluster() {
         ClusterKey key = ClusterKey.of(world.cluster());
         metrics.cluster(key, status, true);

@@ -121,6 +121,21 @@ class PodProblemsTest {
     }
 
     @Test
+    void anEarlierExitIsNoProblemOnceTheNodeWarmsUp() {
+        FakeKubernetes world = container(
+                FakeKubernetes.settled(SPEC),
+                "demo-1",
+                new ContainerStatusBuilder()
+                        .withNewLastState()
+                        .withNewTerminated()
+                        .withExitCode(137)
+                        .endTerminated()
+                        .endLastState());
+        assertThat(problems(world)).extracting(Wait::name).containsExactly("PodEnds");
+        assertThat(problems(world.warmingUp("demo-1"))).isEmpty();
+    }
+
+    @Test
     void reportsWhyAPodIsUnschedulable() {
         FakeKubernetes world = FakeKubernetes.started(SPEC)
                 .pod(

@@ -333,6 +333,11 @@ public final class FakeKubernetes implements ResourceReader {
         return this;
     }
 
+    /** Makes the pod unready, and its node report a warm-up. */
+    public FakeKubernetes warmingUp(String pod) {
+        return notReady(pod).edit(pod, report -> report.warmingUp = true);
+    }
+
     /** Makes the pod unready and unreachable for the operator. */
     public FakeKubernetes dead(String pod) {
         notReady(pod);

@@ -28,6 +28,7 @@ public final class ReportBuilder {
     public int incarnation = 1;
     public String clusterId = "";
     public Phase phase = Phase.WAITING_FOR_RING;
+    public boolean warmingUp;
     public long epoch;
     public String hash = "";
     public int suspects;
@@ -71,6 +72,7 @@ public final class ReportBuilder {
                 clusterId,
                 phase,
                 "",
+                warmingUp,
                 epoch,
                 hash,
                 0,

@@ -140,17 +140,17 @@ class NodeStatefulSetTest {
 
     @Test
     void defaultsResourceRequestsUnlessSet() {
-        assertThat(requests("{replicas: 3}")).isEqualTo("{cpu=100m, memory=512Mi}");
+        assertThat(requests("{replicas: 3}")).isEqualTo("{cpu=250m, memory=1Gi}");
         assertThat(requests("{replicas: 3, resources: {requests: {memory: 2Gi}}}"))
-                .isEqualTo("{cpu=100m, memory=2Gi}");
+                .isEqualTo("{cpu=250m, memory=2Gi}");
         assertThat(requests("{replicas: 3, resources: {limits: {memory: 256Mi}}}"))
                 .as("a default above the limit would be refused; Kubernetes takes the limit")
-                .isEqualTo("{cpu=100m}");
+                .isEqualTo("{cpu=250m}");
         assertThat(
                         requests(
                                 "{replicas: 3, resources: {requests: {cpu: 1}}, podTemplate: {spec: {containers: [{name: storage-node, resources: {requests: {cpu: 2}}}]}}}"))
                 .as("the pod template takes precedence")
-                .isEqualTo("{cpu=2, memory=512Mi}");
+                .isEqualTo("{cpu=2, memory=1Gi}");
     }
 
     private static String requests(String spec) {
@@ -301,6 +301,16 @@ class NodeStatefulSetTest {
                 .contains(new EnvVar("KV_ELECTION_TIMEOUT_MILLIS", "2000", null));
         assertThat(List.of(hash("{}"), hash("{electionTimeoutMillis: 2000}"), hash("{electionTimeoutMillis: 3000}")))
                 .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void theWarmUpLimitIsPassedOnlyWhenSetAndRestartsNoPod() {
+        assertThat(container(desired("{replicas: 3}", "")).getEnv())
+                .extracting(EnvVar::getName)
+                .doesNotContain("KV_WARM_UP_SECONDS");
+        assertThat(container(desired("{warmUpSeconds: 0}", "")).getEnv())
+                .contains(new EnvVar("KV_WARM_UP_SECONDS", "0", null));
+        assertThat(hash("{warmUpSeconds: 0}")).isEqualTo(hash("{}"));
     }
 
     private static String hash(String spec) {

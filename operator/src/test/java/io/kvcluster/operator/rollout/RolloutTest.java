@@ -55,6 +55,40 @@ class RolloutTest {
     }
 
     @Test
+    void theNextPodWaitsForTheWarmUpOfThePreviousOne() {
+        // The Ready condition can be left over from the container's previous run.
+        FakeKubernetes world = updated(changed(), "demo-0").edit("demo-0", report -> report.warmingUp = true);
+        Wait wait = blockedBy(world);
+        assertThat(wait.name()).isEqualTo("PreviousPodCatchingUp");
+        assertThat(wait.message()).endsWith("demo-0 is warming up");
+        assertThat(wait.isRoutine()).isTrue();
+
+        world.edit("demo-0", report -> report.warmingUp = false);
+        assertThat(restarted(world)).isEqualTo("demo-1");
+    }
+
+    @Test
+    void anOutdatedPodThatWarmsUpIsEvictedBeforeAnyOther() {
+        FakeKubernetes world = changed().edit("demo-2", report -> report.warmingUp = true);
+        assertThat(Rollout.next(world.observe())).isInstanceOfSatisfying(Rollout.Restart.class, restart -> {
+            assertThat(restart.pod()).isEqualTo("demo-2");
+            assertThat(restart.serves()).isTrue();
+        });
+    }
+
+    @Test
+    void noPodRestartsWhileSeveralWarmUp() {
+        assertThat(blockedBy(changed().warmingUp("demo-1").warmingUp("demo-2")).message())
+                .endsWith("demo-1 is warming up");
+    }
+
+    @Test
+    void aPodThatWarmsUpIsNotRestartedForAnOlderRevision() {
+        FakeKubernetes world = FakeKubernetes.settled(OLD).warmingUp("demo-0").revisions("demo-0", "one", "two");
+        assertThat(Rollout.next(world.observe())).isInstanceOf(Rollout.UpToDate.class);
+    }
+
+    @Test
     void nothingToDoWhenNoPodIsOutdated() {
         assertThat(Rollout.next(FakeKubernetes.settled(OLD).observe())).isInstanceOf(Rollout.UpToDate.class);
     }
