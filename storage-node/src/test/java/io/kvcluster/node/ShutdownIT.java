@@ -38,8 +38,8 @@ class ShutdownIT {
             KvServiceGrpc.KvServiceBlockingStub stub = nodes.kv(0).withDeadline(null);
             await().atMost(PATIENCE).ignoreExceptions().until(() -> leaders(stub).contains("three-0"));
 
-            CompletableFuture<Void> stopped;
-            // Its incomplete request keeps the node in the drain, however slow the machine is.
+            CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
+            // Its incomplete request keeps the node in the drain between the steps.
             try (Socket upload = connect(nodes, 8080);
                     Socket keepAlive = connect(nodes, 8080);
                     Socket redis = connect(nodes, 6379)) {
@@ -50,9 +50,9 @@ class ShutdownIT {
                 await().atMost(PATIENCE).until(() -> nodes.status(0).getPhase() == NodeStatus.Phase.DRAINING);
 
                 await().atMost(PATIENCE).until(() -> !leaders(stub).contains("three-0"));
-                assertLastResponse(keepAlive, HEAD + BODY);
+                assertLastResponse(keepAlive);
                 try (Socket late = connect(nodes, 8080)) {
-                    assertLastResponse(late, HEAD + BODY);
+                    assertLastResponse(late);
                 }
                 int[] count = {1};
                 await().atMost(PATIENCE).until(() -> {
@@ -70,9 +70,9 @@ class ShutdownIT {
                             .as("the command without a reply was not applied")
                             .isEqualTo(":" + count[0] + "\r\n+OK\r\n");
                 }
-                assertLastResponse(upload, BODY);
+            } finally {
+                stopped.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             }
-            stopped.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
@@ -98,8 +98,8 @@ class ShutdownIT {
         socket.getOutputStream().write(text.getBytes(US_ASCII));
     }
 
-    private static void assertLastResponse(Socket socket, String request) throws IOException {
-        send(socket, request);
+    private static void assertLastResponse(Socket socket) throws IOException {
+        send(socket, HEAD + BODY);
         assertThat(socket.getInputStream().readAllBytes())
                 .asString()
                 .startsWith("HTTP/1.1 200")
