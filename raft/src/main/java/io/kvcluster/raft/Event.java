@@ -74,8 +74,11 @@ public sealed interface Event {
     /**
      * The members, this one included, that have just started and are still slow. The others campaign first, and receive
      * leadership first. This affects only liveness, so the members need not agree on the set.
+     *
+     * @param gradual a leadership transfer that follows from this change waits for a random time, so that a host's groups
+     *     do not block proposals at the same moment
      */
-    record WarmingUp(Set<String> members) implements Event {
+    record WarmingUp(Set<String> members, boolean gradual) implements Event {
         public WarmingUp {
             members = Set.copyOf(members);
         }

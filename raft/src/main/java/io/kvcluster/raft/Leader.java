@@ -40,7 +40,7 @@ final class Leader implements Role {
      */
     private long nextTransferAt;
 
-    /** Transfers that follow the end of a warm-up wait until this tick. */
+    /** Transfers that only improve on this leader wait until this tick. */
     private long rebalanceAt;
 
     /** The current step sends heartbeats early. */
@@ -173,9 +173,8 @@ final class Leader implements Role {
         return progress(member).matchIndex() == state.log.lastIndex();
     }
 
-    /** Each group draws its own delay, so that their transfers do not block proposals at the same time. */
-    @Override
-    public void warmingUpChanged() {
+    /** See {@link Event.WarmingUp#gradual}. */
+    void delayRebalancing() {
         rebalanceAt = state.now + state.random.nextInt(state.config.preferredLeaderDelayTicks() / 2 + 1);
     }
 

@@ -76,9 +76,12 @@ public final class Raft {
                     leader.resendUnanswered();
                 }
             }
-            case Event.WarmingUp(Set<String> members) -> {
+            case Event.WarmingUp(Set<String> members, boolean gradual) -> {
                 state.warmingUp = members;
                 role.warmingUpChanged();
+                if (gradual && role instanceof Leader leader) {
+                    leader.delayRebalancing();
+                }
             }
             case Event.MembershipChanged(RaftMembers members) -> changeMembership(members);
         }

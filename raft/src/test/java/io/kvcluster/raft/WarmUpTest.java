@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Elections, leadership transfers and replication while members warm up. */
 class WarmUpTest {
     private static Event warmingUp(String members) {
-        return new Event.WarmingUp(members.isEmpty() ? Set.of() : Set.of(members.split(" ")));
+        return new Event.WarmingUp(members.isEmpty() ? Set.of() : Set.of(members.split(" ")), true);
     }
 
     /** Returns the number of ticks until the replica sends a message of this type. */

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Combines the heartbeats that the groups of one loop send during a task, or their responses, into one message per peer
- * (ADR 52). Nothing is kept beyond the task. Confined to its loop.
+ * Combines the heartbeats that the groups of one loop send together, and their responses, into one message per peer
+ * (ADR 52). It keeps at most {@link #MAX_GROUPS} small messages per peer, for one heartbeat interval. Confined to its loop.
  */
 final class HeartbeatBatches {
     /** Keeps a batch below the size at which a link lets other messages overtake it. */
@@ -31,11 +31,14 @@ final class HeartbeatBatches {
         this.peers = peers;
     }
 
-    /** Runs the task, and then sends the messages that it has added. */
+    /** Runs the task, which may add messages. They wait for the next {@link #flush}. */
     void collect(Runnable task) {
         collecting = true;
         task.run();
         collecting = false;
+    }
+
+    void flush() {
         batches.forEach(this::send);
         batches.clear();
     }

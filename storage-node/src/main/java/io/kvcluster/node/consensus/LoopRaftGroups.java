@@ -44,6 +44,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     private static final int MAINTENANCE_TICKS = 20;
 
     private static final int TICKS_BETWEEN_REPORTS = 5;
+    private static final int IDLE_TICKS = 20;
     private static final long SHRINK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A replica that cannot catch up must not block the rolling restart that may repair it. */
@@ -75,6 +76,10 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     private Set<String> warmingUp = Set.of();
     private long shrunkNanos;
     private long ticks;
+
+    /** When the last Raft message arrived outside a batch of heartbeats. */
+    private long lastMessageTick;
+
     private boolean leaving;
     private boolean stopped;
 
@@ -136,6 +141,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         refreshWarmingUp();
         if (ticks % setup.settings().raft().heartbeatTicks() == 0) {
             context.heartbeats().collect(() -> tickGroups(new Event.Tick(true)));
+            context.heartbeats().flush();
         } else {
             tickGroups(new Event.Tick());
         }
@@ -252,7 +258,10 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         Set<String> cold = members(context.peers()::isWarmingUp);
         if (!cold.equals(warmingUp)) {
             warmingUp = Set.copyOf(cold);
-            groups.values().forEach(hosted -> hosted.replica().warmingUp(warmingUp));
+            // The leader's Service selects one pod, so the groups of single-leader mode move together.
+            Event.WarmingUp event =
+                    new Event.WarmingUp(warmingUp, ring().table().getMode() != Mode.SINGLE_LEADER);
+            groups.values().forEach(hosted -> hosted.replica().warmingUp(event));
         }
     }
 
@@ -455,7 +464,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
             group.disksFull(fullDisks);
         }
         if (!warmingUp.isEmpty()) {
-            group.warmingUp(warmingUp);
+            group.warmingUp(new Event.WarmingUp(warmingUp, false));
         }
         LeaderExecutor operations = new LeaderExecutor(context, group, partition, this::ring, setup.policies());
         groups.put(partition, new Hosted(group, operations, new ReleaseScanner(stateMachine, operations::release)));
@@ -472,10 +481,14 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     void receive(int partition, String from, ByteString message) {
         applyNewRing();
         relieveMemory();
+        lastMessageTick = ticks;
         deliver(partition, from, message);
     }
 
-    /** Handles the messages of the batch that belong to this loop, and batches the responses. */
+    /**
+     * Handles the messages of the batch that belong to this loop. While all groups are idle, the responses wait for this
+     * loop's own heartbeats, which saves half of the frames.
+     */
     void receive(String from, GroupHeartbeats batch) {
         applyNewRing();
         context.heartbeats().collect(() -> {
@@ -485,6 +498,9 @@ final class LoopRaftGroups implements GroupRecovery.Host {
                 }
             }
         });
+        if (ticks - lastMessageTick < IDLE_TICKS) {
+            context.heartbeats().flush();
+        }
     }
 
     private void deliver(int partition, String from, ByteString message) {

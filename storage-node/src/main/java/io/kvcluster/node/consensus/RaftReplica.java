@@ -278,9 +278,8 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         run(() -> step(new Event.DisksFull(stores)));
     }
 
-    /** @param stores the stores that warm up */
-    void warmingUp(Set<String> stores) {
-        run(() -> step(new Event.WarmingUp(stores)));
+    void warmingUp(Event.WarmingUp event) {
+        run(() -> step(event));
     }
 
     private void checkLeaderLink() {

@@ -57,6 +57,21 @@ class ColdMemberLeadershipTest {
     }
 
     @Test
+    @Tag("tier2")
+    void theGroupsOfSingleLeaderModeMoveTogether() {
+        StrongScript strong = StrongScript.singleLeader(3, 2, NodeSetup.DEFAULT);
+        SimMachine primary = strong.leader();
+
+        primary.staysCold = true;
+        assertThat(strong.millisUntil("it leads no group", () -> led(primary) == 0))
+                .isLessThanOrEqualTo(500);
+        strong.runForMillis(12_000);
+        primary.staysCold = false;
+        assertThat(strong.millisUntil("it leads all groups", () -> led(primary) == SimCluster.PARTITIONS))
+                .isLessThanOrEqualTo(500);
+    }
+
+    @Test
     void theWarmFollowerReplacesAKilledLeaderAtOnce() {
         StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
         SimMachine leader = strong.leader();

@@ -4,6 +4,7 @@ import static io.kvcluster.node.simulation.StrongScript.applied;
 import static io.kvcluster.node.simulation.StrongScript.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
@@ -12,6 +13,7 @@ import io.kvcluster.node.command.RequestContexts;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.proto.peer.PeerMessage.BodyCase;
 import io.kvcluster.proto.raft.GroupHeartbeats;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +27,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class IdleGroupsTest {
     private static final int SECONDS = 3;
 
-    /** Each of the six directions has a batch of heartbeats and a batch of responses every 150 ms. */
-    private static final int BATCHES = 6 * 2 * SECONDS * 1_000 / 150;
+    /** Each of the six directions has one batch of heartbeats and responses every 150 ms. */
+    private static final int BATCHES = 6 * SECONDS * 1_000 / 150;
 
     /** Less than one retry interval of a coordinator. */
     private static final long ONE_ELECTION_MILLIS = 45;
@@ -44,8 +46,8 @@ class IdleGroupsTest {
                 .toList();
     }
 
-    /** The Raft messages of some seconds, in which no group may change its leader. */
-    private static List<PeerMessage> raftMessages(StrongScript strong) {
+    /** The types of the Raft messages of some seconds, in which no group may change its leader. */
+    private static List<BodyCase> raftMessages(StrongScript strong) {
         List<Long> before = elections(strong);
         List<PeerMessage> messages = new ArrayList<>();
         strong.script.cluster.network.edit((_, _, frame) -> {
@@ -58,22 +60,22 @@ class IdleGroupsTest {
         assertThat(strong.script.cluster.violation()).isEmpty();
         return messages.stream()
                 .filter(message -> message.hasGroupMessage() || message.hasGroupHeartbeats())
+                .map(PeerMessage::getBodyCase)
                 .toList();
     }
 
     @Test
     void allGroupsShareOneMessagePerPeerAndHeartbeat() {
         assertThat(raftMessages(idle()))
-                .allMatch(PeerMessage::hasGroupHeartbeats)
-                .hasSizeBetween(BATCHES - 12, BATCHES + 12);
+                .containsOnly(BodyCase.GROUP_HEARTBEATS)
+                .hasSizeBetween(BATCHES - 6, BATCHES + 6);
     }
 
     @Test
     @Tag("tier2")
     void membersOfAnEarlierReleaseGetNoBatches() {
         assertThat(PlantedFault.ANNOUNCE_PROTOCOL_13.apply(() -> raftMessages(idle())))
-                .isNotEmpty()
-                .allMatch(PeerMessage::hasGroupMessage);
+                .containsOnly(BodyCase.GROUP_MESSAGE);
     }
 
     @Test
@@ -86,7 +88,7 @@ class IdleGroupsTest {
         follower.bringOnline();
         strong.runForMillis(2_000);
 
-        assertThat(raftMessages(strong)).isNotEmpty().allMatch(PeerMessage::hasGroupHeartbeats);
+        assertThat(raftMessages(strong)).containsOnly(BodyCase.GROUP_HEARTBEATS);
         assertThat(core(follower).groups().report().leaderless()).isZero();
     }
 
@@ -95,8 +97,7 @@ class IdleGroupsTest {
     void aMalformedBatchIsCountedAndIgnored(int partition, int partitions) {
         StrongScript strong = idle();
         SimMachine follower = strong.followers().getFirst();
-        GroupHeartbeats.Builder bad = GroupHeartbeats.newBuilder()
-                .addMessages(raftMessages(strong).getFirst().getGroupHeartbeats().getMessages(0));
+        GroupHeartbeats.Builder bad = GroupHeartbeats.newBuilder().addMessages(ByteString.EMPTY);
         IntStream.range(0, partitions).forEach(_ -> bad.addPartitions(partition));
         PeerMessage message = PeerMessage.newBuilder()
                 .setDeadlineMillis(1_000)
@@ -171,7 +172,7 @@ class IdleGroupsTest {
         strong.runForMillis(14_000);
         assertThat(strong.leader()).isSameAs(leader);
         assertThat(strong.get(strong.key)).containsExactly("new");
-        assertThat(raftMessages(strong)).isNotEmpty().allMatch(PeerMessage::hasGroupHeartbeats);
+        assertThat(raftMessages(strong)).containsOnly(BodyCase.GROUP_HEARTBEATS);
     }
 
     private static MoveScript fresh() {

@@ -25,7 +25,7 @@ class LargeClusterTest {
     private static final Duration IDLE = Duration.ofSeconds(15);
     private static final long MAX_MESSAGES_PER_PEER = 3;
     private static final long MAX_MESSAGES_PER_GROUP = 30;
-    private static final long MAX_RAFT_MESSAGES_PER_PEER = 14;
+    private static final long MAX_RAFT_MESSAGES_PER_PEER = 7;
 
     private MoveScript script;
 
