@@ -30,7 +30,7 @@ final class TinyPod {
         server.createContext("/live", exchange -> respond(exchange, 200, "ok"));
         server.createContext("/ready", exchange -> respond(exchange, ready ? 200 : 503, ready ? "ok" : reason));
         server.createContext("/warm-up", exchange -> {
-            reason = "{\"status\":\"DOWN\",\"phase\":\"SERVING\"}";
+            reason = "the node is warming up";
             ready = false;
             respond(exchange, 200, "ok");
         });

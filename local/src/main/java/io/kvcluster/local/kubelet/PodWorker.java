@@ -74,7 +74,7 @@ final class PodWorker {
 
     /** Returns whether the pod is a storage node that serves requests, but is not ready yet. */
     boolean isWarmingUp() {
-        return started && !ready && termination == null && readiness != null && readiness.isServing();
+        return started && !ready && termination == null && readiness != null && readiness.isWarmingUp();
     }
 
     /** Returns whether the pod's process has exited and will not be restarted. */

@@ -10,7 +10,7 @@ final class ProbeState {
     private int failures;
     private int successes;
     private String lastFailure = "";
-    private boolean serving;
+    private boolean warmingUp;
 
     ProbeState(ProbeSpec spec, Instant started) {
         this.spec = spec;
@@ -33,7 +33,7 @@ final class ProbeState {
 
     void record(Prober.Result result) {
         inFlight = false;
-        serving = result.serving();
+        warmingUp = result.warmingUp();
         if (result.success()) {
             successes++;
             failures = 0;
@@ -52,9 +52,9 @@ final class ProbeState {
         return failures >= spec.failureThreshold();
     }
 
-    /** Returns whether the last response came from a storage node that serves requests. */
-    boolean isServing() {
-        return serving;
+    /** Returns whether the last response came from a storage node that warms up. */
+    boolean isWarmingUp() {
+        return warmingUp;
     }
 
     String lastFailure() {

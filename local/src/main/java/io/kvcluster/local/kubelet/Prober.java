@@ -11,13 +11,16 @@ import java.util.function.Consumer;
 
 /** Runs each probe on a virtual thread. */
 final class Prober implements AutoCloseable {
+    /** The message of a storage node's readiness probe while the node serves requests, but is not warm yet. */
+    static final String WARMING_UP = "the node is warming up";
+
     /**
      * Result of a probe.
      *
      * @param message describes a failure
-     * @param serving whether the response is that of a storage node in the phase SERVING
+     * @param warmingUp whether the response is that of a storage node that warms up
      */
-    record Result(boolean success, String message, boolean serving) {
+    record Result(boolean success, String message, boolean warmingUp) {
         Result(boolean success, String message) {
             this(success, message, false);
         }
@@ -55,7 +58,7 @@ final class Prober implements AutoCloseable {
         return new Result(
                 code >= 200 && code < 400,
                 "HTTP probe failed with statuscode: " + code + ": " + body.substring(0, Math.min(200, body.length())),
-                body.contains("\"phase\":\"SERVING\""));
+                body.contains(WARMING_UP));
     }
 
     private static Result connect(ProbeSpec probe, String address) throws IOException {

@@ -19,7 +19,7 @@ import java.util.Set;
  * @param incarnation the store's incarnation number
  * @param clusterId empty before the store's first ring
  * @param phaseMessage human-readable detail of the phase
- * @param warmingUp whether the node's warm-up keeps its pod unready; in phase SERVING it still serves as a replica
+ * @param warmingUp whether the node has yet to finish its warm-up, which runs in phase SERVING
  * @param ringEpoch 0 before the first ring
  * @param clockSkewed whether clock skew prevents the node from coordinating requests
  * @param leader whether the node leads most of its partitions

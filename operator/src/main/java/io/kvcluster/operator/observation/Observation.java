@@ -139,11 +139,11 @@ public record Observation(
 
     /**
      * Returns whether the pod's node warms up. This includes the time until the kubelet has noticed the end of the
-     * warm-up, in which the unready pod would otherwise look like a failure.
+     * warm-up, in which the unready pod would otherwise look like a failure. A node begins its warm-up only as a member.
      */
     public boolean isWarmingUp(PodView pod) {
         return pod.report()
-                .filter(NodeReport::acceptsRings)
+                .filter(NodeReport::isServing)
                 .filter(report -> report.warmingUp() || (!pod.isReady() && hasJustWarmedUp(pod)))
                 .isPresent();
     }

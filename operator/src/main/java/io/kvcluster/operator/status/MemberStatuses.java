@@ -90,7 +90,7 @@ final class MemberStatuses {
                 address(name),
                 report.map(nodeReport -> nodeReport.phase().name()).orElse("PENDING"),
                 live,
-                warmingUp(name, old),
+                null,
                 since(live, old),
                 0,
                 null,

@@ -77,6 +77,12 @@ class RolloutTest {
     }
 
     @Test
+    void aPodThatHasNotJoinedDoesNotHoldTheRolloutWithItsPendingWarmUp() {
+        FakeKubernetes world = changed().startPod("demo-3", NEW_HASH).waitsForRing("demo-3");
+        assertThat(restarted(world.warmingUp("demo-3"))).isEqualTo("demo-0");
+    }
+
+    @Test
     void noPodRestartsWhileSeveralWarmUp() {
         assertThat(blockedBy(changed().warmingUp("demo-1").warmingUp("demo-2")).message())
                 .endsWith("demo-1 is warming up");
