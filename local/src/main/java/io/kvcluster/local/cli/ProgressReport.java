@@ -60,12 +60,14 @@ final class ProgressReport {
                 print(name.name() + ": stopped by spec.stopped");
                 return;
             }
-            if (isAvailable && ready >= wanted) {
+            long reportedReady = Json.at(found, "status", "readyReplicas").asInt();
+            if (isAvailable && Math.min(ready, reportedReady) >= wanted) {
                 ports.refresh();
                 print(name.name() + ": available");
                 return;
             }
-            boolean onlyWarmsUp = ready + warming >= wanted
+            boolean onlyWarmsUp = warming > 0
+                    && ready + warming >= wanted
                     && (isAvailable || Json.text(available, "reason").equals("WarmingUp"));
             String reason = isAvailable ? "" : Json.text(available, "message");
             if (onlyWarmsUp) {
