@@ -46,6 +46,9 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
 
     private static final int MAX_DOUBLINGS = 16;
 
+    /** A write is not retried this close to its deadline, where a late response would turn a refusal into an unknown outcome. */
+    private static final long MIN_WRITE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final Execution execution;
     private final ReplicaSet.NodeServices node;
     private final GroupLeaders groups;
@@ -326,7 +329,8 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
     private void retryAfter(long nanos) {
         tries++;
         execution.loop().schedule(nanos, () -> {
-            if (!finished) {
+            long left = execution.deadlineNanos() - node.clock().nanos();
+            if (!finished && (left >= MIN_WRITE_RETRY_NANOS || execution.command() instanceof Command.Get)) {
                 start();
             }
         });

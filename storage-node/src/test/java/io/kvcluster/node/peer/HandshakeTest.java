@@ -170,10 +170,10 @@ class HandshakeTest {
 
     @Test
     void protocolsWithoutCommonVersionAreRefused() {
-        assertThat(handshakeResult(hello().setProtocolMin(15).setProtocolMax(16)))
-                .contains("x supports 15..16", "1..14");
+        assertThat(handshakeResult(hello().setProtocolMin(16).setProtocolMax(17)))
+                .contains("x supports 16..17", "1..15");
         assertThat(handshakeResult(hello().setProtocolMin(0).setProtocolMax(0))).contains("no common protocol version");
-        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(15)))
+        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(16)))
                 .isEqualTo("welcome");
     }
 
