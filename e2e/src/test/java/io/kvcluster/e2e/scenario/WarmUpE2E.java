@@ -19,6 +19,7 @@ import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -70,12 +71,19 @@ final class WarmUpE2E {
                 Watch watch = client.watch(WatchOptions.prefix(ByteString.EMPTY).within(target.patience()))) {
             cluster.awaitSettled();
             assertThat(cluster.has("Ready", "True")).isTrue();
+            List<String> operations = new ArrayList<>();
             for (NodeClient node : cluster.nodes()) {
                 assertThat(warmUps(node, "warm") + warmUps(node, "time-limit")).isEqualTo(1);
-                assertThat(node.metrics().named("kvstore_operations_total"))
-                        .as("operations of %s", node.name())
-                        .allMatch(count -> count == 0);
+                operations.addAll(node.metrics().lines().stream()
+                        .filter(line -> line.startsWith("kvstore_operations_total") && !line.endsWith(" 0.0"))
+                        .toList());
             }
+            assertThat(operations)
+                    .as("only the read with which the Java client starts")
+                    .singleElement()
+                    .asString()
+                    .contains("operation=\"get\"")
+                    .endsWith(" 1.0");
 
             assertThat(cluster.nodes()
                             .getFirst()
