@@ -79,11 +79,8 @@ final class WarmUpE2E {
                         .toList());
             }
             assertThat(operations)
-                    .as("only the read with which the Java client starts")
-                    .singleElement()
-                    .asString()
-                    .contains("operation=\"get\"")
-                    .endsWith(" 1.0");
+                    .as("only the reads with which the Java client probes a node")
+                    .allMatch(line -> line.contains("\"quorum\",operation=\"get\",outcome=\"not_found\""));
 
             assertThat(cluster.nodes()
                             .getFirst()
