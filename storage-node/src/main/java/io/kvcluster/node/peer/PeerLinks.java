@@ -245,6 +245,10 @@ final class PeerLinks {
             peer.linkError = "";
             peer.loggedLinkErrors.clear();
             peer.sentMalformedMessage.set(false);
+            if (wiring.self().warmingUp()) {
+                // The peer would otherwise treat this node as warm until the next heartbeat.
+                session.offerSystem(FailureDetector.buildHeartbeat(wiring));
+            }
             markUp(peer);
             log.info("Linked with {} (store {}) at {}", peer.name, peer.storeId, peer.learnedAddress);
         }

@@ -99,6 +99,7 @@ final class HttpCluster {
         json.put("address", node.getAddress());
         json.put("state", node.getState());
         json.put("status", node.getUp() ? "UP" : "DOWN");
+        json.put("warmingUp", node.getWarmingUp());
         instant("since", node.getSinceEpochMillis(), json);
         instant("lastHeartbeat", node.getLastHeartbeatEpochMillis(), json);
         json.put("partitions", node.getPartitions());

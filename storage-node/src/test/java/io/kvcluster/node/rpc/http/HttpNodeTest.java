@@ -98,6 +98,7 @@ class HttpNodeTest {
         assertThat(first.get("storeId").textValue()).isEqualTo("00000000000000a0");
         assertThat(first.get("zone").textValue()).isEqualTo("zone-a");
         assertThat(first.get("state").textValue()).isEqualTo("NORMAL");
+        assertThat(first.get("warmingUp").isBoolean()).isTrue();
         assertThat(first.get("since").textValue()).isEqualTo("2023-11-14T22:13:20Z");
         assertThat(first.get("lastHeartbeat").textValue()).isEqualTo("2023-11-14T22:13:21.500Z");
         assertThat(first.get("partitions").intValue()).isEqualTo(64);
