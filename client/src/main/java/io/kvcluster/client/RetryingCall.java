@@ -190,7 +190,8 @@ final class RetryingCall<Q, R, O> {
         }
     }
 
-    private void onFailure(CallFailure failure, Node node) {
+    private void onFailure(CallFailure reported, Node node) {
+        CallFailure failure = withTarget(reported, node);
         engine.discovery().onRingEpoch(failure.ringEpoch(), node);
         if (failure.nodeSuspect()) {
             node.markSuspect();
@@ -224,6 +225,13 @@ final class RetryingCall<Q, R, O> {
         boolean immediately =
                 redirected ? redirects <= MAX_IMMEDIATE_REDIRECTS : canTryAnotherNode && attempts <= 2 && !overloaded;
         scheduleRetry(immediately ? 0 : backoffNanos);
+    }
+
+    /** Names the node in an unknown outcome, which the node's own message does not. */
+    private CallFailure withTarget(CallFailure failure, Node node) {
+        return kind == Kind.READ || failure.nothingApplied() || failure.message().contains(node.toString())
+                ? failure
+                : failure.withMessage(failure.message() + " (sent to " + node + ")");
     }
 
     private boolean isRetryable(CallFailure failure, Node node) {

@@ -420,6 +420,16 @@ class KvClientTest {
     }
 
     @Test
+    void anUnknownOutcomeNamesItsNode() {
+        awaitConnected();
+        FakeNode primary = cluster.primaryOf("k");
+        primary.always(new ApplyAndFail(Status.Code.UNKNOWN, Reason.TIMEOUT));
+        assertThat(client.put(bytes("k"), bytes("v"), QUORUM))
+                .isEqualTo(new WriteOutcome.Unknown(
+                        "TIMEOUT", "fake says TIMEOUT (sent to " + primary.name() + ":50051)"));
+    }
+
+    @Test
     void doesNotRetryBatchOperationWithUnknownOutcome() {
         awaitConnected();
         FakeNode primary = cluster.primaryOf("k");
