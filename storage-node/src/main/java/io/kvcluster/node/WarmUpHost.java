@@ -35,7 +35,9 @@ record WarmUpHost(NodeCore core, NodeHealth health, boolean restored) implements
 
     @Override
     public boolean isCatchingUp() {
-        return core.groups().health().catchingUp();
+        // Repair takes seconds to compare the replicas, even if they are empty.
+        return core.groups().health().catchingUp()
+                || (core.peers().anyPeerHasData() && !core.repair().hasCaughtUp());
     }
 
     @Override

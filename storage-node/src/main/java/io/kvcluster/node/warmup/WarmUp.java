@@ -40,7 +40,7 @@ public final class WarmUp {
         /** Whether the cluster has data, and no other member takes clients. */
         boolean clientsAreWaiting();
 
-        /** Whether a Raft replica still lacks entries that were committed while the node was down. */
+        /** Whether a replica may still lack writes from the time when the node was down. */
         boolean isCatchingUp();
 
         boolean isStopping();
