@@ -38,6 +38,7 @@ class NodeMetricsTest {
 
     NodeMetricsTest() {
         metrics.registerGauges(new FixedGauges());
+        metrics.warmUp().init(true, List.of("warm"));
     }
 
     @Test
