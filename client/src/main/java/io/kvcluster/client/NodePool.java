@@ -233,8 +233,8 @@ final class NodePool implements AutoCloseable {
             }
         }
         addresses.forEach((storeId, address) -> parseAddress(address).ifPresent(at -> byStore.put(storeId, node(at))));
-        views.forEach(view -> Optional.ofNullable(byStore.get(view.getStoreId()))
-                .ifPresent(node -> applyState(view, node, before)));
+        views.forEach(view ->
+                Optional.ofNullable(byStore.get(view.getStoreId())).ifPresent(node -> applyState(view, node, before)));
         views.stream()
                 .filter(NodeView::getUp)
                 .map(view -> byStore.get(view.getStoreId()))

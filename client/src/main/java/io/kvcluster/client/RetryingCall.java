@@ -229,7 +229,9 @@ final class RetryingCall<Q, R, O> {
 
     /** Names the node in an unknown outcome, which the node's own message does not. */
     private CallFailure withTarget(CallFailure failure, Node node) {
-        return kind == Kind.READ || failure.nothingApplied() || failure.message().contains(node.toString())
+        return kind == Kind.READ
+                        || failure.nothingApplied()
+                        || failure.message().contains(node.toString())
                 ? failure
                 : failure.withMessage(failure.message() + " (sent to " + node + ")");
     }

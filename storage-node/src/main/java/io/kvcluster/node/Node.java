@@ -1,12 +1,5 @@
 package io.kvcluster.node;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CountDownLatch;
-import java.util.stream.Stream;
-import io.kvcluster.node.redis.RedisSettings;
-import io.kvcluster.node.warmup.WarmUpRun;
-import io.kvcluster.node.warmup.WarmUp;
-import io.opentelemetry.api.OpenTelemetry;
 import io.kvcluster.node.admin.BackupService;
 import io.kvcluster.node.admin.NodeAdminService;
 import io.kvcluster.node.admin.NodeStatusReport;
@@ -26,6 +19,7 @@ import io.kvcluster.node.membership.Membership;
 import io.kvcluster.node.membership.MountedRing;
 import io.kvcluster.node.peer.GrpcTransport;
 import io.kvcluster.node.peer.PeerConfig;
+import io.kvcluster.node.redis.RedisSettings;
 import io.kvcluster.node.redis.ScriptThreads;
 import io.kvcluster.node.repair.RepairConfig;
 import io.kvcluster.node.rpc.EntriesAsJson;
@@ -55,10 +49,13 @@ import io.kvcluster.node.telemetry.NodeMetrics;
 import io.kvcluster.node.telemetry.OperationTelemetry;
 import io.kvcluster.node.telemetry.RepairTelemetry;
 import io.kvcluster.node.telemetry.Tracing;
+import io.kvcluster.node.warmup.WarmUp;
+import io.kvcluster.node.warmup.WarmUpRun;
 import io.kvcluster.proto.admin.NodeStatus.Phase;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingJson;
 import io.opentelemetry.api.GlobalOpenTelemetry;
+import io.opentelemetry.api.OpenTelemetry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -67,6 +64,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -135,11 +135,17 @@ final class Node {
         NodeInfo info = new NodeInfo(config.cluster(), config.name(), NodeVersion.text());
         NodeMetrics own = new NodeMetrics(info.cluster(), info.name(), info.version());
         metrics = seams.isScratch() ? own : own.withJvmMetrics();
-        metrics.warmUp().init(health.warmingUp(), Stream.of(WarmUp.Result.values()).map(WarmUp.Result::label).toList());
+        metrics.warmUp()
+                .init(
+                        health.warmingUp(),
+                        Stream.of(WarmUp.Result.values())
+                                .map(WarmUp.Result::label)
+                                .toList());
         MetricsView page = accept -> page(metrics.render(accept));
         ClientAccess access = new ClientAccess();
         RpcLimits rpcLimits = RpcLimits.of(memory, environment.clock());
-        Tracing tracing = new Tracing(seams.isScratch() ? OpenTelemetry.noop() : GlobalOpenTelemetry.get(), info.name());
+        Tracing tracing =
+                new Tracing(seams.isScratch() ? OpenTelemetry.noop() : GlobalOpenTelemetry.get(), info.name());
         RpcBackend httpBackend =
                 new RpcBackend(info, new EntriesAsJson(access), access, health::forClients, page, tracing.requests());
         EventLoops eventLoops = environment.network(config.loops());
@@ -147,13 +153,15 @@ final class Node {
             eventLoops.group().forEach(loop -> loop.execute(Tracing::suppressOnThisThread));
         }
         ListenAddresses httpAddresses = listenAddresses(config.httpPort(), config.leaderHttpPort());
-        security = seams.isScratch() ? SecurityComponents.of(seams.scratchSecurity().orElseThrow(), environment, metrics.security()) : SecurityComponents.load(
-                config.securityDir(),
-                environment,
-                metrics.security(),
-                health,
-                () -> HttpServer.startProbesOnly(
-                        httpAddresses.main(), eventLoops, httpBackend, environment.clock(), rpcLimits)::close);
+        security = seams.isScratch()
+                ? SecurityComponents.of(seams.scratchSecurity().orElseThrow(), environment, metrics.security())
+                : SecurityComponents.load(
+                        config.securityDir(),
+                        environment,
+                        metrics.security(),
+                        health,
+                        () -> HttpServer.startProbesOnly(
+                                httpAddresses.main(), eventLoops, httpBackend, environment.clock(), rpcLimits)::close);
         http = HttpServer.start(
                 httpAddresses,
                 listenAddresses(config.httpsPort(), config.leaderHttpsPort()),
@@ -195,7 +203,9 @@ final class Node {
                         config.name(),
                         config.address(),
                         config.loops(),
-                        seams.isScratch() ? store.forScratch() : store.forDiskSize(environment.disk().totalBytes()),
+                        seams.isScratch()
+                                ? store.forScratch()
+                                : store.forDiskSize(environment.disk().totalBytes()),
                         PeerConfig.withSuspectAfter(Duration.ofMillis(config.suspectAfterMillis())),
                         OperationSettings.DEFAULT,
                         RepairConfig.defaults(),

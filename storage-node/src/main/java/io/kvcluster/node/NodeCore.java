@@ -196,11 +196,7 @@ public final class NodeCore {
      * @param readiness reported to peers
      */
     public NodeCore(
-            Dependencies world,
-            Settings settings,
-            NodeComponents components,
-            Listeners listeners,
-            Readiness readiness)
+            Dependencies world, Settings settings, NodeComponents components, Listeners listeners, Readiness readiness)
             throws StoreException {
         this.listeners = listeners;
         this.environment = world.environment();

@@ -1,9 +1,9 @@
 package io.kvcluster.node;
 
-import java.util.function.BooleanSupplier;
 import io.kvcluster.node.membership.Readiness;
 import io.kvcluster.node.rpc.HealthView;
 import io.kvcluster.proto.admin.NodeStatus.Phase;
+import java.util.function.BooleanSupplier;
 
 /** The node's lifecycle phase, for probes, peers and the operator. Thread-safe. */
 final class NodeHealth implements HealthView, Readiness {

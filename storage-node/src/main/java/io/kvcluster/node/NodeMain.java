@@ -1,11 +1,11 @@
 package io.kvcluster.node;
 
-import java.nio.file.Path;
-import io.kvcluster.node.warmup.Training;
 import io.kvcluster.node.config.NodeConfig;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.telemetry.Logging;
+import io.kvcluster.node.warmup.Training;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.Security;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;

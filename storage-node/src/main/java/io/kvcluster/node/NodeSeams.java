@@ -1,19 +1,19 @@
 package io.kvcluster.node;
 
-import java.util.function.Consumer;
-import java.util.Optional;
-import io.kvcluster.node.warmup.ScratchNode;
-import io.kvcluster.security.SecurityVolume;
-import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.node.config.NodeConfig;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SystemEnvironment;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.node.seams.experiment.Experiment;
+import io.kvcluster.node.security.NodeSecurity;
+import io.kvcluster.node.warmup.ScratchNode;
 import io.kvcluster.proto.peer.PeerFrame;
+import io.kvcluster.security.SecurityVolume;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses, once at startup, between the real clock, disk and network, their fault-injecting wrappers, and those of a scratch node. */

@@ -36,7 +36,9 @@ class ShutdownIT {
             nodes.startAll();
             nodes.pushFirstRing("LastWriterWins");
             KvServiceGrpc.KvServiceBlockingStub stub = nodes.kv(0).withDeadline(null);
-            await().atMost(PATIENCE).ignoreExceptions().until(() -> leaders(stub).contains("three-0"));
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> leaders(stub).contains("three-0"));
 
             CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
             // Its incomplete request keeps the node in the drain between the steps.

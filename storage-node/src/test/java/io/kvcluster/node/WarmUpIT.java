@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import com.google.protobuf.ByteString;
+import io.kvcluster.node.redis.RedisSettings;
+import io.kvcluster.node.seams.SystemEnvironment;
+import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.security.TestVolumes;
+import io.kvcluster.node.warmup.ScratchNode;
 import io.kvcluster.node.warmup.WarmUpRun;
 import io.kvcluster.proto.kv.Consistency;
 import io.kvcluster.proto.kv.FindKeysRequest;
@@ -16,10 +20,6 @@ import io.kvcluster.proto.security.ClientAuthMode;
 import io.kvcluster.proto.security.PeerTlsStage;
 import io.kvcluster.proto.security.Permission;
 import io.kvcluster.security.SecurityVolume;
-import io.kvcluster.node.redis.RedisSettings;
-import io.kvcluster.node.seams.SystemEnvironment;
-import io.kvcluster.node.seams.memory.MemoryBudget;
-import io.kvcluster.node.warmup.ScratchNode;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.URI;
@@ -95,8 +95,8 @@ class WarmUpIT {
         for (int node : List.of(0, 1)) {
             nodes.stop(node);
             nodes.start(node);
-            await().untilAsserted(
-                            () -> assertThat(fetch(node, "/health/ready").body()).contains("warming up"));
+            await().untilAsserted(() ->
+                    assertThat(fetch(node, "/health/ready").body()).contains("warming up"));
         }
 
         nodes.stop(2);

@@ -70,8 +70,7 @@ record FaultFigures(
                 if (first.isEmpty() && operation.invokedNanos() >= from && keys.contains(operation.key())) {
                     first = Optional.of(Duration.ofNanos(operation.completedNanos() - from));
                 }
-            } else if (injected.kind().isAbrupt()
-                    || others.stream().noneMatch(other -> other.excuses(operation))) {
+            } else if (injected.kind().isAbrupt() || others.stream().noneMatch(other -> other.excuses(operation))) {
                 failed++;
                 unknown += operation.outcome() instanceof Unknown ? 1 : 0;
             }

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
  * @param target the container to which the client sent it; empty if the reason names none
  * @param cause the node fault that excuses it
  */
-record UnknownOutcome(Operation operation, String reason, Optional<Containers.Start> target, Optional<InjectedFault> cause) {
+record UnknownOutcome(
+        Operation operation, String reason, Optional<Containers.Start> target, Optional<InjectedFault> cause) {
     /** A client port distinguishes the target from the peers that a node's message may name. */
     private static final Pattern TARGET =
             Pattern.compile("([\\w.-]+):(?:" + PodAddress.GRPC_PORT + "|" + PodAddress.RESP_PORT + ")\\b");
@@ -63,8 +64,8 @@ record UnknownOutcome(Operation operation, String reason, Optional<Containers.St
 
     /** Describes the target with its age at the invocation, such as "kv-0, 12 s old". */
     String describeTarget() {
-        return target.map(start -> start.pod() + ", "
-                        + Math.max(0, operation.invokedNanos() - start.nanos()) / SECOND + " s old")
+        return target.map(start ->
+                        start.pod() + ", " + Math.max(0, operation.invokedNanos() - start.nanos()) / SECOND + " s old")
                 .orElse("an unidentified pod");
     }
 

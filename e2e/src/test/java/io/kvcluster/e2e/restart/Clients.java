@@ -37,8 +37,8 @@ final class Clients implements AutoCloseable {
     Clients(NodeClient service) {
         this.service = service;
         KvClientConfig config = KvClientConfig.of(service.address().grpc());
-        this.client =
-                KvClient.connect(service.credentials().map(config::withCredentials).orElse(config));
+        this.client = KvClient.connect(
+                service.credentials().map(config::withCredentials).orElse(config));
     }
 
     Caller caller(String kind) {

@@ -108,7 +108,8 @@ final class HttpCaller extends SocketCaller<HttpCaller.Connection> {
         for (String line = line(in); !line.isEmpty(); line = line(in)) {
             String header = line.toLowerCase(Locale.ROOT);
             if (header.startsWith(CONTENT_LENGTH)) {
-                length = Integer.parseInt(header.substring(CONTENT_LENGTH.length()).strip());
+                length = Integer.parseInt(
+                        header.substring(CONTENT_LENGTH.length()).strip());
             }
             last |= header.equals("connection: close");
         }

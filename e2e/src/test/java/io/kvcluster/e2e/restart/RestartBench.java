@@ -38,8 +38,8 @@ final class RestartBench {
     private final int callers = BenchReport.setting("callers", "e2e.bench.callers", 24, kinds.size());
     private final Duration round = Duration.ofSeconds(BenchReport.setting("round", "ROUND", 20, 2));
     private final Duration rehearsal = Duration.ofSeconds(BenchReport.setting("warm", "WARM", 10, 1));
-    private final boolean isProtected = words("bench.protected", List.of("true", "false"), List.of())
-            .contains("true");
+    private final boolean isProtected =
+            words("bench.protected", List.of("true", "false"), List.of()).contains("true");
     private final Optional<String> cpuLimit = Settings.text("bench.cpu");
     private final BenchReport report = new BenchReport("restart");
     private final List<String> failures = new ArrayList<>();
@@ -162,7 +162,8 @@ final class RestartBench {
 
     private void checkCounters(Clients clients) throws IOException {
         long stored = clients.storedIncrements();
-        String result = "Redis counted " + stored + " of " + clients.acknowledgedIncrements() + " acknowledged increments";
+        String result =
+                "Redis counted " + stored + " of " + clients.acknowledgedIncrements() + " acknowledged increments";
         report.line("%n%s.", result);
         if (stored != clients.acknowledgedIncrements()) {
             failures.add(result);
@@ -196,7 +197,9 @@ final class RestartBench {
             report.line(
                     "%nFrom kill -9 of an idle leader to a `strong` put: median %d ms, by key %s",
                     BenchReport.median(millis), millis);
-            store.cluster().awaitStatus("restarted", _ -> !store.cluster().incarnations().equals(before));
+            store.cluster()
+                    .awaitStatus(
+                            "restarted", _ -> !store.cluster().incarnations().equals(before));
         }
         if (parts.contains("crash")) {
             store.cluster().awaitSettled();

@@ -191,8 +191,8 @@ public final class StatusCalculator {
             return Archives.isRestoring(observation.ring().get()) ? "Restoring" : "Copying";
         }
         if (conditions.stream()
-                .anyMatch(condition ->
-                        "Ready".equals(condition.getType()) && WARMING_UP.equals(condition.getReason()))) {
+                .anyMatch(
+                        condition -> "Ready".equals(condition.getType()) && WARMING_UP.equals(condition.getReason()))) {
             return WARMING_UP;
         }
         if (!is(conditions, "Available")) {

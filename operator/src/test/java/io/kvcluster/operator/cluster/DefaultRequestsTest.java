@@ -52,7 +52,8 @@ class DefaultRequestsTest {
 
     private static List<String> requests(ClusterSimulator stage) {
         return stage.world.all(StatefulSet.class).stream()
-                .map(set -> set.getSpec().getTemplate().getSpec().getContainers().getFirst())
+                .map(set ->
+                        set.getSpec().getTemplate().getSpec().getContainers().getFirst())
                 .map(container -> new TreeMap<>(container.getResources().getRequests()).toString())
                 .toList();
     }

@@ -1,9 +1,9 @@
 package io.kvcluster.node.admin;
 
-import io.kvcluster.node.membership.Readiness;
 import io.kvcluster.node.backup.Backups;
 import io.kvcluster.node.link.Links;
 import io.kvcluster.node.membership.Members;
+import io.kvcluster.node.membership.Readiness;
 import io.kvcluster.node.membership.RingKeeper;
 import io.kvcluster.node.peer.PeerNetwork;
 import io.kvcluster.node.peer.clock.ClockReport;

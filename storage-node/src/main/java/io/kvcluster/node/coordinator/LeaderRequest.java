@@ -267,7 +267,8 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
         if (why != null && hopeless) {
             finish(why);
         } else if (why == null || why.reason() == Reason.NO_LEADER) {
-            retryAfter(Math.min(node.settings().retryAfterNanos(), FIRST_RETRY_NANOS << Math.min(tries, MAX_DOUBLINGS)));
+            retryAfter(
+                    Math.min(node.settings().retryAfterNanos(), FIRST_RETRY_NANOS << Math.min(tries, MAX_DOUBLINGS)));
         } else {
             retryLater();
         }

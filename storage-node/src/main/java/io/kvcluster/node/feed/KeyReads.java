@@ -336,7 +336,8 @@ final class KeyReads {
     private String anyReplica(int partition) {
         List<Member> readers = feed.ring().readers(partition);
         for (int tries = 0; tries < readers.size() && !lastReadFailed; tries++) {
-            String storeId = readers.get(Math.floorMod(rotation++, readers.size())).getStoreId();
+            String storeId =
+                    readers.get(Math.floorMod(rotation++, readers.size())).getStoreId();
             if (host.client().canReach(storeId) && !host.client().isColdPeer(storeId)) {
                 return storeId;
             }

@@ -44,7 +44,8 @@ public final class AdmissionControl {
     /** Tries to admit a request. The caller must call {@link #release} if and only if the result is ADMITTED. */
     public Decision tryAdmit() {
         connections.onRequest();
-        // Increment before reading `closed`, so that either awaitIdle() sees this request or this request sees `closed`.
+        // Increment before reading `closed`, so that either awaitIdle() sees this request or this request sees
+        // `closed`.
         int inFlight = inFlightRequests.incrementAndGet();
         if (closed) {
             release();

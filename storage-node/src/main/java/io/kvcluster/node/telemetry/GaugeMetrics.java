@@ -18,7 +18,11 @@ final class GaugeMetrics {
     private GaugeMetrics() {}
 
     static void register(NodeGauges node, PrometheusRegistry registry) {
-        gauge(registry, "kvstore_ready", "1 if the node is a member of the ring and is not stopping", () -> node.ready() ? 1 : 0);
+        gauge(
+                registry,
+                "kvstore_ready",
+                "1 if the node is a member of the ring and is not stopping",
+                () -> node.ready() ? 1 : 0);
         gauge(registry, "kvstore_ring_epoch", "Epoch of the current ring, or 0 if the node has none", node::ringEpoch);
         gauge(
                 registry,

@@ -1,11 +1,9 @@
 package io.kvcluster.node.telemetry;
 
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
-import io.opentelemetry.api.impl.InstrumentationUtil;
 import io.kvcluster.node.command.RequestTracing;
 import io.kvcluster.node.coordinator.OperationEvents.Kind;
 import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.api.impl.InstrumentationUtil;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.SpanKind;
@@ -17,6 +15,8 @@ import io.opentelemetry.context.Scope;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Creates spans for client operations and peer requests. The OpenTelemetry Java agent samples and exports them if an

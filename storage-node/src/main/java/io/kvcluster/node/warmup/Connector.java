@@ -31,7 +31,8 @@ final class Connector {
     Connector(EventLoops loops, Optional<String> token, List<X509Certificate> trust) throws SSLException {
         this.loops = loops;
         this.token = token;
-        this.tls = token.isEmpty() ? Optional.empty() : Optional.of(client(trust).build());
+        this.tls =
+                token.isEmpty() ? Optional.empty() : Optional.of(client(trust).build());
         this.grpcTls = token.isEmpty()
                 ? Optional.empty()
                 : Optional.of(GrpcSslContexts.configure(client(trust), SslProvider.OPENSSL)
@@ -66,7 +67,9 @@ final class Connector {
 
     TextConnection http(ScratchNode node) throws IOException, InterruptedException {
         return new TextConnection(
-                loops, address(tls.isPresent() ? node.ports().https() : node.ports().http()), tls);
+                loops,
+                address(tls.isPresent() ? node.ports().https() : node.ports().http()),
+                tls);
     }
 
     TextConnection redis(ScratchNode node) throws IOException, InterruptedException {

@@ -139,8 +139,8 @@ final class GrpcClient implements Client {
                         .setPut(BatchPut.newBuilder()
                                 .setKey(bytes(keys.next("QUORUM")))
                                 .setValue(bytes(keys.value()))))
-                .addOperations(BatchOperation.newBuilder()
-                        .setGet(BatchGet.newBuilder().setKey(bytes(keys.next("watched")))))
+                .addOperations(
+                        BatchOperation.newBuilder().setGet(BatchGet.newBuilder().setKey(bytes(keys.next("watched")))))
                 .addOperations(BatchOperation.newBuilder()
                         .setDelete(BatchDelete.newBuilder().setKey(bytes(keys.prefix("absent")))))
                 .build();

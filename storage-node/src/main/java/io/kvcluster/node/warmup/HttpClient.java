@@ -59,8 +59,8 @@ final class HttpClient implements Client {
         send(
                 "POST",
                 "/batch?consistency=quorum",
-                "{\"operations\":[" + put(keys.next("quorum"), keys) + ",{\"type\":\"GET\",\"key\":\""
-                        + keys.next("") + "\"}]}");
+                "{\"operations\":[" + put(keys.next("quorum"), keys) + ",{\"type\":\"GET\",\"key\":\"" + keys.next("")
+                        + "\"}]}");
         send(
                 "POST",
                 "/txn",

@@ -1,6 +1,5 @@
 package io.kvcluster.node.warmup;
 
-import java.util.stream.Stream;
 import io.kvcluster.node.redis.RedisSettings;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,14 +9,17 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 /** The workload. In a round, a client of each protocol connects to a node, sends a fixed mix of requests, and disconnects. */
 final class Rounds {
     private static final int STEPS = 12;
 
     /** Only the first rounds have large values, which bounds the size of the scratch files. */
-    private static final List<Integer> LARGE_BYTES =
-            Stream.of(20, 20, 20, 100, 100, 100, 100, 100, 300, 1024, 1024, 100).map(kib -> kib << 10).toList();
+    private static final List<Integer> LARGE_BYTES = Stream.of(
+                    20, 20, 20, 100, 100, 100, 100, 100, 300, 1024, 1024, 100)
+            .map(kib -> kib << 10)
+            .toList();
 
     private interface Opener {
         Client open(Connector connector, ScratchNode node, Keys keys) throws IOException, InterruptedException;

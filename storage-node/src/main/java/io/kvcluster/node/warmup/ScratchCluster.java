@@ -39,8 +39,8 @@ final class ScratchCluster {
                 .setConflictResolution("LastWriterWins")
                 .setDurability("Fsync")
                 .build();
-        RingChange.Result first =
-                RingChange.first(new RingChange.InitialRing(NAME, ID, members, NODES, 2, 2, ScratchNode.PARTITIONS, defaults));
+        RingChange.Result first = RingChange.first(
+                new RingChange.InitialRing(NAME, ID, members, NODES, 2, 2, ScratchNode.PARTITIONS, defaults));
         if (!(first instanceof RingChange.Created created)) {
             throw new IllegalStateException("failed to create the ring: " + first);
         }

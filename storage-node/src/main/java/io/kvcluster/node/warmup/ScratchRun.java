@@ -45,10 +45,8 @@ record ScratchRun(List<ScratchNode> nodes, Ring ring, Connector admin, Rounds ro
     static void with(Setup setup, Consumer<Throwable> failed, Body body) throws Exception {
         ScratchSecurity security = ScratchSecurity.like(setup.security());
         ScratchCluster cluster = new ScratchCluster();
-        ExecutorService threads = Executors.newCachedThreadPool(task -> Thread.ofPlatform()
-                .name("warm-up-client")
-                .daemon()
-                .unstarted(() -> {
+        ExecutorService threads = Executors.newCachedThreadPool(
+                task -> Thread.ofPlatform().name("warm-up-client").daemon().unstarted(() -> {
                     Tracing.suppressOnThisThread();
                     task.run();
                 }));

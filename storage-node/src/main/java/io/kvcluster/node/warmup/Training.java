@@ -94,8 +94,8 @@ public final class Training {
         try {
             var admin = NodeAdminServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(Client.TIMEOUT_SECONDS, TimeUnit.SECONDS);
-            Object _ = admin.watchStatus(WatchStatusRequest.getDefaultInstance())
-                    .next();
+            Object _ =
+                    admin.watchStatus(WatchStatusRequest.getDefaultInstance()).next();
             Object _ = admin.pushRing(
                     PushRingRequest.newBuilder().setRing(run.ring().table()).build());
             Object _ = RingJson.read(RingJson.write(run.ring().table()));
@@ -124,7 +124,9 @@ public final class Training {
         boolean succeeded = false;
         for (int i = 0; i < ROUNDS; i++) {
             succeeded |= rounds.run() == 0;
-            if (succeeded && i + 1 >= MIN_ROUNDS && SystemEnvironment.systemClock().nanos() - deadline > 0) {
+            if (succeeded
+                    && i + 1 >= MIN_ROUNDS
+                    && SystemEnvironment.systemClock().nanos() - deadline > 0) {
                 return;
             }
         }

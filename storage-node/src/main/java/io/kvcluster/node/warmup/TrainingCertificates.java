@@ -15,7 +15,6 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /**
  * Certificates of the operator's kind that exist for one training run. The JRE's keytool issues them, because the node
@@ -43,8 +42,7 @@ record TrainingCertificates(X509Certificate ca, KeyedCertificate node, KeyedCert
         }
     }
 
-    private static void issue(FileDisk folder, String name)
-            throws IOException, InterruptedException {
+    private static void issue(FileDisk folder, String name) throws IOException, InterruptedException {
         keytool(
                 folder,
                 name,

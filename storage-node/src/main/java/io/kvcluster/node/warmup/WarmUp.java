@@ -55,8 +55,7 @@ public final class WarmUp {
         boolean isDone();
 
         /** The reason why it ended early, or null. */
-        @Nullable
-        Throwable failure();
+        @Nullable Throwable failure();
 
         /** Does not wait for the end. */
         void cancel();
@@ -104,7 +103,9 @@ public final class WarmUp {
         Workload running = workload;
         if (result == null) {
             if (running == null) {
-                LOG.info("event=warming-up limitSeconds={}", Duration.ofNanos(limitNanos).toSeconds());
+                LOG.info(
+                        "event=warming-up limitSeconds={}",
+                        Duration.ofNanos(limitNanos).toSeconds());
                 workload = workloads.get();
             }
             loop.schedule(POLL.toNanos(), this::poll);

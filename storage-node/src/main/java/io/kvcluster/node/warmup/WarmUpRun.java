@@ -1,18 +1,18 @@
 package io.kvcluster.node.warmup;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.lang.management.ManagementFactory;
-import java.util.Arrays;
 import io.kvcluster.node.redis.RedisSettings;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.telemetry.ScratchLogFilter;
 import io.kvcluster.node.telemetry.Tracing;
 import io.kvcluster.security.SecurityVolume;
+import java.lang.management.ManagementFactory;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs rounds of the workload on a scratch cluster until they are fast, on its own thread. Thread-safe. */
 public final class WarmUpRun implements WarmUp.Workload {
@@ -27,7 +27,8 @@ public final class WarmUpRun implements WarmUp.Workload {
     private final ScratchRun.Setup setup;
     private final MemoryBudget memory;
     private final ThreadGroup threads = new ThreadGroup("warm-up");
-    private final Thread thread = Thread.ofPlatform().group(threads).name("warm-up").daemon().unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().group(threads).name("warm-up").daemon().unstarted(this::run);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private volatile boolean cancelled;
 
@@ -82,7 +83,8 @@ public final class WarmUpRun implements WarmUp.Workload {
     private long cpuNanos() {
         Thread[] all = new Thread[2 * threads.activeCount()];
         return Arrays.stream(all, 0, threads.enumerate(all))
-                .mapToLong(each -> Math.max(0, ManagementFactory.getThreadMXBean().getThreadCpuTime(each.threadId())))
+                .mapToLong(
+                        each -> Math.max(0, ManagementFactory.getThreadMXBean().getThreadCpuTime(each.threadId())))
                 .sum();
     }
 

@@ -152,8 +152,9 @@ class ColdMemberLeadershipTest {
         strong.script.watch(() -> {});
 
         strong.script.heal();
-        strong.script.await("it is linked", () -> strong.script.cluster.converged(
-                strong.script.ring().epoch()));
+        strong.script.await(
+                "it is linked",
+                () -> strong.script.cluster.converged(strong.script.ring().epoch()));
         assertThat(strong.millisUntil(
                         "it has caught up", () -> !core(restarted).groups().catchingUp()))
                 .isLessThanOrEqualTo(500);
