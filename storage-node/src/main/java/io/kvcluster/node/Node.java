@@ -325,17 +325,19 @@ final class Node {
 
     private void warmUp() {
         Optional<RedisSettings> redis = config.resp().map(RespConfig::settings);
+        Duration limit = Duration.ofSeconds(config.warmUpSeconds());
         WarmUp.start(
                 core.peerLoop(),
                 environment.clock(),
-                Duration.ofSeconds(config.warmUpSeconds()),
+                limit,
                 warmUpHost,
                 () -> WarmUpRun.start(
                         core.store().identity().storeIdText(),
                         ScratchMember.starter(config.loops(), redis),
                         security.volume().current(),
                         redis,
-                        environment.memory()),
+                        environment.memory(),
+                        limit),
                 (result, duration) -> {
                     metrics.warmUp().ended(result.label(), duration);
                     health.warmedUp();

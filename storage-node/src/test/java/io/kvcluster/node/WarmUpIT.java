@@ -172,7 +172,7 @@ class WarmUpIT {
     @Test
     void aCancelledWorkloadLeavesNothingBehind() {
         WarmUpRun run = run(Optional.empty(), -1);
-        await().until(() -> scratchNodes.size() == 3);
+        await().until(() -> scratchNodes.size() >= 3);
 
         run.cancel();
 
@@ -195,12 +195,12 @@ class WarmUpIT {
             }
             return member;
         };
-        return WarmUpRun.start(directory.toString(), observed, volume, REDIS, memory);
+        return WarmUpRun.start(directory.toString(), observed, volume, REDIS, memory, Duration.ofMinutes(10));
     }
 
     private void assertNothingIsLeft() {
         assertThat(memory.account(MemoryUse.WARM_UP).used()).isZero();
-        assertThat(scratchDirectories).hasSize(3).noneMatch(Files::exists);
+        assertThat(scratchDirectories).hasSizeGreaterThanOrEqualTo(3).noneMatch(Files::exists);
         await().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
                 .extracting(Thread::getName)
                 .noneMatch(name -> name.startsWith("warm-up")));

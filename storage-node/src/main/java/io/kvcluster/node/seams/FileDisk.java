@@ -1,5 +1,6 @@
 package io.kvcluster.node.seams;
 
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -40,6 +41,7 @@ public final class FileDisk implements Disk {
 
     private final Path root;
     private final boolean durable;
+    private volatile @Nullable FileStore store;
 
     /** @param root the data directory; created with its parents if it does not exist */
     public FileDisk(Path root) throws IOException {
@@ -188,7 +190,12 @@ public final class FileDisk implements Disk {
     }
 
     private FileStore store() throws IOException {
-        return Files.getFileStore(root);
+        FileStore known = store;
+        if (known == null) {
+            known = Files.getFileStore(root); // reads the mount table
+            store = known;
+        }
+        return known;
     }
 
     private interface Access<T> {

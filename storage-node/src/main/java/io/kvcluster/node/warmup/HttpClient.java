@@ -22,12 +22,16 @@ final class HttpClient implements Client {
     private static final Set<Integer> ANSWERS = Set.of(200, 207, 404, 412);
     private static final Set<Integer> TEMPORARY = Set.of(409, 429, 503, 504, 507);
 
-    private final TextConnection connection;
+    private final Connector connector;
+    private final ScratchNode node;
     private final String authorization;
+    private TextConnection connection;
     private int sent;
     private int failures;
 
     HttpClient(Connector connector, ScratchNode node) throws IOException, InterruptedException {
+        this.connector = connector;
+        this.node = node;
         connection = connector.http(node);
         authorization = connector
                 .token()
@@ -113,6 +117,9 @@ final class HttpClient implements Client {
         skipHeadersAndBody();
         if (TEMPORARY.contains(status)) {
             failures++;
+            // The node closes a connection if it refuses a request without reading the body.
+            connection.close();
+            connection = connector.http(node);
         } else if (!ANSWERS.contains(status)) {
             throw new IOException(method + " " + path + " returned " + status);
         }

@@ -8,31 +8,21 @@ import java.time.Duration;
  */
 final class Progress {
     /** Fewer rounds would leave the code of the less common requests interpreted, however fast the machine is. */
-    static final int MIN_ROUNDS = 16;
+    static final int MIN_ROUNDS = 3;
 
-    /** A round this cheap leaves the node far from saturation at moderate load. */
-    static final Duration FAST = Duration.ofMillis(250);
+    /** Under 3 ms per request, for the client and all three replicas. A node is then far from saturation at moderate load. */
+    static final Duration FAST = Duration.ofMillis(2_700);
 
-    /** A slow machine may never reach {@link #FAST}. It is warm after this many rounds without an improvement. */
-    static final int STALLED_ROUNDS = 12;
-
-    private static final double IMPROVEMENT = 0.9;
+    /** A slow machine may never reach {@link #FAST}. It is warm when a round costs more than this share of the previous one. */
+    private static final double NO_IMPROVEMENT = 0.9;
 
     private int rounds;
-    private long bestNanos = Long.MAX_VALUE;
-    private int bestRound;
-    private int fastRounds;
+    private long previousNanos = Long.MAX_VALUE;
 
-    void record(long cpuNanos) {
-        rounds++;
-        fastRounds = cpuNanos <= FAST.toNanos() ? fastRounds + 1 : 0;
-        if (cpuNanos < bestNanos * IMPROVEMENT) {
-            bestNanos = cpuNanos;
-            bestRound = rounds;
-        }
-    }
-
-    boolean isWarm() {
-        return rounds >= MIN_ROUNDS && (fastRounds >= 2 || rounds - bestRound >= STALLED_ROUNDS);
+    /** Records a round, and returns whether another one is needed. */
+    boolean continuesAfter(long cpuNanos) {
+        boolean improving = cpuNanos < previousNanos * NO_IMPROVEMENT;
+        previousNanos = cpuNanos;
+        return ++rounds < MIN_ROUNDS || (improving && cpuNanos > FAST.toNanos());
     }
 }

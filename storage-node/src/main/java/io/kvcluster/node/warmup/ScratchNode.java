@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 public interface ScratchNode {
     String HOST = "127.0.0.1";
 
-    int PARTITIONS = 8;
+    int PARTITIONS = 32;
 
-    /** The nominal heap of each member, from which its memory budget is derived. */
-    long HEAP_BYTES = 16 << 20;
+    /** The heap from which each member derives its limits. The workload uses only a small part of it. */
+    long HEAP_BYTES = 96 << 20;
 
     interface Starter {
         /** @param failed called, instead of halting the process, if the node cannot continue */

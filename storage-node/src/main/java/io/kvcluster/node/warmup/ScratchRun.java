@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  *
  * @param admin has the permission Admin
  */
-record ScratchRun(List<ScratchNode> nodes, Ring ring, Connector admin, Rounds rounds) {
+record ScratchRun(List<ScratchNode> nodes, Ring ring, Connector admin, Round round) {
     private static final int POLL_MILLIS = 20;
 
     /**
@@ -34,16 +34,29 @@ record ScratchRun(List<ScratchNode> nodes, Ring ring, Connector admin, Rounds ro
             Optional<RedisSettings> redis) {}
 
     interface Body {
-        void run(ScratchRun run) throws Exception;
+        /** Returns whether to continue with another cluster. */
+        boolean run(ScratchRun run) throws Exception;
     }
 
     /**
-     * Starts the cluster, runs the body, and removes everything again. An interrupt ends it early.
+     * Starts a cluster, runs the body, and removes the cluster, for as long as the body asks. An interrupt ends it early.
+     *
+     * <p>Each round gets a new cluster, because the JVM records no branches while it interprets a method. After only one
+     * start, it would compile the request paths without their code for new Raft groups and connections, and discard them at
+     * the real node's first request.
      *
      * @param failed called on any thread if a scratch node cannot continue
      */
-    static void with(Setup setup, Consumer<Throwable> failed, Body body) throws Exception {
+    static void repeat(Setup setup, Consumer<Throwable> failed, Body body) throws Exception {
         ScratchSecurity security = ScratchSecurity.like(setup.security());
+        int round = 0;
+        while (runOnce(setup, security, round, failed, body)) {
+            round++;
+        }
+    }
+
+    private static boolean runOnce(
+            Setup setup, ScratchSecurity security, int round, Consumer<Throwable> failed, Body body) throws Exception {
         ScratchCluster cluster = new ScratchCluster();
         ExecutorService threads = Executors.newCachedThreadPool(
                 task -> Thread.ofPlatform().name("warm-up-client").daemon().unstarted(() -> {
@@ -65,11 +78,11 @@ record ScratchRun(List<ScratchNode> nodes, Ring ring, Connector admin, Rounds ro
                 while (!cluster.isReady()) {
                     TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 }
-                body.run(new ScratchRun(
+                return body.run(new ScratchRun(
                         cluster.nodes(),
                         ring,
                         connectors.getFirst(),
-                        new Rounds(threads, cluster.nodes(), connectors, setup.redis())));
+                        new Round(round, threads, cluster.nodes(), connectors, setup.redis())));
             } finally {
                 threads.shutdownNow();
                 cluster.discard();

@@ -1,5 +1,10 @@
 package io.kvcluster.node.warmup;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import io.kvcluster.node.seams.Clock;
+import java.util.Collections;
+import java.util.ArrayList;
 import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
@@ -36,17 +41,19 @@ import java.util.concurrent.TimeUnit;
 public final class Training {
     public static final RedisSettings REDIS = new RedisSettings(false, false, false, true);
 
-    private static final int ROUNDS = 150;
+    private static final Logger LOG = LoggerFactory.getLogger(Training.class);
+    private static final int ROUNDS = 15;
 
-    /** A busy machine runs fewer rounds, but at least one for each kind of caller. */
-    private static final int MAX_SECONDS = 40;
+    /** A busy machine runs fewer rounds. */
+    private static final int MAX_SECONDS = 35;
 
-    private static final int MIN_ROUNDS = 3;
+    /** About 2% of a round. A busy machine makes a few requests time out. */
+    private static final int MAX_FAILURES = 20;
 
     private Training() {}
 
     /**
-     * Throws if a request is rejected, or if every round has failed requests.
+     * Throws if a request is rejected, or if many requests fail in every round.
      *
      * @param directory an empty directory for the certificates
      */
@@ -70,14 +77,28 @@ public final class Training {
                 Instant.ofEpochMilli(SystemEnvironment.systemClock().wallMillis()));
         var _ = new NodeMetrics("training", "training", "").withJvmMetrics().render("");
         Thread main = Thread.currentThread();
-        ScratchRun.with(
+        Clock clock = SystemEnvironment.systemClock();
+        long deadline = clock.nanos() + TimeUnit.SECONDS.toNanos(MAX_SECONDS);
+        List<Integer> failures = new ArrayList<>();
+        ScratchRun.repeat(
                 new ScratchRun.Setup(directory.toString(), starter, Optional.of(volume), Optional.of(REDIS)),
-                _ -> main.interrupt(),
+                failure -> {
+                    LOG.error("event=training-node-failed", failure);
+                    main.interrupt();
+                },
                 run -> {
                     callAsOperator(run, certificates);
                     callAsAdministrator(run);
-                    runRounds(run.rounds());
+                    failures.add(run.round().run() + run.round().sendLargeValues());
+                    return failures.size() < ROUNDS && (clock.nanos() - deadline < 0 || !isUsable(failures));
                 });
+        if (!isUsable(failures)) {
+            throw new IllegalStateException("too many requests failed in every round: " + failures);
+        }
+    }
+
+    private static boolean isUsable(List<Integer> failuresByRound) {
+        return Collections.min(failuresByRound) <= MAX_FAILURES;
     }
 
     private static void callAsOperator(ScratchRun run, TrainingCertificates certificates) throws Exception {
@@ -116,22 +137,6 @@ public final class Training {
                     .startRepair(RepairRequest.getDefaultInstance());
         } finally {
             channel.shutdownNow();
-        }
-    }
-
-    private static void runRounds(Rounds rounds) throws Exception {
-        long deadline = SystemEnvironment.systemClock().nanos() + TimeUnit.SECONDS.toNanos(MAX_SECONDS);
-        boolean succeeded = false;
-        for (int i = 0; i < ROUNDS; i++) {
-            succeeded |= rounds.run() == 0;
-            if (succeeded
-                    && i + 1 >= MIN_ROUNDS
-                    && SystemEnvironment.systemClock().nanos() - deadline > 0) {
-                return;
-            }
-        }
-        if (!succeeded) {
-            throw new IllegalStateException("every round of the workload had failed requests");
         }
     }
 }

@@ -54,6 +54,9 @@ public final class WarmUp {
         /** Whether it has ended and released its resources. */
         boolean isDone();
 
+        /** Whether it has reached its goal. Otherwise it ended because too little time was left. */
+        boolean isFast();
+
         /** The reason why it ended early, or null. */
         @Nullable Throwable failure();
 
@@ -135,7 +138,7 @@ public final class WarmUp {
         }
         if (running != null && running.isDone()) {
             if (!host.isCatchingUp()) {
-                return Result.WARM;
+                return running.isFast() ? Result.WARM : Result.TIME_LIMIT;
             }
         } else if (host.lacksMemory()) {
             return Result.STOPPED;

@@ -1,5 +1,10 @@
 package io.kvcluster.node.warmup;
 
+import io.kvcluster.node.seams.SystemEnvironment;
+import io.kvcluster.node.seams.Clock;
+import java.lang.management.CompilationMXBean;
+import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import io.kvcluster.node.redis.RedisSettings;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.MemoryUse;
@@ -14,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs rounds of the workload on a scratch cluster until they are fast, on its own thread. Thread-safe. */
+/** Runs rounds of the workload on scratch clusters until they are fast, on its own thread. Thread-safe. */
 public final class WarmUpRun implements WarmUp.Workload {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUpRun.class);
 
@@ -24,15 +29,24 @@ public final class WarmUpRun implements WarmUp.Workload {
     /** Smaller heaps have the serial collector, which would otherwise pause clients to collect the scratch cluster. */
     private static final long SERIAL_HEAP_BYTES = 512 << 20;
 
+    private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(4);
+    private static final long QUIET_MILLIS = 400;
+
+    private final Clock clock = SystemEnvironment.systemClock();
+    private final long deadlineNanos;
     private final ScratchRun.Setup setup;
     private final MemoryBudget memory;
+    private final Progress progress = new Progress();
     private final ThreadGroup threads = new ThreadGroup("warm-up");
     private final Thread thread =
             Thread.ofPlatform().group(threads).name("warm-up").daemon().unstarted(this::run);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private long roundStartNanos = clock.nanos();
+    private volatile boolean fast;
     private volatile boolean cancelled;
 
-    private WarmUpRun(ScratchRun.Setup setup, MemoryBudget memory) {
+    private WarmUpRun(ScratchRun.Setup setup, MemoryBudget memory, Duration limit) {
+        this.deadlineNanos = clock.nanos() + limit.toNanos();
         this.setup = setup;
         this.memory = memory;
     }
@@ -43,8 +57,9 @@ public final class WarmUpRun implements WarmUp.Workload {
             ScratchNode.Starter starter,
             Optional<SecurityVolume> security,
             Optional<RedisSettings> redis,
-            MemoryBudget memory) {
-        WarmUpRun run = new WarmUpRun(new ScratchRun.Setup(owner, starter, security, redis), memory);
+            MemoryBudget memory,
+            Duration limit) {
+        WarmUpRun run = new WarmUpRun(new ScratchRun.Setup(owner, starter, security, redis), memory, limit);
         memory.account(MemoryUse.WARM_UP).charge(MEMORY_BYTES);
         run.thread.start();
         return run;
@@ -53,10 +68,11 @@ public final class WarmUpRun implements WarmUp.Workload {
     private void run() {
         Tracing.suppressOnThisThread();
         try (var _ = ScratchLogFilter.silenceThisThreadAndItsChildren()) {
-            ScratchRun.with(setup, this::fail, this::runUntilFast);
+            ScratchRun.repeat(setup, this::fail, this::runRound);
             if (!cancelled && memory.heapBytes() < SERIAL_HEAP_BYTES) {
                 System.gc();
             }
+            awaitIdleCompilers();
         } catch (Throwable failed) {
             fail(failed);
         } finally {
@@ -64,18 +80,32 @@ public final class WarmUpRun implements WarmUp.Workload {
         }
     }
 
-    private void runUntilFast(ScratchRun run) throws Exception {
+    private boolean runRound(ScratchRun run) throws Exception {
         try (HttpClient client = new HttpClient(run.admin(), run.nodes().getFirst())) {
             client.readStatusPages();
         }
-        Progress progress = new Progress();
-        while (!progress.isWarm() && !cancelled) {
-            long before = cpuNanos();
-            int failures = run.rounds().run();
-            long cpuNanos = cpuNanos() - before;
-            progress.record(cpuNanos);
-            ScratchLogFilter.unsilenced(() ->
-                    LOG.debug("event=warm-up-round cpuMillis={} failedRequests={}", cpuNanos / 1_000_000, failures));
+        long before = cpuNanos();
+        int failures = run.round().run();
+        long cpuNanos = cpuNanos() - before;
+        int allFailures = failures + run.round().sendLargeValues();
+        ScratchLogFilter.unsilenced(
+                () -> LOG.info("event=warm-up-round cpuMillis={} failedRequests={}", cpuNanos / 1_000_000, allFailures));
+        fast = !progress.continuesAfter(cpuNanos);
+        // A round that the time limit cuts off would leave its compilations and its garbage to the first clients.
+        long now = clock.nanos();
+        boolean anotherFits = deadlineNanos - now > now - roundStartNanos + SETTLE_NANOS;
+        roundStartNanos = now;
+        return !fast && anotherFits && !cancelled;
+    }
+
+    /** The compilers have a backlog after the last round, and would take half of the CPU time from the first clients. */
+    private void awaitIdleCompilers() throws InterruptedException {
+        CompilationMXBean compilers = ManagementFactory.getCompilationMXBean();
+        long endNanos = clock.nanos() + SETTLE_NANOS;
+        long before = -1;
+        while (compilers != null && compilers.getTotalCompilationTime() != before && clock.nanos() - endNanos < 0) {
+            before = compilers.getTotalCompilationTime();
+            TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
         }
     }
 
@@ -98,6 +128,11 @@ public final class WarmUpRun implements WarmUp.Workload {
     @Override
     public boolean isDone() {
         return !thread.isAlive();
+    }
+
+    @Override
+    public boolean isFast() {
+        return fast;
     }
 
     @Override

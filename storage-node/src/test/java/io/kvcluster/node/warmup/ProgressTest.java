@@ -15,21 +15,20 @@ class ProgressTest {
 
     @Test
     void roundsContinueWhileTheyImprove() {
-        // The cost falls by 5% per round, and reaches FAST in round 50.
-        assertThat(roundsUntilWarm(round -> (long) (FAST * Math.pow(1.05, 50 - round))))
-                .isEqualTo(51);
+        // The cost halves in each round, and reaches FAST in round 6.
+        assertThat(roundsUntilWarm(round -> (FAST << 6) >> round)).isEqualTo(6);
     }
 
     @Test
     void aSlowMachineIsWarmWhenRoundsNoLongerImprove() {
-        assertThat(roundsUntilWarm(round -> (round < 10 ? 8 : 3) * FAST)).isEqualTo(10 + Progress.STALLED_ROUNDS);
+        assertThat(roundsUntilWarm(round -> Math.max(3, 8 - round) * FAST)).isEqualTo(6);
     }
 
     private static int roundsUntilWarm(IntToLongFunction cpuNanos) {
         Progress progress = new Progress();
-        int round = 0;
-        while (!progress.isWarm() && round < 1_000) {
-            progress.record(cpuNanos.applyAsLong(++round));
+        int round = 1;
+        while (progress.continuesAfter(cpuNanos.applyAsLong(round)) && round < 1_000) {
+            round++;
         }
         return round;
     }

@@ -20,6 +20,7 @@ class WarmUpTest implements WarmUp.Host, WarmUp.Workload {
     private boolean lacksMemory;
     private int started;
     private boolean done;
+    private boolean fast = true;
     private boolean cancelled;
     private Throwable failure;
 
@@ -42,6 +43,14 @@ class WarmUpTest implements WarmUp.Host, WarmUp.Workload {
         assertThat(after(58_000)).isEmpty();
         assertThat(after(1_200)).containsExactly(Result.TIME_LIMIT);
         assertThat(cancelled).isTrue();
+    }
+
+    @Test
+    void aWorkloadThatLackedTimeIsNotReportedAsWarm() {
+        start();
+        fast = false;
+        done = true;
+        assertThat(after(100)).containsExactly(Result.TIME_LIMIT);
     }
 
     @Test
@@ -139,6 +148,11 @@ class WarmUpTest implements WarmUp.Host, WarmUp.Workload {
     @Override
     public boolean isDone() {
         return done;
+    }
+
+    @Override
+    public boolean isFast() {
+        return fast;
     }
 
     @Override
