@@ -1,5 +1,6 @@
 package io.kvcluster.node.storage;
 
+import io.kvcluster.node.command.InternalKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Key;
@@ -21,7 +22,20 @@ class SegmentAllocationTest {
     private final List<String> unwritten = new ArrayList<>();
 
     @Test
-    void segmentsAreZeroFilledUnlessThePreviousOneHadLargeBatches() throws StoreException {
+    void theSegmentAfterAChangeOfFormatIsNotZeroFilled() throws StoreException {
+        SimulatedStore node = open();
+        fillTwoSegments(node, 16 << 10);
+
+        assertThat(node.append(0, InternalKeys.slot(0, 0), new byte[1], new byte[1], 1))
+                .isInstanceOf(RecordStore.AppendResult.Durable.class);
+        node.environment.runFor(10_000_000);
+        assertThat(unwritten).hasSize(1);
+
+        fillTwoSegments(node, 16 << 10);
+        assertThat(unwritten).hasSize(1);
+    }
+
+    private SimulatedStore open() throws StoreException {
         ForwardingDisk disk = new ForwardingDisk(new SimulatedDisk(new SplittableRandom(1))) {
             @Override
             public DiskFile createUnwritten(String name, long length, BooleanSupplier urgent) throws IOException {
@@ -44,7 +58,12 @@ class SegmentAllocationTest {
                 SimulatedStore.COMPACTION);
         SimulatedStore node = SimulatedStore.open(1, disk, "boot", config);
         node.awaitReady();
+        return node;
+    }
 
+    @Test
+    void segmentsAreZeroFilledUnlessThePreviousOneHadLargeBatches() throws StoreException {
+        SimulatedStore node = open();
         fillTwoSegments(node, 16 << 10);
         assertThat(unwritten).isEmpty();
 

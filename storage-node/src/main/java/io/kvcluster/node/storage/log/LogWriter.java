@@ -57,6 +57,7 @@ final class LogWriter {
     private int lastBatchEntries;
     private int busyTicks;
     private boolean busySinceTimer;
+    private boolean idleTimerArmed;
     private boolean stopped;
     private boolean relocationsCancelled;
     /** Consecutive rollbacks of the current batch. */
@@ -102,7 +103,7 @@ final class LogWriter {
     /** Starts the timers and the allocation of the next segment. Call on the log loop. */
     void start() {
         allocator.request(segments.activeNumber() + 1);
-        loop.schedule(IDLE_MARK_NANOS, this::idleTimer);
+        armIdleTimer();
         loop.schedule(DISK_CHECK_NANOS, this::diskTimer);
         if (config.durability() instanceof Durability.Periodic(long millis)) {
             loop.schedule(TimeUnit.MILLISECONDS.toNanos(millis), () -> periodicTimer(millis));
@@ -309,6 +310,7 @@ final class LogWriter {
             }
         } else {
             busySinceTimer = true;
+            armIdleTimer();
             if (segments.position() > config.segmentBytes() / URGENT_ALLOCATION_DIVISOR) {
                 allocator.setUrgent(true);
             }
@@ -345,7 +347,9 @@ final class LogWriter {
             return false;
         }
         segments.force();
-        allocator.setBytesPerSync(segments.bytesPerSync());
+        // The first Redis command changes the format twice in a row, and all writes would wait for the zeros.
+        boolean mayRotateAtOnce = minFormatVersion > segments.version() && minFormatVersion < SegmentHeader.FORMAT;
+        allocator.predict(segments.bytesPerSync(), mayRotateAtOnce);
         SealedSegment finished = segments.rotate(next, minFormatVersion, batchWriter.hlcFloor());
         if (finished == null) {
             allocator.markAllocationFailed(); // a replacement is allocated once there is space
@@ -450,8 +454,19 @@ final class LogWriter {
         if (busySinceTimer && ++busyTicks % TICKS_PER_CPU_SAMPLE == 0) {
             batchDelay.updateCpuLoad(environment.cpuLoad());
         }
+        idleTimerArmed = false;
+        if (busySinceTimer || !batchWriter.isIdleMarkWritten()) {
+            armIdleTimer();
+        }
         busySinceTimer = false;
-        loop.schedule(IDLE_MARK_NANOS, this::idleTimer);
+    }
+
+    /** The timer stops once the idle mark is written, because each wake-up costs an idle node CPU time. */
+    private void armIdleTimer() {
+        if (!idleTimerArmed) {
+            idleTimerArmed = true;
+            loop.schedule(IDLE_MARK_NANOS, this::idleTimer);
+        }
     }
 
     private void diskTimer() {

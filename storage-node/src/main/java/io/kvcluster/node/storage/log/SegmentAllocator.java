@@ -40,7 +40,7 @@ final class SegmentAllocator {
     private volatile boolean allocationFailed;
     private volatile boolean full;
     private volatile boolean urgent = true;
-    private volatile boolean largeBatches;
+    private volatile boolean unwritten;
     private volatile long freeBytes;
     private volatile long totalBytes;
 
@@ -104,9 +104,14 @@ final class SegmentAllocator {
         urgent = now;
     }
 
-    /** Sets the mean number of bytes per fsync in the last segment, which predicts that of the next ones. */
-    void setBytesPerSync(int bytes) {
-        largeBatches = bytes >= LARGE_BATCH_BYTES;
+    /**
+     * Decides whether the next segment is zero-filled.
+     *
+     * @param bytesPerSync the mean of the last segment, which predicts that of the next ones
+     * @param neededAtOnce whether the next segment may be needed before it could be filled
+     */
+    void predict(int bytesPerSync, boolean neededAtOnce) {
+        unwritten = neededAtOnce || bytesPerSync >= LARGE_BATCH_BYTES;
     }
 
     /** Removes and returns the preallocated segment, or null if it is not ready. */
@@ -209,7 +214,7 @@ final class SegmentAllocator {
         disk.delete(temporary(number));
         try {
             BooleanSupplier needed = () -> urgent || full;
-            DiskFile file = largeBatches
+            DiskFile file = unwritten
                     ? disk.createUnwritten(temporary(number), config.segmentBytes(), needed)
                     : disk.createSlowly(temporary(number), config.segmentBytes(), needed);
             try {
