@@ -1,6 +1,5 @@
 package io.kvcluster.node.seams;
 
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -23,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link Disk} backed by a file system directory. Files are synced with fdatasync. */
 public final class FileDisk implements Disk {

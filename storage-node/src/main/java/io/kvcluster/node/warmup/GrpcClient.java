@@ -81,7 +81,8 @@ final class GrpcClient implements Client {
                 exchange(List.of(request().setGet(get(keys.oneIn(3) ? keys.next(level.name()) : key, level))));
             }
         }
-        Consistency level = keys.oneIn(3) ? Consistency.STRONG : keys.oneIn(2) ? Consistency.QUORUM : Consistency.EVENTUAL;
+        Consistency level =
+                keys.oneIn(3) ? Consistency.STRONG : keys.oneIn(2) ? Consistency.QUORUM : Consistency.EVENTUAL;
         exchange(IntStream.range(0, keys.oneIn(4) ? BATCH : 1)
                 .mapToObj(_ -> keys.oneIn(2)
                         ? request().setPut(put(keys.next(level.name()), keys.value(), level))

@@ -1,14 +1,10 @@
 package io.kvcluster.node.warmup;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.kvcluster.node.seams.Clock;
-import java.util.Collections;
-import java.util.ArrayList;
 import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.kvcluster.node.redis.RedisSettings;
+import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.SystemEnvironment;
 import io.kvcluster.node.telemetry.NodeMetrics;
@@ -27,9 +23,13 @@ import io.kvcluster.security.TlsManagers;
 import io.kvcluster.security.TlsNames;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Trains the AOT cache at build time. With {@code -XX:AOTCacheOutput}, the JVM saves its loaded and linked classes and

@@ -1,19 +1,19 @@
 package io.kvcluster.node.warmup;
 
-import io.kvcluster.node.seams.SystemEnvironment;
-import io.kvcluster.node.seams.Clock;
-import java.lang.management.CompilationMXBean;
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
 import io.kvcluster.node.redis.RedisSettings;
+import io.kvcluster.node.seams.Clock;
+import io.kvcluster.node.seams.SystemEnvironment;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.telemetry.ScratchLogFilter;
 import io.kvcluster.node.telemetry.Tracing;
 import io.kvcluster.security.SecurityVolume;
+import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,8 +88,8 @@ public final class WarmUpRun implements WarmUp.Workload {
         int failures = run.round().run();
         long cpuNanos = cpuNanos() - before;
         int allFailures = failures + run.round().sendLargeValues();
-        ScratchLogFilter.unsilenced(
-                () -> LOG.info("event=warm-up-round cpuMillis={} failedRequests={}", cpuNanos / 1_000_000, allFailures));
+        ScratchLogFilter.unsilenced(() ->
+                LOG.info("event=warm-up-round cpuMillis={} failedRequests={}", cpuNanos / 1_000_000, allFailures));
         fast = !progress.continuesAfter(cpuNanos);
         // A round that the time limit cuts off would leave its compilations and its garbage to the first clients.
         long now = clock.nanos();

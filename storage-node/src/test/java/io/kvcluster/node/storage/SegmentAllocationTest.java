@@ -1,8 +1,8 @@
 package io.kvcluster.node.storage;
 
-import io.kvcluster.node.command.InternalKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.ForwardingDisk;
 import io.kvcluster.node.seams.SimulatedDisk;
