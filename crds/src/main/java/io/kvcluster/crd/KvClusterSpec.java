@@ -224,7 +224,7 @@ public record KvClusterSpec(
         @Nullable @Min(500) @Max(30000) Integer electionTimeoutMillis,
 
         @JsonPropertyDescription(
-                "Time limit of a node's warm-up, in seconds. Defaults to 60; 0 disables the warm-up. A starting node runs internal requests until they are fast. Meanwhile it serves as a replica, but its pod is not Ready. A change restarts no pod, and applies to pods that are created afterwards.")
+                "Time limit of a node's warm-up, in seconds. Defaults to 120; 0 disables the warm-up. A starting node runs internal requests until they are fast. Meanwhile it serves as a replica, but its pod is not Ready. A change restarts no pod, and applies to pods that are created afterwards.")
         @Nullable @Min(0) @Max(600) Integer warmUpSeconds,
 
         @JsonPropertyDescription("Timeouts for failure detection and automatic member replacement.") @Default("{}")

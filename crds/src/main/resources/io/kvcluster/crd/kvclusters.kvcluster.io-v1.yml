@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "19"
+    kvcluster.io/revision: "20"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -1509,7 +1509,7 @@ spec:
                 type: object
               warmUpSeconds:
                 description: Time limit of a node's warm-up, in seconds. Defaults
-                  to 60; 0 disables the warm-up. A starting node runs internal requests
+                  to 120; 0 disables the warm-up. A starting node runs internal requests
                   until they are fast. Meanwhile it serves as a replica, but its pod
                   is not Ready. A change restarts no pod, and applies to pods that
                   are created afterwards.

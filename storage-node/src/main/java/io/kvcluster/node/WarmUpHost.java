@@ -1,12 +1,14 @@
 package io.kvcluster.node;
 
 import io.kvcluster.node.peer.PeerNetwork;
+import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.storage.StorageReport;
 import io.kvcluster.node.warmup.WarmUp;
 import io.kvcluster.node.warmup.WarmUpRun;
 import io.kvcluster.proto.admin.NodeStatus.Phase;
+import java.util.List;
 
 /**
  * The facts about a node and its peers that decide when its warm-up ends. Thread-safe.
@@ -31,6 +33,11 @@ record WarmUpHost(NodeCore core, NodeHealth health, boolean restored) implements
         return peers.reports().stream()
                         .noneMatch(peer -> peer.ready() && !peer.warmingUp() && peers.isReachable(peer.storeId()))
                 && (hasData() || peers.anyPeerHasData());
+    }
+
+    @Override
+    public List<Loop> coreLoops() {
+        return core.loops();
     }
 
     @Override

@@ -31,7 +31,7 @@ final class ChaosState {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** The time limit of a node's warm-up, which a wait for a restarted pod must include. */
-    static final Duration WARM_UP = Duration.ofSeconds(Settings.number("warmUp", 60));
+    static final Duration WARM_UP = Duration.ofSeconds(Settings.number("warmUp", 120));
 
     final Target target;
     final Cluster cluster;

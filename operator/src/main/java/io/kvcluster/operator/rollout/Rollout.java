@@ -94,7 +94,7 @@ public final class Rollout {
                     Check.PREVIOUS_POD_CATCHING_UP,
                     "Pod/" + name,
                     "pods restart one at a time, and " + name + " is warming up",
-                    Wait.NO_ACTION + "the warm-up ends at the latest after spec.warmUpSeconds (default 60)");
+                    Wait.NO_ACTION + "the warm-up ends at the latest after spec.warmUpSeconds (default 120)");
         }
         return waitForPreviousPod()
                 .<Decision>map(Blocked::new)

@@ -83,7 +83,7 @@ final class Conditions {
 
     private static String describeWarmUp(List<String> pods) {
         return "warming up: " + String.join(", ", pods)
-                + ". A node takes clients once it is warm, at the latest after spec.warmUpSeconds (default 60)";
+                + ". A node takes clients once it is warm, at the latest after spec.warmUpSeconds (default 120)";
     }
 
     static boolean isTrue(Condition condition) {
@@ -133,7 +133,7 @@ final class Conditions {
                     "Available",
                     false,
                     WARMING_UP,
-                    "the nodes are warming up, so the client Service has no endpoints yet. They take clients once they are warm, at the latest after spec.warmUpSeconds (default 60)");
+                    "the nodes are warming up, so the client Service has no endpoints yet. They take clients once they are warm, at the latest after spec.warmUpSeconds (default 120)");
         }
         return make(
                 "Available",

@@ -83,7 +83,7 @@ public record NodeConfig(
                 read.number("KV_SHUTDOWN_GRACE_MILLIS", 10_000, 0, 600_000),
                 read.number("KV_SUSPECT_AFTER_MILLIS", 2_000, 500, 600_000),
                 read.number("KV_ELECTION_TIMEOUT_MILLIS", 500, 500, 30_000),
-                read.number("KV_WARM_UP_SECONDS", 60, 0, 600),
+                read.number("KV_WARM_UP_SECONDS", 120, 0, 600),
                 read.number("KV_CLIENT_PORT", 50051, 0, 65_535),
                 read.number("KV_PEER_PORT", 50052, 0, 65_535),
                 read.number("KV_HTTP_PORT", 8080, 0, 65_535),

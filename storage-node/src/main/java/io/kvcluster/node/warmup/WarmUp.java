@@ -3,6 +3,7 @@ package io.kvcluster.node.warmup;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,9 @@ public final class WarmUp {
         /** Whether the cluster has data, and no other member takes clients. */
         boolean clientsAreWaiting();
 
+        /** The loops that read the peers' heartbeats. */
+        List<Loop> coreLoops();
+
         /** Whether a replica may still lack writes from the time when the node was down. */
         boolean isCatchingUp();
 
@@ -67,6 +71,7 @@ public final class WarmUp {
     private final Loop loop;
     private final Clock clock;
     private final Host host;
+    private final OutageDetector outages;
     private final long limitNanos;
     private final Supplier<Workload> workloads;
     private final BiConsumer<Result, Duration> ended;
@@ -94,6 +99,7 @@ public final class WarmUp {
         this.loop = loop;
         this.clock = clock;
         this.host = host;
+        this.outages = new OutageDetector(host, clock);
         this.limitNanos = limit.toNanos();
         this.workloads = workloads;
         this.ended = ended;
@@ -129,7 +135,7 @@ public final class WarmUp {
         if (host.isStopping()) {
             return Result.STOPPED;
         }
-        if (host.clientsAreWaiting()) {
+        if (outages.isOutage()) {
             return Result.OUTAGE;
         }
         Workload running = workload;

@@ -32,6 +32,9 @@ public final class WarmUpRun implements WarmUp.Workload {
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(4);
     private static final long QUIET_MILLIS = 400;
 
+    /** The first round is interpreted, and takes about this many times longer than the second. */
+    private static final int FIRST_ROUND_FACTOR = 3;
+
     private final Clock clock = SystemEnvironment.systemClock();
     private final long deadlineNanos;
     private final ScratchRun.Setup setup;
@@ -41,6 +44,7 @@ public final class WarmUpRun implements WarmUp.Workload {
     private final Thread thread =
             Thread.ofPlatform().group(threads).name("warm-up").daemon().unstarted(this::run);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private int rounds;
     private long roundStartNanos = clock.nanos();
     private volatile boolean fast;
     private volatile boolean cancelled;
@@ -93,7 +97,8 @@ public final class WarmUpRun implements WarmUp.Workload {
         fast = !progress.continuesAfter(cpuNanos);
         // A round that the time limit cuts off would leave its compilations and its garbage to the first clients.
         long now = clock.nanos();
-        boolean anotherFits = deadlineNanos - now > now - roundStartNanos + SETTLE_NANOS;
+        long nextNanos = (now - roundStartNanos) / (rounds++ == 0 ? FIRST_ROUND_FACTOR : 1);
+        boolean anotherFits = deadlineNanos - now > nextNanos + SETTLE_NANOS;
         roundStartNanos = now;
         return !fast && anotherFits && !cancelled;
     }

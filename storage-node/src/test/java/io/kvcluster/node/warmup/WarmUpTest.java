@@ -2,6 +2,7 @@ package io.kvcluster.node.warmup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SimClock;
 import io.kvcluster.node.seams.SimLoop;
 import io.kvcluster.node.seams.SimWorld;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class WarmUpTest implements WarmUp.Host, WarmUp.Workload {
     private final SimWorld world = new SimWorld(1);
+    private final SimLoop core = new SimLoop(world, "core", 100);
     private final List<Result> results = new ArrayList<>();
     private boolean clientsWait;
     private boolean catchingUp;
@@ -72,6 +74,31 @@ class WarmUpTest implements WarmUp.Host, WarmUp.Workload {
     }
 
     @Test
+    void peersThatSeemDownOnlyBecauseThisNodeStalledAreNoOutage() {
+        start();
+        core.pause();
+        assertThat(after(2_000)).isEmpty();
+        clientsWait = true;
+        assertThat(after(500)).isEmpty();
+        core.resume();
+        assertThat(after(1_000)).isEmpty();
+        clientsWait = false;
+        assertThat(after(5_000)).isEmpty();
+
+        clientsWait = true;
+        assertThat(after(100)).containsExactly(Result.OUTAGE);
+    }
+
+    @Test
+    void aNodeThatKeepsStallingStillEndsItsWarmUpInAnOutage() {
+        start();
+        core.pause();
+        assertThat(after(1_000)).isEmpty();
+        clientsWait = true;
+        assertThat(after(5_100)).containsExactly(Result.OUTAGE);
+    }
+
+    @Test
     void afterAFailureTheNodeStillWaitsForItsReplicas() {
         catchingUp = true;
         start();
@@ -128,6 +155,11 @@ class WarmUpTest implements WarmUp.Host, WarmUp.Workload {
     @Override
     public boolean clientsAreWaiting() {
         return clientsWait;
+    }
+
+    @Override
+    public List<Loop> coreLoops() {
+        return List.of(core);
     }
 
     @Override

@@ -1,0 +1,53 @@
+package io.kvcluster.node.warmup;
+
+import io.kvcluster.node.seams.Clock;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Tells an outage from a stall of this node. A cold node on a busy machine can read no heartbeat for seconds, and then
+ * considers all of its peers down. Poll it regularly, from one loop.
+ */
+final class OutageDetector {
+    private static final long STALL_NANOS = Duration.ofMillis(500).toNanos();
+
+    /** The time that the node needs after a stall to read the heartbeats and to reopen links. */
+    private static final long RECOVERY_NANOS = Duration.ofSeconds(3).toNanos();
+
+    /** A node that keeps stalling must not lengthen a real outage by more than this. */
+    private static final long MAX_DOUBT_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private final WarmUp.Host host;
+    private final Clock clock;
+    private final AtomicInteger pendingProbes = new AtomicInteger();
+    private long probedNanos;
+    private long stalledNanos;
+    private long servedNanos;
+
+    OutageDetector(WarmUp.Host host, Clock clock) {
+        this.host = host;
+        this.clock = clock;
+        this.stalledNanos = clock.nanos() - RECOVERY_NANOS;
+        this.servedNanos = clock.nanos();
+    }
+
+    boolean isOutage() {
+        long now = clock.nanos();
+        probeLoops(now);
+        if (!host.clientsAreWaiting()) {
+            servedNanos = now;
+            return false;
+        }
+        return now - stalledNanos >= RECOVERY_NANOS || now - servedNanos >= MAX_DOUBT_NANOS;
+    }
+
+    private void probeLoops(long now) {
+        if (pendingProbes.get() == 0) {
+            probedNanos = now;
+            pendingProbes.set(host.coreLoops().size());
+            host.coreLoops().forEach(loop -> loop.post(pendingProbes::decrementAndGet));
+        } else if (now - probedNanos >= STALL_NANOS) {
+            stalledNanos = now;
+        }
+    }
+}
