@@ -41,10 +41,11 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
             Reason.TIMEOUT,
             Reason.NOT_BUILT);
 
-    /** An election or a leadership transfer usually takes a few milliseconds. The delay doubles with each try. */
+    /**
+     * An election or a leadership transfer usually takes a few milliseconds. A request that has already waited longer also
+     * retries later: its leader may have lost its peers, and a write that is forwarded to them would have an unknown outcome.
+     */
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-
-    private static final int MAX_DOUBLINGS = 16;
 
     /** A write is not retried this close to its deadline, where a late response would turn a refusal into an unknown outcome. */
     private static final long MIN_WRITE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -52,6 +53,7 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
     private final Execution execution;
     private final ReplicaSet.NodeServices node;
     private final GroupLeaders groups;
+    private final long startNanos;
     private final boolean leaderOnly;
     private final Loop.Timer deadline;
     private int tries;
@@ -72,7 +74,8 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
         this.node = node;
         this.groups = groups;
         this.leaderOnly = leaderOnly;
-        long left = execution.deadlineNanos() - node.clock().nanos();
+        this.startNanos = node.clock().nanos();
+        long left = execution.deadlineNanos() - startNanos;
         this.deadline = execution.loop().schedule(Math.max(0, left), this::expire);
     }
 
@@ -267,8 +270,8 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
         if (why != null && hopeless) {
             finish(why);
         } else if (why == null || why.reason() == Reason.NO_LEADER) {
-            retryAfter(
-                    Math.min(node.settings().retryAfterNanos(), FIRST_RETRY_NANOS << Math.min(tries, MAX_DOUBLINGS)));
+            long waitedNanos = node.clock().nanos() - startNanos;
+            retryAfter(Math.min(node.settings().retryAfterNanos(), Math.max(FIRST_RETRY_NANOS, waitedNanos)));
         } else {
             retryLater();
         }
