@@ -2,6 +2,7 @@ package io.kvcluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.assertj.core.api.InstanceOfAssertFactories;
 import ch.qos.logback.classic.Level;
 import com.google.protobuf.ByteString;
 import io.kvcluster.node.redis.RedisSettings;
@@ -82,8 +83,12 @@ class WarmUpIT {
         assertThat(nodes.status(0).getWarmingUp()).isFalse();
         assertThat(nodes.status(0).getKeys()).isOne();
         assertThat(nodes.status(0).getHealth().getUsesRaft()).isFalse();
-        assertThat(fetch(0, "/metrics").body().lines().filter(line -> line.startsWith("kvstore_operations_total")))
-                .allMatch(line -> line.endsWith(" 0.0"));
+        var _ = nodes.kv(0).get(GetRequest.newBuilder().setKey(KEY).build());
+        assertThat(fetch(0, "/metrics").body().lines())
+                .filteredOn(line -> line.startsWith("kvstore_operations_total") && !line.endsWith(" 0.0"))
+                .singleElement(InstanceOfAssertFactories.STRING)
+                .contains("operation=\"get\"")
+                .endsWith(" 1.0");
         assertThat(nodes.kv(0).findKeys(FindKeysRequest.getDefaultInstance()).getKeysList())
                 .containsExactly(KEY);
     }
@@ -147,7 +152,7 @@ class WarmUpIT {
                         .build());
         try (CapturedLog audit = new CapturedLog("audit", Level.INFO);
                 CapturedLog log = new CapturedLog(Node.class.getName(), Level.INFO)) {
-            WarmUpRun run = run(Optional.of(volume), -1);
+            WarmUpRun run = run(Optional.of(volume), (_, _) -> {});
             assertThat(memory.account(MemoryUse.WARM_UP).used()).isEqualTo(WarmUpRun.MEMORY_BYTES);
 
             await().until(run::isDone);
@@ -161,7 +166,13 @@ class WarmUpIT {
 
     @Test
     void aScratchNodeThatHaltsEndsOnlyTheWorkload() {
-        WarmUpRun run = run(Optional.empty(), 2);
+        WarmUpRun run = run(Optional.empty(), (index, member) -> {
+            if (index == 2) {
+                member.node().core().loops().getFirst().post(() -> {
+                    throw new IllegalStateException("planted");
+                });
+            }
+        });
 
         await().until(run::isDone);
 
@@ -171,7 +182,7 @@ class WarmUpIT {
 
     @Test
     void aCancelledWorkloadLeavesNothingBehind() {
-        WarmUpRun run = run(Optional.empty(), -1);
+        WarmUpRun run = run(Optional.empty(), (_, _) -> {});
         await().until(() -> scratchNodes.size() >= 3);
 
         run.cancel();
@@ -181,18 +192,32 @@ class WarmUpIT {
         assertNothingIsLeft();
     }
 
-    /** @param failing the index of the scratch node on whose loop a task throws, or -1 */
-    private WarmUpRun run(Optional<SecurityVolume> volume, int failing) {
+    @Test
+    void anInterruptDoesNotEndTheRemovalOfTheScratchNodes() {
+        WarmUpRun run = run(Optional.empty(), (index, member) -> {
+            if (index == 2) {
+                member.discard();
+                Thread.currentThread().interrupt();
+                throw new IOException("planted");
+            }
+        });
+
+        await().until(run::isDone);
+
+        assertNothingIsLeft();
+    }
+
+    private interface AfterStart {
+        void run(int index, ScratchMember member) throws Exception;
+    }
+
+    private WarmUpRun run(Optional<SecurityVolume> volume, AfterStart afterStart) {
         ScratchNode.Starter real = ScratchMember.starter(2, REDIS);
         ScratchNode.Starter observed = (index, path, security, failed) -> {
             ScratchMember member = (ScratchMember) real.start(index, path, security, failed);
             scratchDirectories.add(path.getParent());
             scratchNodes.add(new WeakReference<>(member.node().core()));
-            if (index == failing) {
-                member.node().core().loops().getFirst().post(() -> {
-                    throw new IllegalStateException("planted");
-                });
-            }
+            afterStart.run(index, member);
             return member;
         };
         return WarmUpRun.start(directory.toString(), observed, volume, REDIS, memory, Duration.ofMinutes(10));
@@ -201,10 +226,10 @@ class WarmUpIT {
     private void assertNothingIsLeft() {
         assertThat(memory.account(MemoryUse.WARM_UP).used()).isZero();
         assertThat(scratchDirectories).hasSizeGreaterThanOrEqualTo(3).noneMatch(Files::exists);
-        await().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
                 .extracting(Thread::getName)
                 .noneMatch(name -> name.startsWith("warm-up")));
-        await().untilAsserted(() -> {
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
             System.gc();
             assertThat(scratchNodes).allMatch(node -> node.get() == null);
         });

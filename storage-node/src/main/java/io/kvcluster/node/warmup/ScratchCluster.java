@@ -1,5 +1,6 @@
 package io.kvcluster.node.warmup;
 
+import java.util.concurrent.CompletableFuture;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.RingChange;
@@ -60,9 +61,22 @@ final class ScratchCluster {
         return nodes.stream().allMatch(ScratchNode::isReady);
     }
 
-    void discard() throws InterruptedException {
+    /** Blocks. Another thread does the work, because a cancellation that interrupted it would leave nodes running. */
+    void discard() {
         while (!nodes.isEmpty()) {
-            nodes.removeLast().discard();
+            ScratchNode node = nodes.removeLast();
+            CompletableFuture.runAsync(
+                            () -> discard(node),
+                            task -> Thread.ofPlatform().name("warm-up-discard").daemon().start(task))
+                    .join();
+        }
+    }
+
+    private static void discard(ScratchNode node) {
+        try {
+            node.discard();
+        } catch (InterruptedException unexpected) {
+            throw new IllegalStateException(unexpected);
         }
     }
 }
