@@ -2,7 +2,6 @@ package io.kvcluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.assertj.core.api.InstanceOfAssertFactories;
 import ch.qos.logback.classic.Level;
 import com.google.protobuf.ByteString;
 import io.kvcluster.node.redis.RedisSettings;
@@ -35,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -226,9 +226,10 @@ class WarmUpIT {
     private void assertNothingIsLeft() {
         assertThat(memory.account(MemoryUse.WARM_UP).used()).isZero();
         assertThat(scratchDirectories).hasSizeGreaterThanOrEqualTo(3).noneMatch(Files::exists);
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
-                .extracting(Thread::getName)
-                .noneMatch(name -> name.startsWith("warm-up")));
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+                        .extracting(Thread::getName)
+                        .noneMatch(name -> name.startsWith("warm-up")));
         await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
             System.gc();
             assertThat(scratchNodes).allMatch(node -> node.get() == null);

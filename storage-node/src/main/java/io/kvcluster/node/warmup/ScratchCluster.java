@@ -1,6 +1,5 @@
 package io.kvcluster.node.warmup;
 
-import java.util.concurrent.CompletableFuture;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.RingChange;
@@ -11,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Three temporary nodes with their own ring, directories and ports. Not thread-safe. */
@@ -67,7 +67,10 @@ final class ScratchCluster {
             ScratchNode node = nodes.removeLast();
             CompletableFuture.runAsync(
                             () -> discard(node),
-                            task -> Thread.ofPlatform().name("warm-up-discard").daemon().start(task))
+                            task -> Thread.ofPlatform()
+                                    .name("warm-up-discard")
+                                    .daemon()
+                                    .start(task))
                     .join();
         }
     }

@@ -30,8 +30,7 @@ class ClusterSimTest {
     @ParameterizedTest
     @EnumSource
     void detectsThePlantedFault(SeededFault fault) {
-        long known = fault == SeededFault.SKIP_WRITE_BACK ? 13 : SimRuns.FIRST_SEED;
-        assertThat(fault.planted.apply(() -> SimRuns.detectsFault(SEEDS, fault::run, known)))
+        assertThat(fault.planted.apply(() -> SimRuns.detectsFault(SEEDS, fault::run)))
                 .as("one of " + SEEDS + " seeds detects that " + fault + " violates a guarantee")
                 .isTrue();
     }

@@ -5,7 +5,6 @@ import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.repair.TimerTombstoneCollection;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.Store;
-import java.util.EnumSet;
 
 /** The faults that the simulation of leaderless replication must detect. */
 enum SeededFault {
@@ -28,41 +27,13 @@ enum SeededFault {
 
     /** The caller applies {@link #planted}. */
     Simulation.Result run(long seed) {
-        Simulation.Sabotage disk = this == SKIP_FSYNC ? Simulation.Sabotage.NO_FSYNC : Simulation.Sabotage.NOTHING;
-        return Simulation.run(plan(seed), components(), disk, false);
-    }
-
-    /** A skipped write-back shows only if the write and the later read repair are both slow, which is rare in a random plan. */
-    private SimPlan plan(long seed) {
-        if (this != SKIP_WRITE_BACK) {
-            return SimPlan.of(seed);
-        }
-        int nodes = 5;
-        int faultEveryMillis = 15;
-        int keys = 2;
-        int clients = 11;
-        int thinkMillis = 120;
-        int operationsPerClient = 60;
-        int hints = 4;
-        SimPlan.RepairPlan standard = SimPlan.RepairPlan.DEFAULT;
-        SimPlan.RepairPlan repair = new SimPlan.RepairPlan(
-                standard.repairIntervalMillis(), standard.coverLagMillis(), standard.hintWindowMillis(), hints);
-        return new SimPlan(
-                seed,
-                nodes,
-                /* loops= */ 1,
-                Policy.LAST_WRITER_WINS,
-                EnumSet.of(Fault.SLOW_LINK),
-                faultEveryMillis,
-                /* clockSpreadMillis= */ 0,
-                /* driftPerMillion= */ 0,
-                /* lossPerMillion= */ 0,
-                keys,
-                clients,
-                thinkMillis,
-                operationsPerClient,
-                /* leaveOneOffline= */ false,
-                repair);
+        Simulation.Sabotage sabotage = switch (this) {
+            case SKIP_FSYNC -> Simulation.Sabotage.NO_FSYNC;
+            // It shows only if a write and the later read repair both miss a replica, which ordered links rarely allow.
+            case SKIP_WRITE_BACK -> Simulation.Sabotage.LOST_WRITES;
+            default -> Simulation.Sabotage.NOTHING;
+        };
+        return Simulation.run(SimPlan.of(seed), components(), sabotage, false);
     }
 
     private NodeComponents components() {

@@ -2,6 +2,7 @@ package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.proto.peer.PeerFrame;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -111,15 +112,28 @@ final class Simulation {
             cluster.machines.forEach(machine -> machine.disk.ignoreForceOf("log/"));
         } else if (sabotage == Sabotage.SECOND_FSYNC) {
             cluster.machines.forEach(machine -> machine.disk.retryFailedForces());
+        } else if (sabotage == Sabotage.LOST_WRITES) {
+            cluster.network.edit((_, _, frame) -> clients.finished() ? frame : withoutSomeWrites(frame));
         }
     }
 
-    /** Faults planted in the simulated disks, to test that the checks detect them. */
+    private static PeerFrame withoutSomeWrites(PeerFrame frame) {
+        return frame.toBuilder()
+                .clearMessages()
+                .addAllMessages(frame.getMessagesList().stream()
+                        .filter(message -> !message.hasWriteRequest() || message.getId() % 2 == 0)
+                        .toList())
+                .build();
+    }
+
+    /** Faults planted in the simulated disks and network, to test that the checks detect them. */
     enum Sabotage {
         NOTHING,
         NO_FSYNC,
         /** A failed fsync is retried, and the retry falsely reports success. */
-        SECOND_FSYNC
+        SECOND_FSYNC,
+        /** Half of the writes to other replicas never arrive. This alone violates no guarantee. */
+        LOST_WRITES
     }
 
     static Result run(long seed) {
