@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,6 +27,9 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
     public static final int EXIT_BUG = 70;
 
     private static final Logger log = LoggerFactory.getLogger(SystemEnvironment.class);
+
+    /** Limits the wait for the loops' running tasks, which could otherwise write files after {@link #close}. */
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
     private final Clock clock;
     private final Disk disk;
@@ -162,6 +166,14 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
         EventLoops existing = network;
         if (existing != null) {
             existing.close();
+        }
+        long deadline = System.nanoTime() + STOP_LIMIT.toNanos();
+        try {
+            for (ThreadLoop loop : loops) {
+                loop.awaitStop(Duration.ofNanos(deadline - System.nanoTime()));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 

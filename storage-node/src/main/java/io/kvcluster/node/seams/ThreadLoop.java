@@ -1,5 +1,6 @@
 package io.kvcluster.node.seams;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -45,6 +46,13 @@ final class ThreadLoop implements Loop {
     void stop() {
         stopped = true;
         LockSupport.unpark(thread);
+    }
+
+    /** Waits until the thread has ended after {@link #stop}, or the time has passed. */
+    void awaitStop(Duration limit) throws InterruptedException {
+        if (!isCurrent()) {
+            thread.join(limit);
+        }
     }
 
     @Override

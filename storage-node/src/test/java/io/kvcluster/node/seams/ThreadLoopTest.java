@@ -42,6 +42,30 @@ class ThreadLoopTest {
     }
 
     @Test
+    void closingAnEnvironmentWaitsForTheRunningTaskOfALoop(@TempDir Path directory) throws Exception {
+        Thread closer = Thread.currentThread();
+        CountDownLatch running = new CountDownLatch(1);
+        AtomicReference<String> step = new AtomicReference<>("open");
+        AtomicReference<String> stepAtTheEnd = new AtomicReference<>();
+        SystemEnvironment environment = new SystemEnvironment(new FileDisk(directory));
+        environment.newLoop("busy", 4).post(() -> {
+            running.countDown();
+            while (step.get().equals("open")
+                    || (step.get().equals("closing") && closer.getState() != Thread.State.TIMED_WAITING)) {
+                Thread.onSpinWait();
+            }
+            stepAtTheEnd.set(step.get());
+        });
+        await(running);
+
+        step.set("closing");
+        environment.close();
+        step.set("closed");
+
+        assertThat(stepAtTheEnd).hasValue("closing");
+    }
+
+    @Test
     void tasksOfEachProducerRunSeriallyInOrder() throws Exception {
         int producers = 4;
         int each = 20_000;
