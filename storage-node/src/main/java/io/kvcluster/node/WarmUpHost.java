@@ -23,7 +23,7 @@ record WarmUpHost(NodeCore core, NodeHealth health, boolean restored) implements
      */
     boolean hasData() {
         StorageReport storage = core.store().report();
-        boolean firstWarmUp = health.warmingUp() && storage.identity().incarnation() == 1 && !restored;
+        boolean firstWarmUp = health.warmingUp() && core.store().recovery().lastLsn() == 0 && !restored;
         return !firstWarmUp && (storage.keys() > 0 || !storage.indexReady());
     }
 
@@ -33,6 +33,11 @@ record WarmUpHost(NodeCore core, NodeHealth health, boolean restored) implements
         return peers.reports().stream()
                         .noneMatch(peer -> peer.ready() && !peer.warmingUp() && peers.isReachable(peer.storeId()))
                 && (hasData() || peers.anyPeerHasData());
+    }
+
+    @Override
+    public boolean awaitsFirstHeartbeat() {
+        return core.peers().awaitsFirstHeartbeat();
     }
 
     @Override

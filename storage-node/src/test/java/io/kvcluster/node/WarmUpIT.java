@@ -10,6 +10,7 @@ import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.security.TestVolumes;
 import io.kvcluster.node.warmup.ScratchNode;
+import io.kvcluster.node.warmup.WarmUp;
 import io.kvcluster.node.warmup.WarmUpRun;
 import io.kvcluster.proto.kv.Consistency;
 import io.kvcluster.proto.kv.FindKeysRequest;
@@ -93,6 +94,21 @@ class WarmUpIT {
                 .containsExactly(KEY);
     }
 
+    /** In this warm JVM, the node is linked with its peers long before their next heartbeat. */
+    @Test
+    void aNodeThatRestartsQuicklyWaitsForTheHeartbeatsOfItsPeers() throws Exception {
+        startWithData();
+        nodes.set("KV_WARM_UP_SECONDS", "600");
+        for (int restart = 0; restart < 4; restart++) {
+            nodes.stop(0);
+            try (CapturedLog log = new CapturedLog(WarmUp.class.getName(), Level.INFO)) {
+                nodes.start(0);
+                await().until(() -> log.messages().stream().anyMatch(line -> !line.contains("result=stopped")));
+                assertThat(log.messages()).noneMatch(line -> line.contains("result=outage"));
+            }
+        }
+    }
+
     @Test
     void theWarmUpEndsWhenTheLastServingMemberStops() throws Exception {
         startWithData();
@@ -122,9 +138,12 @@ class WarmUpIT {
         nodes.close();
         nodes.set("KV_WARM_UP_SECONDS", "600");
 
-        nodes.startAll();
+        try (CapturedLog log = new CapturedLog(WarmUp.class.getName(), Level.INFO)) {
+            nodes.startAll();
 
-        await().until(() -> Stream.of(0, 1, 2).anyMatch(node -> endedWith(node, "outage")));
+            await().until(() -> !log.messages().isEmpty());
+            assertThat(log.messages().getFirst()).contains("result=outage");
+        }
     }
 
     @Test

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class Peer implements ClockPeer {
     static final int FRAME_HEADER_BYTES = 32;
 
+    /** The link error until the first attempt to connect has ended. */
+    static final String NEVER_CONNECTED = "never connected";
+
     final String storeId;
     final LaneState foreground;
     final LaneState bulk;
@@ -49,6 +52,9 @@ final class Peer implements ClockPeer {
     /** The oldest protocol version that the peer accepts. */
     volatile int protocolMin;
 
+    /** Whether a heartbeat has arrived. Until then, {@link #ready} and {@link #hasData} mean nothing. */
+    volatile boolean hasReported;
+
     volatile boolean ready;
 
     /** See {@link Peers#isWarmingUp}. */
@@ -70,7 +76,7 @@ final class Peer implements ClockPeer {
     volatile long sinceMillis;
     volatile boolean everReceived;
     volatile long lastReceivedNanos;
-    volatile String linkError = "never connected";
+    volatile String linkError = NEVER_CONNECTED;
 
     /** The latest link errors that were logged since the last link. Each address of the peer may have its own. */
     final Queue<String> loggedLinkErrors = EvictingQueue.create(8);

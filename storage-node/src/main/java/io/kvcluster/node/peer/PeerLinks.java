@@ -328,6 +328,7 @@ final class PeerLinks {
                 peer.warmingUp = heartbeat.getWarmingUp();
                 peer.hasData = heartbeat.getHasData();
                 peer.ready = heartbeat.getReady();
+                peer.hasReported = true;
                 peer.drainedEpoch = Math.max(peer.drainedEpoch, heartbeat.getGaveUpTo());
                 peer.diskFull = heartbeat.getDiskFull();
                 peer.roundTrip.onHeartbeat(heartbeat, wiring.clock().nanos());

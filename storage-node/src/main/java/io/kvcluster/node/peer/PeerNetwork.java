@@ -154,6 +154,19 @@ public final class PeerNetwork implements Peers {
                 : peer.warmingUp;
     }
 
+    /**
+     * Returns true while a peer that may serve clients has not sent its first heartbeat. A peer without a link counts only
+     * until any other has reported, because a connection to a lost machine takes seconds to fail. Thread-safe.
+     */
+    public boolean awaitsFirstHeartbeat() {
+        boolean anyHasReported = peers.all().stream().anyMatch(peer -> peer.hasReported);
+        return peers.all().stream()
+                .filter(peer -> !peer.hasReported)
+                .anyMatch(peer -> peer.foreground.established != null
+                        ? !peer.warmingUp
+                        : !anyHasReported && peer.linkError.equals(Peer.NEVER_CONNECTED));
+    }
+
     /** Returns true if any peer has reported that it has data for clients. Thread-safe. */
     public boolean anyPeerHasData() {
         return peers.all().stream().anyMatch(peer -> peer.hasData);

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Tells an outage from a stall of this node. A cold node on a busy machine can read no heartbeat for seconds, and then
- * considers all of its peers down. Poll it regularly, from one loop.
+ * Tells an outage from a lack of heartbeats. A node has none just after its start. On a busy machine, it can also read
+ * none for seconds, and then considers all of its peers down. Poll it regularly, from one loop.
  */
 final class OutageDetector {
     private static final long STALL_NANOS = Duration.ofMillis(500).toNanos();
@@ -38,7 +38,8 @@ final class OutageDetector {
             servedNanos = now;
             return false;
         }
-        return now - stalledNanos >= RECOVERY_NANOS || now - servedNanos >= MAX_DOUBT_NANOS;
+        boolean inDoubt = host.awaitsFirstHeartbeat() || now - stalledNanos < RECOVERY_NANOS;
+        return !inDoubt || now - servedNanos >= MAX_DOUBT_NANOS;
     }
 
     private void probeLoops(long now) {

@@ -41,6 +41,9 @@ public final class WarmUp {
         /** Whether the cluster has data, and no other member takes clients. */
         boolean clientsAreWaiting();
 
+        /** Whether a peer that may take clients has not reported its state yet. */
+        boolean awaitsFirstHeartbeat();
+
         /** The loops that read the peers' heartbeats. */
         List<Loop> coreLoops();
 
@@ -111,7 +114,8 @@ public final class WarmUp {
         Result result = result(elapsed.toNanos() >= limitNanos);
         Workload running = workload;
         if (result == null) {
-            if (running == null) {
+            // The workload would slow down a node that is about to take clients.
+            if (running == null && !host.clientsAreWaiting()) {
                 LOG.info(
                         "event=warming-up limitSeconds={}",
                         Duration.ofNanos(limitNanos).toSeconds());

@@ -17,6 +17,7 @@ class WarmUpTest implements WarmUp.Host, WarmUp.Workload {
     private final SimLoop core = new SimLoop(world, "core", 100);
     private final List<Result> results = new ArrayList<>();
     private boolean clientsWait;
+    private boolean awaitsHeartbeat;
     private boolean catchingUp;
     private boolean stopping;
     private boolean lacksMemory;
@@ -61,6 +62,29 @@ class WarmUpTest implements WarmUp.Host, WarmUp.Workload {
         catchingUp = true;
         start();
         assertThat(results).containsExactly(Result.OUTAGE);
+        assertThat(started).isZero();
+    }
+
+    @Test
+    void peersThatHaveNotReportedYetAreNoOutage() {
+        clientsWait = true;
+        awaitsHeartbeat = true;
+        start();
+        assertThat(results).isEmpty();
+        assertThat(started).isZero();
+
+        clientsWait = false;
+        awaitsHeartbeat = false;
+        assertThat(after(10_000)).isEmpty();
+        assertThat(started).isOne();
+    }
+
+    @Test
+    void peersThatNeverReportAreAnOutage() {
+        clientsWait = true;
+        awaitsHeartbeat = true;
+        start();
+        assertThat(after(4_100)).containsExactly(Result.OUTAGE);
         assertThat(started).isZero();
     }
 
@@ -155,6 +179,11 @@ class WarmUpTest implements WarmUp.Host, WarmUp.Workload {
     @Override
     public boolean clientsAreWaiting() {
         return clientsWait;
+    }
+
+    @Override
+    public boolean awaitsFirstHeartbeat() {
+        return awaitsHeartbeat;
     }
 
     @Override
