@@ -21,6 +21,11 @@ final class StateDirectory {
         return dir.toAbsolutePath().normalize();
     }
 
+    /** Returns the option that selects this directory in another command, with a leading space. Empty for the default. */
+    String option() {
+        return dir.equals(Path.of(".kvlocal")) ? "" : " --dir " + ShellWord.quote(dir.toString());
+    }
+
     Path kubeconfig() {
         return path().resolve("kubeconfig");
     }

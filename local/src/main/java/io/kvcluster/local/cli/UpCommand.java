@@ -215,7 +215,8 @@ final class UpCommand implements Callable<Integer> {
             String kv = ShellWord.quote(System.getProperty("kvcluster.command", "bin/kv"));
             out.println("  " + kv + " put key2 value2" + server + "; " + kv + " get key2" + server + "; " + kv
                     + " status" + server);
-            out.println("  " + kv + " local kill NODE      # the node restarts and keeps its data");
+            out.println(
+                    "  " + kv + " local kill NODE" + folder.option() + "      # the node restarts and keeps its data");
         }
         out.println("Web console: " + consoleUrl);
         out.println("Ctrl-C stops everything. Data is kept for the next start.");

@@ -68,8 +68,8 @@ public final class Rollout {
                 .toList();
         if (outdated.isEmpty()) {
             return failingPodWithOldRevision()
-                    .<Decision>map(pod ->
-                            restartIdle(pod, "it fails to start, and the template has changed since it was created"))
+                    .<Decision>map(pod -> restartIdle(
+                            pod, "its node is not running, and the template has changed since it was created"))
                     .orElseGet(UpToDate::new);
         }
         if (!templatesAreObserved()) {
