@@ -78,8 +78,11 @@ public final class Production implements AutoCloseable {
         Settings.text("storage.class").ifPresent(name -> storage.put("storageClassName", name));
         Spec spec = base.with("podTemplate", template).with("storage", storage).requiringAuthentication(List.of());
         // The small CPU request lets all pods of a scenario fit on a machine with two cores.
-        Map<String, String> limits = memory.equals("default") ? Map.of() : Map.of("memory", memory);
-        return spec.with("resources", Map.of("requests", Map.of("cpu", "100m"), "limits", limits));
+        Map<String, Object> resources = new HashMap<>(Map.of("requests", Map.of("cpu", "100m")));
+        if (!memory.equals("default")) {
+            resources.put("limits", Map.of("memory", memory));
+        }
+        return spec.with("resources", resources);
     }
 
     /** Creates a cluster from a {@link #spec}, and waits until it serves and archives. */
