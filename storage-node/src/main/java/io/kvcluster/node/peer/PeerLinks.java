@@ -169,10 +169,10 @@ final class PeerLinks {
         switch (verdict) {
             case Verdict.Rejected(String reason) -> {
                 reject(session, reason);
-                if (peer == null) {
-                    log.warn("Rejected {}: {}", session, reason);
-                } else {
+                if (peer != null) {
                     recordLinkError(peer, reason);
+                } else if (!isSelf(hello)) { // the dialling side reports that, once
+                    log.warn("Rejected {}: {}", session, reason);
                 }
             }
             case Verdict.Accepted()

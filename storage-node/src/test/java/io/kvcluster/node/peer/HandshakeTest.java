@@ -3,6 +3,8 @@ package io.kvcluster.node.peer;
 import static io.kvcluster.node.peer.PeerCluster.storeIdOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import io.kvcluster.node.CapturedLog;
 import io.kvcluster.node.peer.PeerCluster.Node;
 import io.kvcluster.node.peer.PeerCluster.OutcomeRecorder;
 import io.kvcluster.node.seams.SimTransport;
@@ -166,6 +168,16 @@ class HandshakeTest {
         a.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("a"), 1)));
         cluster.world.runForMillis(200);
         assertThat(a.report("b").linkError()).contains("dialled itself");
+    }
+
+    @Test
+    void aStoreThatKeepsDiallingTheStoreThatItReplacedWarnsOnce() {
+        Node a = cluster.startNode("a", "a", 1);
+        try (CapturedLog log = new CapturedLog(PeerLinks.class.getName(), Level.WARN)) {
+            a.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("a"), 1)));
+            cluster.world.runForMillis(10_000);
+            assertThat(log.messages()).singleElement().asString().contains("dialled itself");
+        }
     }
 
     @Test
