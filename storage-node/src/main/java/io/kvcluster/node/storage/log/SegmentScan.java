@@ -4,6 +4,7 @@ import io.kvcluster.node.seams.Disk.DiskFile;
 import io.kvcluster.node.storage.log.LogEntry.Header;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ final class SegmentScan {
     }
 
     private static final int WINDOW = 1 << 20;
+    private static final byte[] ZEROS = new byte[16 << 10];
 
     private final DiskFile file;
     private final LogFormat format;
@@ -99,8 +101,12 @@ final class SegmentScan {
             }
             Header head = read(at);
             if (head == null) {
-                invalidFrom = invalidFrom < 0 && !zeroAt(at) ? at : invalidFrom;
-                at += LogFormat.ALIGN;
+                if (zeroAt(at)) {
+                    at += skippableZeros();
+                } else {
+                    invalidFrom = invalidFrom < 0 ? at : invalidFrom;
+                    at += LogFormat.ALIGN;
+                }
                 continue;
             }
             if (invalidFrom >= 0) {
@@ -138,6 +144,18 @@ final class SegmentScan {
 
     private boolean zeroAt(int at) {
         return window.getLong(at - windowAt) == 0;
+    }
+
+    /**
+     * Returns the distance to the next boundary at which a header might not be all zeros. After a crash, most of the last
+     * segment is zeros, and a JVM that has just started would be slow to try each boundary.
+     */
+    private int skippableZeros() {
+        int from = at - windowAt;
+        int length = Math.min(ZEROS.length, window.limit() - from);
+        int mismatch = Arrays.mismatch(window.array(), from, from + length, ZEROS, 0, length);
+        int zeros = mismatch < 0 ? length : mismatch;
+        return LogFormat.ALIGN * (1 + Math.max(0, zeros - LogFormat.HEADER_BYTES) / LogFormat.ALIGN);
     }
 
     /** Loads the byte range into the window if necessary. */
