@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class Peer implements ClockPeer {
     static final int FRAME_HEADER_BYTES = 32;
 
-    /** The link error until the first attempt to connect has ended. */
-    static final String NEVER_CONNECTED = "never connected";
-
     final String storeId;
     final LaneState foreground;
     final LaneState bulk;
@@ -76,7 +73,10 @@ final class Peer implements ClockPeer {
     volatile long sinceMillis;
     volatile boolean everReceived;
     volatile long lastReceivedNanos;
-    volatile String linkError = NEVER_CONNECTED;
+    volatile String linkError = "never connected";
+
+    /** Whether the first attempt to connect has succeeded or failed. */
+    volatile boolean linkAttempted;
 
     /** The latest link errors that were logged since the last link. Each address of the peer may have its own. */
     final Queue<String> loggedLinkErrors = EvictingQueue.create(8);

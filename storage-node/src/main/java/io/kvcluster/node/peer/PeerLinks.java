@@ -243,6 +243,7 @@ final class PeerLinks {
             peer.ringEpochRequested = 0;
             peer.roundTrip.onNewLink();
             peer.linkError = "";
+            peer.linkAttempted = true;
             peer.loggedLinkErrors.clear();
             peer.sentMalformedMessage.set(false);
             if (wiring.self().warmingUp()) {
@@ -411,6 +412,7 @@ final class PeerLinks {
             return;
         }
         peer.linkError = reason;
+        peer.linkAttempted = true;
         if (!peer.loggedLinkErrors.contains(reason)) {
             peer.loggedLinkErrors.add(reason);
             log.warn("No link with {} (store {}): {}", peer.name, peer.storeId, reason);

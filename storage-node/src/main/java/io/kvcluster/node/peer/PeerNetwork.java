@@ -162,9 +162,8 @@ public final class PeerNetwork implements Peers {
         boolean anyHasReported = peers.all().stream().anyMatch(peer -> peer.hasReported);
         return peers.all().stream()
                 .filter(peer -> !peer.hasReported)
-                .anyMatch(peer -> peer.foreground.established != null
-                        ? !peer.warmingUp
-                        : !anyHasReported && peer.linkError.equals(Peer.NEVER_CONNECTED));
+                .anyMatch(peer ->
+                        peer.foreground.established != null ? !peer.warmingUp : !anyHasReported && !peer.linkAttempted);
     }
 
     /** Returns true if any peer has reported that it has data for clients. Thread-safe. */
