@@ -67,6 +67,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,6 +94,7 @@ final class Node {
     private final NodeMetrics metrics;
     private final SecurityComponents security;
     private final WarmUpHost warmUpHost;
+    private volatile @Nullable WarmUpRun warmUpRun;
 
     /**
      * Starts the node and blocks while the log is recovered. Probes are served immediately, clients once the node has a
@@ -324,25 +326,31 @@ final class Node {
     }
 
     private void warmUp() {
-        Optional<RedisSettings> redis = config.resp().map(RespConfig::settings);
         Duration limit = Duration.ofSeconds(config.warmUpSeconds());
         WarmUp.start(
                 core.peerLoop(),
                 environment.clock(),
                 limit,
                 warmUpHost,
-                () -> WarmUpRun.start(
-                        core.store().identity().storeIdText(),
-                        ScratchMember.starter(config.loops(), redis),
-                        security.volume().current(),
-                        redis,
-                        environment.memory(),
-                        limit),
+                () -> startWarmUpRun(limit),
                 (result, duration) -> {
                     metrics.warmUp().ended(result.label(), duration);
                     health.warmedUp();
                     clients.healthChanged();
                 });
+    }
+
+    private WarmUpRun startWarmUpRun(Duration limit) {
+        Optional<RedisSettings> redis = config.resp().map(RespConfig::settings);
+        WarmUpRun run = WarmUpRun.start(
+                core.store().identity().storeIdText(),
+                ScratchMember.starter(config.loops(), redis),
+                security.volume().current(),
+                redis,
+                environment.memory(),
+                limit);
+        warmUpRun = run;
+        return run;
     }
 
     private void onMembershipChange(Membership membership) {
@@ -393,6 +401,8 @@ final class Node {
         new NodeShutdown(health, http, clients, resp, core, transport, remoteCluster)
                 .run(Duration.ofMillis(config.shutdownGraceMillis()));
         environment.close();
+        // A quick shutdown ends before WarmUp notices it, and the process must not exit before the files are deleted.
+        Optional.ofNullable(warmUpRun).ifPresent(WarmUpRun::stop);
     }
 
     /** Stops a scratch node. Its clients and peers are stopping too, so nothing is drained. */

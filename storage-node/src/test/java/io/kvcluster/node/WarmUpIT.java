@@ -132,6 +132,20 @@ class WarmUpIT {
                 .isEqualTo(KEY);
     }
 
+    /** No other member takes clients, so the nodes stop without a drain. */
+    @Test
+    void aNodeThatStopsDuringItsWarmUpEndsTheWorkloadFirst() throws Exception {
+        nodes = new ThreeNodes(directory, "127.43.51", Map.of("KV_WARM_UP_SECONDS", "600"));
+        nodes.startAll();
+        nodes.pushFirstRing("LastWriterWins");
+        await().until(() -> threadNames().filter("warm-up"::equals).count() == 3);
+
+        for (int node = 0; node < 3; node++) {
+            nodes.stop(node);
+            assertThat(threadNames().filter("warm-up"::equals)).hasSize(2 - node);
+        }
+    }
+
     @Test
     void aClusterWithDataDoesNotWarmUpAfterAllNodesWereDown() throws Exception {
         startWithData();
@@ -246,13 +260,16 @@ class WarmUpIT {
         assertThat(memory.account(MemoryUse.WARM_UP).used()).isZero();
         assertThat(scratchDirectories).hasSizeGreaterThanOrEqualTo(3).noneMatch(Files::exists);
         await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
-                        .extracting(Thread::getName)
-                        .noneMatch(name -> name.startsWith("warm-up")));
+                .untilAsserted(() -> assertThat(threadNames().filter(name -> name.startsWith("warm-up")))
+                        .isEmpty());
         await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
             System.gc();
             assertThat(scratchNodes).allMatch(node -> node.get() == null);
         });
+    }
+
+    private static Stream<String> threadNames() {
+        return Thread.getAllStackTraces().keySet().stream().map(Thread::getName);
     }
 
     private void startWithData() throws Exception {

@@ -1,5 +1,6 @@
 package io.kvcluster.node.warmup;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.kvcluster.node.redis.RedisSettings;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.SystemEnvironment;
@@ -31,6 +32,7 @@ public final class WarmUpRun implements WarmUp.Workload {
 
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(4);
     private static final long QUIET_MILLIS = 400;
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
     /** The first round is interpreted, and takes about this many times longer than the second. */
     private static final int FIRST_ROUND_FACTOR = 3;
@@ -128,6 +130,12 @@ public final class WarmUpRun implements WarmUp.Workload {
             failure.compareAndSet(null, cause);
             cancel();
         }
+    }
+
+    /** Cancels the workload, and blocks until it has removed its threads and files, or for ten seconds. */
+    public void stop() {
+        cancel();
+        Uninterruptibles.joinUninterruptibly(thread, STOP_LIMIT);
     }
 
     @Override
