@@ -145,7 +145,10 @@ final class Leader implements Role {
         if (state.disk.isStalled(state.now, DISK_TIMEOUTS * timeout) && isReplaceable()) {
             return new Follower(state, null);
         }
-        followers.values().forEach(progress -> progress.retry(timeout, state.now));
+        for (Progress progress : followers.values()) {
+            // Congestion is a reason to wait longer only for appends that can still arrive.
+            progress.retry(progress.hasDroppedAppends() ? state.config.electionTimeoutTicks() : timeout, state.now);
+        }
         if (state.now % state.config.heartbeatTicks() == 0) {
             checkCongestedFollowers();
         }
@@ -353,7 +356,8 @@ final class Leader implements Role {
     /** Moves the next index back by a whole term after a rejected append (section 5.3 of the paper). */
     private void backtrack(Progress progress, Message.Rejected rejected) {
         if (rejected.previousIndex() < progress.matchIndex() || !progress.awaits(rejected.previousIndex())) {
-            return; // stale rejection
+            progress.rejectedOtherMessage(rejected.previousIndex());
+            return; // of a heartbeat, or of an append that has since been resent
         }
         LogPosition conflict = rejected.conflict();
         long before = rejected.last();

@@ -24,6 +24,8 @@ final class Progress {
     private int inFlightBytes;
     /** Consecutive retransmissions without a response. */
     private int retries;
+    /** The member has rejected a heartbeat that followed the appends in flight, so they are lost and not just slow. */
+    private boolean dropped;
 
     /** The highest commit index and ReadIndex round sent to the member. */
     private long sentCommit;
@@ -167,6 +169,7 @@ final class Progress {
             inFlightBytes -= inFlight.remove().bytes();
             probing = false;
             retries = 0;
+            dropped = false;
         }
         if (transferTarget != null && matchIndex >= transferTarget.index()) {
             transferTarget = null;
@@ -189,10 +192,20 @@ final class Progress {
         return false;
     }
 
+    /** Records a rejection that no append in flight {@link #awaits}. */
+    void rejectedOtherMessage(long previous) {
+        dropped |= !inFlight.isEmpty() && inFlight.getLast().last() == previous;
+    }
+
+    boolean hasDroppedAppends() {
+        return dropped;
+    }
+
     /** Resumes in probing mode from this index. */
     void probeFrom(long from) {
         nextIndex = Math.max(matchIndex + 1, from);
         probing = true;
+        dropped = false;
         inFlight.clear();
         inFlightBytes = 0;
     }
@@ -206,7 +219,7 @@ final class Progress {
     /** Resends unacknowledged entries with exponential backoff, so that a busy member does not get more work. */
     void retry(int ticks, long now) {
         // Large entries are more often slow than lost, and a second copy would slow the link further.
-        int doublings = Math.max(retries, inFlightBytes > LARGE_BYTES ? 2 : 0);
+        int doublings = Math.max(retries, inFlightBytes > LARGE_BYTES && !dropped ? 2 : 0);
         if (!inFlight.isEmpty() && now - inFlight.element().at() > (long) ticks << doublings) {
             retries = Math.min(retries + 1, MAX_RETRIES);
             resend();

@@ -153,6 +153,28 @@ class LeaderTest {
         assertThat(resentAfter(a.propose(1), "c")).containsExactly(3L);
     }
 
+    /** An overloaded node drops large messages. While member c is lost, nothing commits until b has the entry. */
+    @Test
+    void anAppendIsResentAfterOneElectionTimeoutIfTheHeartbeatBehindItIsRejected() {
+        ScriptedReplica a = leader("a", THREE);
+        a.step(new Event.Congestion(4));
+        a.propose(1 << 20);
+        Message.Rejected heartbeat = new Message.Rejected(term(1), 2, LogPosition.START, 1, 0, ReplicaState.INITIAL);
+
+        assertThat(resentAfter(a.receive("b", heartbeat), "b")).isEmpty();
+        assertThat(resentAfter(a.ticks(ELECTION_TICKS), "b")).isEmpty();
+        assertThat(resentAfter(a.ticks(1), "b")).containsExactly(1L);
+
+        a.receive("b", heartbeat);
+        assertThat(resentAfter(a.ticks(2 * ELECTION_TICKS), "b")).as("backoff").isEmpty();
+        assertThat(resentAfter(a.ticks(1), "b")).containsExactly(1L);
+
+        assertThat(resentAfter(a.ticks(8 * ELECTION_TICKS, "c"), "b"))
+                .as("without a rejection, the third copy may just be slow")
+                .isEmpty();
+        assertThat(a.leads()).isTrue();
+    }
+
     @Test
     void aLeaderRefusesVotesInItsTermAndReportsASecondLeader() {
         ScriptedReplica a = leader("a", THREE);
