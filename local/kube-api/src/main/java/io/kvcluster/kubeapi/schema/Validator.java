@@ -183,7 +183,10 @@ public final class Validator {
 
     private void addBoundError(JsonNode value, String path, String relation, BigDecimal limit) {
         errors.add(FieldError.invalid(
-                path, value.asText(), path + " in body should be " + relation + limit.toPlainString()));
+                path,
+                value.asText(),
+                path + " in body should be " + relation
+                        + limit.stripTrailingZeros().toPlainString()));
     }
 
     private void checkEnum(JsonNode value, JsonNode rules, String path) {

@@ -28,7 +28,7 @@ spec:
             - {rule: "self.factor <= self.replicas", message: "factor must not exceed replicas"}
             - {rule: "!has(oldSelf.limit) || (has(self.limit) && quantity(self.limit).compareTo(quantity(oldSelf.limit)) >= 0)", message: "limit may only grow"}
             properties:
-              replicas: {type: integer, format: int32, minimum: 0, maximum: 7, default: 3}
+              replicas: {type: integer, format: int32, minimum: 0, maximum: 7.0, default: 3}
               factor: {type: integer, minimum: 1, default: 1}
               size: {type: string, minLength: 1, maxLength: 8, pattern: "^[a-z]+$"}
               limit: {type: string, maxLength: 20}
