@@ -55,6 +55,10 @@ final class Launcher {
         command.add(java.toString());
         command.addAll(memoryFlags(Json.text(container, "resources", "limits", "memory")));
         command.addAll(image.javaFlags());
+        if (mounts.containsKey("/tmp")) {
+            // The files of a killed process are then deleted with its pod.
+            command.add("-Djava.io.tmpdir=" + mounts.get("/tmp"));
+        }
         command.addAll(Stream.of(given.getOrDefault(JAVA_OPTS_VARIABLE, "").split("\\s+"))
                 .filter(flag -> !flag.isEmpty())
                 .toList());

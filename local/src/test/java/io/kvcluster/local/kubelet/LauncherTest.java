@@ -16,11 +16,15 @@ class LauncherTest {
     private Path folder;
 
     private List<String> command(String container) throws Exception {
+        return command(container, Map.of());
+    }
+
+    private List<String> command(String container, Map<String, Path> mounts) throws Exception {
         ObjectNode pod = Json.parseYamlDocuments("metadata: {namespace: default, name: kv-0}")
                 .getFirst();
         ImageCommand image = new ImageCommand("test/node", List.of("-Dimage"), "x.jar", "Main", Map.of());
         return new Launcher(Path.of("java"), List.of(image), FaultFiles.create(folder, false))
-                .prepare(pod, Json.parseYamlDocuments(container).getFirst(), "127.0.0.9", Map.of(), new ObjectCache())
+                .prepare(pod, Json.parseYamlDocuments(container).getFirst(), "127.0.0.9", mounts, new ObjectCache())
                 .command();
     }
 
@@ -29,6 +33,12 @@ class LauncherTest {
         String container = "{image: 'test/node:1', args: [--x], env: [{name: JAVA_OPTS, value: ' -Xmx99m  -Dmore '}]}";
         assertThat(command(container)).endsWith("-Dimage", "-Xmx99m", "-Dmore", "-cp", "x.jar", "Main", "--x");
         assertThat(command("{image: 'test/node:1'}")).endsWith("-Dimage", "-cp", "x.jar", "Main");
+    }
+
+    @Test
+    void temporaryFilesGoToTheVolumeThatIsMountedForThem() throws Exception {
+        assertThat(command("{image: 'test/node:1'}", Map.of("/tmp", Path.of("/pods/kv-0/tmp"))))
+                .contains("-Djava.io.tmpdir=/pods/kv-0/tmp");
     }
 
     @Test
