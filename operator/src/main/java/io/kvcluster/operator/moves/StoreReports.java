@@ -13,7 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Converts node reports into input for the ring state machine. A store without a report is omitted, which means
@@ -31,7 +33,12 @@ final class StoreReports {
         new TreeMap<>(observation.pods())
                 .values()
                 .forEach(pod -> last(pod).ifPresent(report -> reports.add(storeReport(pod, report))));
-        return new MemberReports(reports);
+        Set<String> warmingUp = observation.pods().values().stream()
+                .flatMap(pod -> last(pod).stream())
+                .filter(NodeReport::warmingUp)
+                .map(NodeReport::storeId)
+                .collect(Collectors.toSet());
+        return new MemberReports(reports, warmingUp);
     }
 
     /** Returns a wait if two pods have the same store ID. Their reports are ambiguous, so no decision may use them. */

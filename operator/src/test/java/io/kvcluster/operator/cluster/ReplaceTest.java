@@ -33,6 +33,19 @@ class ReplaceTest {
     }
 
     @Test
+    void aRebuildDoesNotWaitForTheWarmUpOfTheReplacement() {
+        ClusterSimulator stage = ClusterSimulator.settled("{replicas: 3, partitions: 16}");
+        String old = stage.storeOf("demo-1");
+
+        stage.modifyReports((pod, report) -> report.warmingUp = pod.equals("demo-1"))
+                .losePvc("demo-1")
+                .run();
+
+        assertThat(stage.ring().member(old)).isEmpty();
+        assertThat(stage.ring().partitionsOf(stage.storeOf("demo-1"))).hasSize(16);
+    }
+
+    @Test
     void aReplacementWithoutASpareMemberDoesNotBlameTheSpec() {
         ClusterSimulator stage = ClusterSimulator.settled("{replicas: 3, partitions: 16}");
         stage.losePvc("demo-1");

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -44,6 +45,22 @@ class ScaleTest {
         assertThat(stage.status().operation()).isNull();
         int grown = indexOf(stage, "update StatefulSet/demo");
         assertThat(grown).isLessThan(indexOf(stage, "demo-3 joins with store " + stage.storeOf("demo-3")));
+    }
+
+    /** The writes of a moving partition would otherwise wait for cold nodes. */
+    @Test
+    void partitionsMoveToNewMembersOnlyAfterTheirWarmUp() {
+        Set<String> cold = new TreeSet<>(Set.of("demo-3", "demo-4", "demo-5"));
+        ClusterSimulator stage = ClusterSimulator.settled(THREE)
+                .modifyReports((pod, report) -> report.warmingUp = cold.contains(pod))
+                .applySpec(SIX)
+                .run();
+        assertThat(stage.members()).hasSize(6);
+        assertThat(stage.executedSteps).noneMatch(step -> step.contains("starts moving"));
+        assertThat(stage.status().operation().blockedBy()).endsWith(", a target replica, is warming up");
+
+        cold.clear();
+        assertSettled(stage.run(), 6, 3);
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The latest report of each store, by store ID. A missing report means that the state is unknown, which never permits a
@@ -13,9 +14,18 @@ import java.util.Optional;
  */
 public final class MemberReports {
     private final Map<String, StoreReport> byStoreId = new LinkedHashMap<>();
+    private final Set<String> warmingUp;
 
-    /** @throws IllegalArgumentException if a store has more than one report */
     public MemberReports(Collection<StoreReport> reports) {
+        this(reports, Set.of());
+    }
+
+    /**
+     * @param warmingUp the IDs of the stores whose nodes have just started, and are still slow
+     * @throws IllegalArgumentException if a store has more than one report
+     */
+    public MemberReports(Collection<StoreReport> reports, Set<String> warmingUp) {
+        this.warmingUp = Set.copyOf(warmingUp);
         for (StoreReport report : reports) {
             if (byStoreId.put(report.storeId(), report) != null) {
                 throw new IllegalArgumentException("duplicate report for store " + report.storeId());
@@ -35,6 +45,10 @@ public final class MemberReports {
 
     boolean isLive(Member member) {
         return reportOf(member).filter(StoreReport::live).isPresent();
+    }
+
+    boolean isWarmingUp(Member member) {
+        return warmingUp.contains(member.getStoreId());
     }
 
     /** Returns whether the member is live and has no suspect partitions. */
