@@ -91,7 +91,7 @@ final class MoveScheduler {
         boolean orphaned = members(current.getReplicasList()).stream().allMatch(Member::getDiskGone);
         Move.Builder move = target.move(partition);
         Optional<String> obstacle = checkTargetsLive(current.getReplicasList(), to)
-                .or(() -> checkTargetsWarm(current.getReplicasList(), to))
+                .or(() -> checkTargetsWarm(partition, current.getReplicasList(), to))
                 .or(() -> QuorumChange.blockingReason(
                         current, members(current.getReplicasList()), move.build(), members(to), reports))
                 .or(() -> orphaned ? Optional.empty() : checkCopyCanStart(partition, current.getReplicasList(), to));
@@ -129,11 +129,12 @@ final class MoveScheduler {
     }
 
     /** Writes need a quorum of the targets as soon as a move starts. A lost replica is rebuilt at once nevertheless. */
-    private Optional<String> checkTargetsWarm(List<Integer> from, List<Integer> to) {
-        boolean rebuild = members(from).stream()
-                .anyMatch(member -> member.getState() == MemberState.REPLACED || member.getDiskGone());
+    private Optional<String> checkTargetsWarm(int partition, List<Integer> from, List<Integer> to) {
+        if (hasReplacedReplica(partition)) {
+            return Optional.empty();
+        }
         return members(difference(to, from)).stream()
-                .filter(member -> !rebuild && reports.isWarmingUp(member))
+                .filter(reports::isWarmingUp)
                 .findFirst()
                 .map(member -> member.getName() + ", a target replica, is warming up");
     }
