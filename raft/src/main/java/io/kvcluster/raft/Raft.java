@@ -128,7 +128,7 @@ public final class Raft {
         }
         boolean later = members.epoch() > state.members.epoch();
         String before = role.leader();
-        state.members = members;
+        state.adopt(members);
         if (later) {
             state.enterTerm(new Term(members.epoch(), 0));
             become(

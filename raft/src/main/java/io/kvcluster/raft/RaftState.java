@@ -52,6 +52,15 @@ final class RaftState {
         this.commitIndex = Math.max(stored.applied(), stored.start().index());
         this.appliedIndex = commitIndex;
         this.disk = new DiskWrites(log.lastIndex());
+        adopt(members);
+    }
+
+    /** The caller starts a new term if the epoch has changed, which also persists the history. */
+    void adopt(RaftMembers next) {
+        members = next;
+        if (next.epoch() >= term.epoch()) {
+            history = history.under(next, self, log.start().term().epoch());
+        }
     }
 
     // --- members that warm up
@@ -206,10 +215,18 @@ final class RaftState {
     private boolean includesLastLeader(Map<String, Evidence> votes) {
         Term last = log.last().term();
         return replicaState.complete()
-                && last.epoch() == members.epoch()
+                && (last.epoch() == members.epoch() || allLeadersAreStillVotersSince(last))
                 && isConfirmQuorum(self::equals)
                 && holdsInEverySet(set -> set.isUnanimous(
                         voter -> votes.get(voter) == Evidence.COMPLETE || !history.mayHaveVotedSince(last, voter)));
+    }
+
+    /** For a term of an earlier ring. A forced recovery changes the membership without a commit, so it hides leaders. */
+    private boolean allLeadersAreStillVotersSince(Term last) {
+        return history.knowsLeadersSince(last)
+                && members.recoveryEpoch() <= last.epoch()
+                && history.lastVotes().keySet().stream()
+                        .allMatch(member -> members.isVoter(member) || !history.mayHaveVotedSince(last, member));
     }
 
     boolean isConfirmQuorum(Predicate<String> answered) {

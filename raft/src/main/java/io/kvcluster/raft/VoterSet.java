@@ -51,6 +51,11 @@ public record VoterSet(List<String> voters, int commitQuorum, Set<String> lost) 
         return hasAtLeast(voters.size() - votesNeeded() + 1, answered);
     }
 
+    /** Whether every election needs this member's vote, even if no voter is lost. */
+    boolean needs(String member) {
+        return votesNeeded() == voters.size() && voters.contains(member);
+    }
+
     /** An election quorum must intersect every majority and every commit quorum. */
     private int votesNeeded() {
         return Math.max(voters.size() / 2 + 1, voters.size() - commitQuorum + 1);

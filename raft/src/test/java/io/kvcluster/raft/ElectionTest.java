@@ -15,6 +15,7 @@ import io.kvcluster.raft.ScriptedReplica.Output;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -125,7 +126,7 @@ class ElectionTest {
     @CsvSource({"b, 2, true", "c, 1, true", "c, 2, false", "c, 3, false"})
     void aReplicaWhoseVoteEveryElectionNeedsWinsUnlessAnIncompleteVoterMayHaveLed(
             String votedFor, long election, boolean wins) {
-        VoterHistory history = new VoterHistory(0, null, Term.NONE, Map.of(votedFor, term(election)));
+        VoterHistory history = new VoterHistory(0, null, Term.NONE, Map.of(votedFor, term(election)), 0);
         ScriptedReplica a =
                 new ScriptedReplica("a", COMMIT_ON_ONE, stored(term(3), entries(2), ReplicaState.INITIAL, history));
 
@@ -139,7 +140,7 @@ class ElectionTest {
     }
 
     @Test
-    void incompleteVotersElectNobodyWhoseVoteWasNotNeededOrWhoseLogIsOfAnEarlierRing() {
+    void incompleteVotersElectNobodyWhoseVoteWasNotNeededOrWhoseVotesOfAnEarlierRingAreUnknown() {
         ScriptedReplica optional = new ScriptedReplica("a", THREE, stored(term(1), entries(1)));
         ScriptedReplica earlier = new ScriptedReplica(
                 "a", new RaftMembers(2, COMMIT_ON_ONE.sets(), Set.of()), stored(term(1), entries(1)));
@@ -150,10 +151,62 @@ class ElectionTest {
         }
     }
 
+    /**
+     * The replica a has an entry of ring 1, and no leader has been elected under the last ring when c loses its data.
+     * A membership is a list of voter sets, each with its commit quorum.
+     */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "the voters stay,                        a, abc1; abc1,            0, true",
+        "the leader is complete,                 b, abc1; abc1; abc1,      0, true",
+        "a move lowered the quorum,              b, abc2 abc1; abc1,       0, true",
+        "a follower left,                        b, abd1 abc1; abc1,       0, true",
+        "the leader lost its data,               c, abc1; abc1,            0, false",
+        "the leader left,                        d, abd1 abc1; abc1,       0, false",
+        "a ring in between did not need a,       b, abc1; abc2; abc1,      0, false",
+        "a move may have rolled back in between, b, abc2 abc1; abc2 abc1; abc1, 0, false",
+        "a recovery may have hidden a ring,      b, abc1; abc1,            2, false"
+    })
+    void aReplicaThatKnowsTheLeadersOfEarlierRingsWinsUnlessOneOfThemMayHaveMore(
+            String name, String leader, String memberships, long recoveryEpoch, boolean wins) {
+        String[] rings = memberships.split("; ");
+        ScriptedReplica a = new ScriptedReplica("a", members(1, rings[0], 0));
+        if (leader.equals("a")) {
+            a.elect();
+        } else {
+            a.receive(leader, new Message.Vote(term(1), LogPosition.START));
+            a.receive(leader, new Message.Append(term(1), LogPosition.START, entries(1), 0, 0, 0, 0));
+        }
+        assertThat(a.raft.last()).isEqualTo(position(1, 1));
+        for (int i = 1; i < rings.length; i++) {
+            a = a.restartedWith(members(i + 1, rings[i], recoveryEpoch));
+            // A split vote, which must not erase the votes of earlier rings.
+            a.receive("b", new Message.Vote(new Term(i + 1, 1), a.raft.last()));
+        }
+
+        a = a.restartedWith(members(rings.length, rings[rings.length - 1], recoveryEpoch));
+        Term next = new Term(rings.length, 2);
+        a.step(new Event.Campaign());
+        a.receive("b", new Message.PreVoteResponse(next, true, Evidence.COMPLETE));
+        a.receive("c", new Message.PreVoteResponse(next, true, Evidence.NONE));
+        a.receive("b", new Message.VoteResponse(next, true, Evidence.COMPLETE));
+        a.receive("c", new Message.VoteResponse(next, true, Evidence.NONE));
+
+        assertThat(a.leads()).isEqualTo(wins);
+    }
+
+    private static RaftMembers members(long epoch, String sets, long recoveryEpoch) {
+        List<VoterSet> parsed = Stream.of(sets.split(" "))
+                .map(set -> new VoterSet(
+                        List.of(set.substring(0, 3).split("")), Integer.parseInt(set.substring(3)), Set.of()))
+                .toList();
+        return new RaftMembers(epoch, parsed, Set.of(), recoveryEpoch);
+    }
+
     @ParameterizedTest
     @CsvSource({"1, true", "2, false"})
     void aForcedRecoveryLetsAReplicaLeadThatLostDataUnderAnEarlierRing(long lossEpoch, boolean leads) {
-        VoterHistory history = new VoterHistory(lossEpoch, null, term(1), Map.of());
+        VoterHistory history = new VoterHistory(lossEpoch, null, term(1), Map.of(), 0);
         ScriptedReplica a = new ScriptedReplica(
                 "a",
                 new RaftMembers(2, THREE.sets(), Set.of(), 2),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -38,7 +39,8 @@ final class ScriptedReplica {
     final Raft raft;
     private final String self;
     private final RaftMembers members;
-    private final ArrayDeque<Long> writes = new ArrayDeque<>();
+    private final ArrayDeque<Effect.Persist> writes = new ArrayDeque<>();
+    private final SimDisk disk;
     private boolean diskStalled;
 
     ScriptedReplica(String self, RaftMembers members) {
@@ -49,6 +51,7 @@ final class ScriptedReplica {
         this.raft = new Raft(self, CONFIG, new Random(1), members, stored);
         this.self = self;
         this.members = members;
+        this.disk = SimDisk.with(stored);
     }
 
     /** Returns the members of {@link #THREE} with another commit quorum. */
@@ -121,7 +124,7 @@ final class ScriptedReplica {
 
     Output step(Event event) {
         List<Effect> effects = new ArrayList<>(raft.step(event));
-        new Output(effects).all(Effect.Persist.class).forEach(write -> writes.add(write.number()));
+        writes.addAll(new Output(effects).all(Effect.Persist.class));
         if (!diskStalled && !writes.isEmpty()) {
             effects.addAll(completeWrite().effects());
         }
@@ -134,7 +137,14 @@ final class ScriptedReplica {
 
     /** Completes the oldest write. */
     Output completeWrite() {
-        return step(new Event.Persisted(writes.remove()));
+        Effect.Persist write = writes.remove();
+        disk.write(write, Collections.nCopies(write.entries().size(), 0L), 0);
+        return step(new Event.Persisted(write.number()));
+    }
+
+    /** Returns this replica after a crash, with the writes that it had completed. */
+    ScriptedReplica restartedWith(RaftMembers next) {
+        return new ScriptedReplica(self, next, disk.stored());
     }
 
     Output receive(String from, Message message) {

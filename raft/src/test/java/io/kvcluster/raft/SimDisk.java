@@ -21,6 +21,18 @@ final class SimDisk {
     LogPosition start = LogPosition.START;
     long applied;
 
+    static SimDisk with(PersistentState stored) {
+        SimDisk disk = new SimDisk();
+        disk.term = stored.term();
+        disk.vote = stored.vote();
+        disk.replica = stored.replica();
+        disk.history = stored.history();
+        disk.start = stored.start();
+        disk.applied = stored.applied();
+        stored.entries().forEach(entry -> disk.log.put(disk.last().index() + 1, new DiskEntry(entry, 0)));
+        return disk;
+    }
+
     void write(Effect.Persist write, List<Long> ids, long appliedThen) {
         term = write.term();
         vote = write.vote();
@@ -51,14 +63,14 @@ final class SimDisk {
         vote = null;
         term = new Term(term.epoch(), term.election() + (1 << 20));
         replica = new Message.ReplicaState(replica.generation() + 1, false);
-        history = new VoterHistory(epoch, null, term, Map.of());
+        history = new VoterHistory(epoch, null, term, Map.of(), 0);
     }
 
     /** An entry is damaged: it and all later ones are gone, but the position of the last one is known. */
     void loseEntriesFrom(long index, long epoch) {
         LogPosition before = history.heldUpTo();
         LogPosition held = replica.complete() || (before != null && last().isUpToDateWith(before)) ? last() : before;
-        history = new VoterHistory(epoch, held, history.unknownUpTo(), history.lastVotes());
+        history = new VoterHistory(epoch, held, history.unknownUpTo(), history.lastVotes(), history.neededSince());
         replica = new Message.ReplicaState(replica.generation() + 1, false);
         log.tailMap(index, true).clear();
         applied = Math.min(applied, index - 1);

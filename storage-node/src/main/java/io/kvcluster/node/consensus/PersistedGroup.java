@@ -70,7 +70,8 @@ record PersistedGroup(PersistentState stored, GroupState state, List<RaftEntry> 
                 state.getLossEpoch(),
                 state.hasHeldUpTo() ? RaftCodec.decode(state.getHeldUpTo()) : null,
                 RaftCodec.decode(state.hasVotesUnknownUpTo() ? state.getVotesUnknownUpTo() : state.getTerm()),
-                lastVotes);
+                lastVotes,
+                state.getNeededSinceEpoch());
     }
 
     /** @param released see {@link #released} */
@@ -81,6 +82,7 @@ record PersistedGroup(PersistentState stored, GroupState state, List<RaftEntry> 
                 .setStart(RaftCodec.encode(persist.start()))
                 .setReleased(released)
                 .setLossEpoch(persist.history().lossEpoch())
+                .setNeededSinceEpoch(persist.history().neededSince())
                 .setVotesUnknownUpTo(RaftCodec.encode(persist.history().unknownUpTo()));
         persist.history().lastVotes().forEach((member, term) -> state.putLastVotes(member, RaftCodec.encode(term)));
         LogPosition held = persist.history().heldUpTo();
