@@ -47,7 +47,7 @@ public sealed interface Event {
     /** The {@link Effect.Persist} with this number is durable. */
     record Persisted(long number) implements Event {}
 
-    /** The state transfer requested by an {@link Effect.StartStateTransfer} is complete and durable. */
+    /** The state transfer requested by an {@link Effect.StartStateTransfer} is complete and durable. Ignored unless it reached {@link Raft#transferTarget}. */
     record StateTransferred(LogPosition upTo) implements Event {}
 
     /** A client is waiting and no leader is known: campaign now instead of at the election timeout. */

@@ -13,7 +13,7 @@ final class Follower implements Role {
     /** This replica voted for another candidate, which gets a full timeout to win. */
     private boolean voted;
 
-    private @Nullable LogPosition transferTarget;
+    private @Nullable LogPosition requestedTransfer;
     private long minMatchIndex;
 
     /** @param leader null if no leader is known */
@@ -218,8 +218,9 @@ final class Follower implements Role {
 
     private Follower handleStateTransfer(String from, Message.StateTransfer copy) {
         boolean here = copy.upTo().index() <= state.commitIndex() || state.log.has(copy.upTo());
-        if (!here && !copy.upTo().equals(transferTarget)) {
-            transferTarget = copy.upTo();
+        if (!here && !copy.upTo().equals(requestedTransfer)) {
+            requestedTransfer = copy.upTo();
+            state.transferTarget = copy.upTo();
             state.emit(new Effect.StartStateTransfer(from, copy.upTo()));
         }
         state.sendWhenStateIsDurable(

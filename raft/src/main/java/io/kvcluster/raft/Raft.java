@@ -295,6 +295,11 @@ public final class Raft {
         return state.commitIndex();
     }
 
+    /** The position that a state transfer must reach, or null if none is wanted. */
+    public @Nullable LogPosition transferTarget() {
+        return state.transferTarget;
+    }
+
     /** The position before the first retained entry. */
     public LogPosition start() {
         return state.log.start();

@@ -22,6 +22,9 @@ final class RaftState {
     int timeoutFactor = 1;
     Set<String> fullDisks = Set.of();
     Set<String> warmingUp = Set.of();
+    /** The position of the latest state transfer, until it completes. */
+    @Nullable LogPosition transferTarget;
+
     private Term term;
     private @Nullable String votedFor;
     private Message.ReplicaState replicaState;
@@ -57,6 +60,9 @@ final class RaftState {
 
     /** The caller starts a new term if the epoch has changed, which also persists the history. */
     void adopt(RaftMembers next) {
+        if (next.recoveryEpoch() != members.recoveryEpoch()) {
+            transferTarget = null; // the group may have lost that entry, and will reuse its index
+        }
         members = next;
         if (next.epoch() >= term.epoch()) {
             history = history.under(next, self, log.start().term().epoch());
@@ -261,6 +267,10 @@ final class RaftState {
 
     /** Restarts the log after a state transfer up to this position. */
     void completeStateTransfer(LogPosition upTo) {
+        if (!upTo.equals(transferTarget)) {
+            return;
+        }
+        transferTarget = null;
         if (upTo.index() <= commitIndex || log.has(upTo)) {
             return;
         }

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvcluster.raft.Message.ReplicaState;
 import io.kvcluster.raft.ScriptedReplica.Output;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -115,5 +116,21 @@ class FollowerTest {
         assertThat(matches(b.receive("a", request), "a")).containsExactly(0L);
         b.completeWrite();
         assertThat(matches(b.receive("a", request), "a")).containsExactly(4L);
+    }
+
+    /** The recovery has lost entry 4. The new leader later reaches the same index with other entries. */
+    @Test
+    void aForcedRecoveryEndsAStateTransfer() {
+        ScriptedReplica b = new ScriptedReplica("b", THREE, stored(term(1), entries(1)));
+        b.receive("a", new Message.StateTransfer(term(1), position(4, 1), 0));
+        Term recovered = new Term(2, 1);
+        List<Entry> entry = List.of(new Entry(recovered, 1));
+
+        b.step(new Event.MembershipChanged(new RaftMembers(2, THREE.sets(), Set.of(), 2)));
+        b.receive("c", new Message.Append(recovered, position(1, 1), entry, 2, 0, 0, 0));
+        b.step(new Event.StateTransferred(position(4, 1)));
+
+        assertThat(b.raft.last()).isEqualTo(new LogPosition(2, recovered));
+        assertThat(b.raft.commitIndex()).isEqualTo(2);
     }
 }

@@ -5,7 +5,7 @@ import io.kvcluster.testing.SourcePatch;
 /** Planted faults that each break one rule of Raft, with a simulation seed that detects the fault. */
 enum RaftFault {
     READ_JOINS_A_ROUND_IN_FLIGHT(
-            55,
+            84,
             patch(
                     "ReadRounds",
                     "nextRound.add(token);",
@@ -16,7 +16,7 @@ enum RaftFault {
                     "RaftState",
                     "boolean isCommitQuorum(Predicate<String> holds) {",
                     "boolean isCommitQuorum(Predicate<String> holds) { if (members.learners().stream().anyMatch(holds)) return true;")),
-    ACCEPT_RESPONSE_OF_OLD_TERM(413, patch("Raft", "-> {} // obsolete", "-> become(role.receive(from, message));")),
+    ACCEPT_RESPONSE_OF_OLD_TERM(677, patch("Raft", "-> {} // obsolete", "-> become(role.receive(from, message));")),
     COMMIT_ENTRY_OF_OLD_TERM(369, patch("Leader", "&& index >= noOpIndex", "")),
     ACKNOWLEDGE_BEFORE_FSYNC(1, patch("Follower", "state.disk.durable() >= message.last()", "true")),
     COUNT_OWN_LOG_BEFORE_FSYNC(2, patch("Leader", "return state.disk.durable();", "return state.log.lastIndex();")),

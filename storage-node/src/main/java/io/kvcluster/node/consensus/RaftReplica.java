@@ -112,7 +112,6 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
                 entries.markStored(entry);
             }
         }
-        this.stateTransfer = new StateTransferTracker(context, partition);
         this.evicted = new EvictedEntries(context.loader(), partition, entries, this::run);
         this.sender = new RaftSender(context, partition, entries, evicted);
         this.applier =
@@ -120,6 +119,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         stateMachine.attach(entries.unstored(applier::appliedIndex));
         this.core =
                 new Raft(context.storeId(), context.settings().raft(), context.random(), members, persisted.stored());
+        this.stateTransfer = new StateTransferTracker(context, partition, core::transferTarget);
     }
 
     // --- task serialization
@@ -166,7 +166,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
                 readable.forEach(token -> reads.readable(token, index, applier.appliedIndex()));
             case Effect.ReadsFailed(List<Long> lost) -> lost.forEach(reads::lost);
             case Effect.Refused(Effect.Refused.Cause why) -> refused = why;
-            case Effect.StartStateTransfer(String from, LogPosition upTo) -> stateTransfer.start(from, upTo);
+            case Effect.StartStateTransfer(String from, LogPosition _) -> stateTransfer.start(from);
             case Effect.LeaderChanged(String peer, Term term) -> {
                 leader = peer;
                 context.events().leaderChanged(partition, peer, term);

@@ -14,16 +14,16 @@ final class StateTransferTracker {
 
     private final RaftContext context;
     private final int partition;
-    private @Nullable LogPosition target;
+    private final Supplier<@Nullable LogPosition> target;
     private boolean retryScheduled;
 
-    StateTransferTracker(RaftContext context, int partition) {
+    StateTransferTracker(RaftContext context, int partition, Supplier<@Nullable LogPosition> target) {
         this.context = context;
         this.partition = partition;
+        this.target = target;
     }
 
-    void start(String leader, LogPosition upTo) {
-        target = upTo;
+    void start(String leader) {
         context.events().stateTransferStarted(partition);
         context.stateTransfers().start(partition, leader);
     }
@@ -35,9 +35,8 @@ final class StateTransferTracker {
      * @return the position that the transfer reached, or null if it is not complete
      */
     @Nullable LogPosition reached(long peerApplied, Supplier<@Nullable String> leader) {
-        LogPosition reached = target;
+        LogPosition reached = target.get();
         if (reached != null && peerApplied >= reached.index()) {
-            target = null;
             return reached;
         }
         if (reached != null && !retryScheduled) {
@@ -45,7 +44,7 @@ final class StateTransferTracker {
             context.loop().schedule(RETRY_NANOS, () -> {
                 retryScheduled = false;
                 String now = leader.get();
-                if (target != null && now != null) {
+                if (target.get() != null && now != null) {
                     context.stateTransfers().start(partition, now);
                 }
             });
