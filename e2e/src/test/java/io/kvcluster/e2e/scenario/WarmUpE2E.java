@@ -18,6 +18,8 @@ import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +56,7 @@ final class WarmUpE2E {
         theWarmUpIsInvisibleToUsers();
         aRollingRestartWaitsForEachWarmUp();
         anOutageSkipsTheWarmUp();
+        aNewMemberReceivesPartitionsOnlyWhenItIsWarm();
         cluster.delete();
     }
 
@@ -134,6 +138,22 @@ final class WarmUpE2E {
                         .get(KEY.toStringUtf8(), "consistency=quorum")
                         .value())
                 .isEqualTo("kept");
+    }
+
+    private void aNewMemberReceivesPartitionsOnlyWhenItIsWarm() {
+        cluster.resource().scale(4);
+        cluster.awaitStatus("a member of the ring warms up", status -> {
+            Ring ring = cluster.ring().orElseThrow();
+            return ring.members().size() == 4 && !warmingUp(status).isEmpty();
+        });
+        Member added = cluster.ring().orElseThrow().members().getLast();
+        cluster.awaitStatus("moving partitions", _ -> {
+            Ring ring = cluster.ring().orElseThrow();
+            return IntStream.range(0, ring.partitions()).anyMatch(p -> ring.isHolder(p, added.getStoreId()));
+        });
+        NodeClient node = cluster.node(added.getName());
+        assertThat(warmUps(node, "warm") + warmUps(node, "time-limit")).isEqualTo(1);
+        cluster.awaitSettled();
     }
 
     private static double warmUps(NodeClient node, String result) {

@@ -45,6 +45,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -139,6 +140,29 @@ final class TracingAgentE2E {
                     .findFirst()
                     .orElseThrow();
             assertJoined(spans, checkout.trace(), checkout.id(), "kv delete");
+        }
+    }
+
+    @Test
+    @Tag(Scenario.LENGTHY)
+    void aNodeExportsNothingAboutTheRequestsOfItsWarmUp() throws Exception {
+        writeResolverJar();
+        Map<String, String> environment = new HashMap<>(nodeEnvironment());
+        environment.put("KV_WARM_UP_SECONDS", "600");
+        try (OtlpReceiver receiver = new OtlpReceiver();
+                TracedProcess node = new TracedProcess(NodeMain.class, environment, receiver, directory)) {
+            await().atMost(PATIENCE).until(() -> node.log().contains("event=started"));
+            pushRing();
+            await().atMost(Duration.ofMinutes(10)).until(() -> node.log().contains("event=warm-up-ended"));
+            assertThat(node.log()).contains("result=warm");
+            assertThat(http(HOST, 8080, "GET /read/absent", "")).isEqualTo(404);
+            node.stop();
+
+            assertThat(receiver.spans())
+                    .extracting(Span::name)
+                    .filteredOn(name -> !name.contains("NodeAdminService"))
+                    .containsExactlyInAnyOrder("GET /read/{key}", "kv get");
+            assertNotExported(receiver, "KvService", "/kv/", "/batch");
         }
     }
 
