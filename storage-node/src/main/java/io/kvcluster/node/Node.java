@@ -152,7 +152,7 @@ final class Node {
                 new RpcBackend(info, new EntriesAsJson(access), access, health::forClients, page, tracing.requests());
         EventLoops eventLoops = environment.network(config.loops());
         if (seams.isScratch()) {
-            eventLoops.group().forEach(loop -> loop.execute(Tracing::suppressOnThisThread));
+            eventLoops.group().forEach(Tracing::suppressOn);
         }
         ListenAddresses httpAddresses = listenAddresses(config.httpPort(), config.leaderHttpPort());
         security = seams.isScratch()
@@ -225,6 +225,9 @@ final class Node {
                         GroupEvents.NONE,
                         this::onMembershipChange),
                 health);
+        if (seams.isScratch()) {
+            Tracing.suppressOn(core.peerLoop()::post); // it opens the calls to the peers
+        }
         warmUpHost = new WarmUpHost(core, health, config.restore().isPresent());
         health.reportData(warmUpHost::hasData);
         LOG.info(

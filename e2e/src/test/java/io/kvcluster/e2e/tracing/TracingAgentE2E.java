@@ -162,7 +162,7 @@ final class TracingAgentE2E {
                     .extracting(Span::name)
                     .filteredOn(name -> !name.contains("NodeAdminService"))
                     .containsExactlyInAnyOrder("GET /read/{key}", "kv get");
-            assertNotExported(receiver, "KvService", "/kv/", "/batch");
+            assertNotExported(receiver, "KvService", "PeerService", "/kv/", "/batch");
         }
     }
 

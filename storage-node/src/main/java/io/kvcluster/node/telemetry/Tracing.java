@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -109,6 +110,14 @@ public final class Tracing {
                         hex.substring(2 * TRACE_ID_BYTES, 2 * (TRACE_ID_BYTES + SPAN_ID_BYTES)),
                         TraceFlags.fromByte(context[CONTEXT_BYTES - 1]),
                         TraceState.getDefault())));
+    }
+
+    /** Like {@link #suppressOnThisThread}, for the thread of an event loop. */
+    public static void suppressOn(Executor loop) {
+        // The agent would run the task in the caller's context, and undo the task's effect when it leaves that context.
+        try (Scope _ = Context.root().makeCurrent()) {
+            loop.execute(Tracing::suppressOnThisThread);
+        }
     }
 
     /** Keeps the Java agent from recording spans and metrics for the libraries that this thread calls from now on. */

@@ -65,7 +65,7 @@ record ScratchRun(List<ScratchNode> nodes, Ring ring, Connector admin, Round rou
                 }));
         try (ScratchDirectory directory = ScratchDirectory.create(setup.owner());
                 EventLoops loops = new EventLoops("warm-up-network", 1, failed)) {
-            loops.group().execute(Tracing::suppressOnThisThread);
+            Tracing.suppressOn(loops.group());
             try {
                 Ring ring = cluster.start(setup.starter(), directory.path(), security.volume(), failed);
                 List<Connector> connectors = new ArrayList<>();
