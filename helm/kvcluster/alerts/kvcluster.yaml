@@ -67,6 +67,14 @@ groups:
           summary: "A transaction has held keys on node {{ $labels.namespace }}/{{ $labels.pod }} for more than 30 seconds"
           description: "Requests for these keys time out. The node's log names the partition that has not finished the transaction."
           runbook_url: "docs/guides/troubleshooting.md#kvtransactionstuck"
+      - alert: KvReceiptsNearQuota
+        expr: kvstore_receipt_bytes > 0.8 * kvstore_receipt_quota_bytes
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The receipts of idempotency keys on node {{ $labels.namespace }}/{{ $labels.pod }} are near their quota"
+          description: "Above it, transactions with large results fail with DISK_FULL. Deleting keys frees no receipt."
+          runbook_url: "docs/guides/troubleshooting.md#kvreceiptsnearquota"
       - alert: KvScriptStuck
         expr: kvstore_resp_overdue_scripts > 0
         for: 1m

@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "20"
+    kvcluster.io/revision: "21"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -832,6 +832,34 @@ spec:
                     * 60000.0 + double(''0'' + self.replaceAfter.replace(''ms'', ''x'').find(''[0-9.]+s'').find(''[0-9.]+''))
                     * 1000.0 + double(''0'' + self.replaceAfter.replace(''ms'', ''x'').find(''[0-9.]+x'').find(''[0-9.]+''))
                     * 1.0 + 0.5)'
+              idempotencyPeriod:
+                description: How long the repetition of a request with an idempotency
+                  key returns the first result. Outages do not count. A duration from
+                  10m to 168h; defaults to 10m. Changing it restarts the pods one
+                  at a time.
+                maxLength: 32
+                minLength: 2
+                type: string
+                x-kubernetes-validations:
+                - message: spec.idempotencyPeriod must be a duration such as 5s, 1h30m
+                    or 7d, with the units w, d, h, m, s and ms in this order
+                  messageExpression: '''spec.idempotencyPeriod is '' + self + '' but
+                    must be a duration such as 5s, 1h30m or 7d, with the units w,
+                    d, h, m, s and ms in this order'''
+                  reason: FieldValueInvalid
+                  rule: self.matches('^(?:([0-9]{1,9}(?:[.][0-9]+)?)w)?(?:([0-9]{1,9}(?:[.][0-9]+)?)d)?(?:([0-9]{1,9}(?:[.][0-9]+)?)h)?(?:([0-9]{1,9}(?:[.][0-9]+)?)m)?(?:([0-9]{1,9}(?:[.][0-9]+)?)s)?(?:([0-9]{1,9}(?:[.][0-9]+)?)ms)?$')
+                - message: spec.idempotencyPeriod must be from 10m to 168h
+                  messageExpression: '''spec.idempotencyPeriod is '' + self + '' but
+                    must be from 10m to 168h'''
+                  reason: FieldValueInvalid
+                  rule: '!self.matches(''^(?:([0-9]{1,9}(?:[.][0-9]+)?)w)?(?:([0-9]{1,9}(?:[.][0-9]+)?)d)?(?:([0-9]{1,9}(?:[.][0-9]+)?)h)?(?:([0-9]{1,9}(?:[.][0-9]+)?)m)?(?:([0-9]{1,9}(?:[.][0-9]+)?)s)?(?:([0-9]{1,9}(?:[.][0-9]+)?)ms)?$'')
+                    || [int(double(''0'' + self.replace(''ms'', ''x'').find(''[0-9.]+w'').find(''[0-9.]+''))
+                    * 604800000.0 + double(''0'' + self.replace(''ms'', ''x'').find(''[0-9.]+d'').find(''[0-9.]+''))
+                    * 86400000.0 + double(''0'' + self.replace(''ms'', ''x'').find(''[0-9.]+h'').find(''[0-9.]+''))
+                    * 3600000.0 + double(''0'' + self.replace(''ms'', ''x'').find(''[0-9.]+m'').find(''[0-9.]+''))
+                    * 60000.0 + double(''0'' + self.replace(''ms'', ''x'').find(''[0-9.]+s'').find(''[0-9.]+''))
+                    * 1000.0 + double(''0'' + self.replace(''ms'', ''x'').find(''[0-9.]+x'').find(''[0-9.]+''))
+                    * 1.0 + 0.5)].all(millis, millis >= 600000 && millis <= 604800000)'
               image:
                 description: Container image of the storage pods. Defaults to the
                   node image configured in the operator (Helm value nodeImage).

@@ -9,6 +9,8 @@ import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.kvcluster.proto.kv.Failure;
 import io.kvcluster.proto.kv.Reason;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
@@ -25,6 +27,8 @@ import java.util.OptionalInt;
  * @param version the key's current version if a write's condition was not met
  * @param leader the name of the partition's leader if the node redirected the write, or empty
  * @param index the position of the condition or operation that failed a transaction
+ * @param receipt what the error shows about earlier requests with the idempotency key
+ * @param expiresAt of a counter that would leave its bounds
  */
 record CallFailure(
         String reason,
@@ -36,11 +40,42 @@ record CallFailure(
         ByteString context,
         long version,
         String leader,
-        OptionalInt index) {
+        OptionalInt index,
+        Receipt receipt,
+        Optional<Instant> expiresAt) {
     private static final String DOMAIN = "kvcluster.io";
 
+    enum Receipt {
+        NOT_REPORTED,
+        /** One may have been applied. */
+        UNKNOWN,
+        /** None was applied. */
+        ABSENT,
+        /** One had this error. */
+        REPLAYED;
+
+        static Receipt of(boolean unknown, boolean absent, boolean replayed) {
+            if (unknown || replayed) {
+                return unknown ? UNKNOWN : REPLAYED;
+            }
+            return absent ? ABSENT : NOT_REPORTED;
+        }
+    }
+
     CallFailure(String reason, String message, boolean nothingApplied, boolean retryable, boolean nodeSuspect) {
-        this(reason, message, nothingApplied, retryable, nodeSuspect, 0, ByteString.EMPTY, 0, "", OptionalInt.empty());
+        this(
+                reason,
+                message,
+                nothingApplied,
+                retryable,
+                nodeSuspect,
+                0,
+                ByteString.EMPTY,
+                0,
+                "",
+                OptionalInt.empty(),
+                Receipt.NOT_REPORTED,
+                Optional.empty());
     }
 
     /** @param reachedTransport whether a connection accepted the request; if not, it cannot have been applied */
@@ -65,17 +100,20 @@ record CallFailure(
     }
 
     private static CallFailure of(Failure failure, boolean nodeSuspect) {
+        boolean refused = !failure.getRefusal().isEmpty();
         return new CallFailure(
                 failure.getReason().name(),
-                failure.getMessage(),
-                failure.getNotApplied(),
+                refused ? failure.getRefusal() : failure.getMessage(),
+                failure.getNotApplied() || refused,
                 failure.getRetryable(),
                 nodeSuspect,
                 failure.getServedBy().getRingEpoch(),
                 failure.getContext(),
                 failure.getVersion(),
                 failure.getLeader(),
-                failure.hasIndex() ? OptionalInt.of(failure.getIndex()) : OptionalInt.empty());
+                failure.hasIndex() ? OptionalInt.of(failure.getIndex()) : OptionalInt.empty(),
+                Receipt.of(refused, failure.getNoReceipt(), failure.getReplayed()),
+                Reading.instant(failure.getExpiresAtMillis()));
     }
 
     static CallFailure of(ClientReason reason, String message) {
@@ -116,12 +154,34 @@ record CallFailure(
 
     CallFailure withRetryable(boolean nowRetryable) {
         return new CallFailure(
-                reason, message, nothingApplied, nowRetryable, nodeSuspect, ringEpoch, context, version, leader, index);
+                reason,
+                message,
+                nothingApplied,
+                nowRetryable,
+                nodeSuspect,
+                ringEpoch,
+                context,
+                version,
+                leader,
+                index,
+                receipt,
+                expiresAt);
     }
 
     CallFailure withMessage(String newMessage) {
         return new CallFailure(
-                reason, newMessage, nothingApplied, retryable, nodeSuspect, ringEpoch, context, version, leader, index);
+                reason,
+                newMessage,
+                nothingApplied,
+                retryable,
+                nodeSuspect,
+                ringEpoch,
+                context,
+                version,
+                leader,
+                index,
+                receipt,
+                expiresAt);
     }
 
     /**
@@ -147,17 +207,29 @@ record CallFailure(
         boolean retryable = info.containsMetadata("retryable")
                 ? Boolean.parseBoolean(info.getMetadataOrThrow("retryable"))
                 : isTransient(status.getCode(), reason);
+        boolean refused = info.containsMetadata("refusal");
         return new CallFailure(
                 reason,
-                status.getDescription() == null ? reason : status.getDescription(),
-                codeMeansNotApplied && !mayHaveBeenApplied,
+                info.getMetadataOrDefault(
+                        "refusal", status.getDescription() == null ? reason : status.getDescription()),
+                refused || (codeMeansNotApplied && !mayHaveBeenApplied),
                 retryable,
                 meansNodeUnavailable(reason),
                 epoch(info.getMetadataOrDefault("ringEpoch", "0")),
                 context(info.getMetadataOrDefault("context", "")),
                 version(info.getMetadataOrDefault("version", "0")),
                 info.getMetadataOrDefault("leader", ""),
-                index(info.getMetadataOrDefault("index", "")));
+                index(info.getMetadataOrDefault("index", "")),
+                Receipt.of(refused, info.containsMetadata("noReceipt"), info.containsMetadata("replayed")),
+                time(info.getMetadataOrDefault("expiresAt", "")));
+    }
+
+    private static Optional<Instant> time(String text) {
+        try {
+            return text.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(text));
+        } catch (DateTimeParseException e) {
+            return Optional.empty(); // It is only a hint.
+        }
     }
 
     private static OptionalInt index(String text) {

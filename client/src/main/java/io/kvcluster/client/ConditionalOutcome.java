@@ -2,6 +2,11 @@ package io.kvcluster.client;
 
 /** The outcome of a put or delete with a {@link Condition}. */
 public sealed interface ConditionalOutcome {
+    /** Whether an earlier request with the same idempotency key had this outcome, so that this call changed nothing. */
+    default boolean replayed() {
+        return OutcomeDetails.of(this).replayed();
+    }
+
     /**
      * Any result other than a mismatch: the write was applied, was rejected for another reason, or has an unknown
      * outcome.

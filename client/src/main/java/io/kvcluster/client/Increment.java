@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param amount the number to add; may be negative
  * @param min the lowest result that is allowed
  * @param max the highest result that is allowed
- * @param ttl the time to live if the increment creates the key, or zero for no expiry
+ * @param ttl the time to live if the counter has none yet, or zero for no expiry
  */
 public record Increment(long amount, long min, long max, Duration ttl) {
     /** @throws IllegalArgumentException if {@code min} exceeds {@code max}, or the TTL is out of range */

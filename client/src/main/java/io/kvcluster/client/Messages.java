@@ -196,34 +196,41 @@ final class Messages {
                         Reading.instant(result.getExpiresAtMillis()),
                         ValueType.of(result.getValueType())))
                 .toList();
-        return new TxnOutcome.Applied(response.getVersion(), results, servedBy(response.getServedBy()));
+        return new OutcomeDetails(response.getReplayed(), Optional.empty(), null)
+                .attachTo(new TxnOutcome.Applied(response.getVersion(), results, servedBy(response.getServedBy())));
     }
 
     static TxnOutcome txnFailure(Txn txn, CallFailure failure) {
+        OutcomeDetails details =
+                new OutcomeDetails(failure.receipt() == CallFailure.Receipt.REPLAYED, failure.expiresAt(), null);
         if (failure.reason().equals(Reason.CONDITION_FAILED.name())) {
-            return new TxnOutcome.Mismatch(failure.index().orElse(0), failure.version());
+            return details.attachTo(new TxnOutcome.Mismatch(failure.index().orElse(0), failure.version()));
         }
         return failure.nothingApplied() || !txn.writes()
-                ? new TxnOutcome.NotApplied(failure.reason(), failure.message(), failure.retryable(), failure.index())
+                ? details.attachTo(new TxnOutcome.NotApplied(
+                        failure.reason(), failure.message(), failure.retryable(), failure.index()))
                 : new TxnOutcome.Unknown(failure.reason(), failure.message());
     }
 
     /** The outcome of a put or a delete that ran as a transaction. */
     static <O> O asWrite(TxnOutcome outcome, Function<WriteOutcome, O> ended, Function<CallFailure, O> failed) {
-        return switch (outcome) {
-            case TxnOutcome.Applied applied ->
-                ended.apply(new WriteOutcome.Applied(applied.version(), ByteString.EMPTY, applied.servedBy()));
-            case TxnOutcome.Mismatch mismatch ->
-                failed.apply(CallFailure.of(Failure.newBuilder()
-                        .setReason(Reason.VERSION_MISMATCH)
-                        .setNotApplied(true)
-                        .setVersion(mismatch.version())
-                        .build()));
-            case TxnOutcome.NotApplied error ->
-                ended.apply(new WriteOutcome.NotApplied(error.reason(), error.message(), error.retryable()));
-            case TxnOutcome.Unknown unknown ->
-                ended.apply(new WriteOutcome.Unknown(unknown.reason(), unknown.message()));
-        };
+        OutcomeDetails details = OutcomeDetails.of(outcome);
+        return details.attachTo(
+                switch (outcome) {
+                    case TxnOutcome.Applied applied ->
+                        ended.apply(details.attachTo(
+                                new WriteOutcome.Applied(applied.version(), ByteString.EMPTY, applied.servedBy())));
+                    case TxnOutcome.Mismatch mismatch ->
+                        failed.apply(CallFailure.of(Failure.newBuilder()
+                                .setReason(Reason.VERSION_MISMATCH)
+                                .setNotApplied(true)
+                                .setVersion(mismatch.version())
+                                .build()));
+                    case TxnOutcome.NotApplied error ->
+                        ended.apply(new WriteOutcome.NotApplied(error.reason(), error.message(), error.retryable()));
+                    case TxnOutcome.Unknown unknown ->
+                        ended.apply(new WriteOutcome.Unknown(unknown.reason(), unknown.message()));
+                });
     }
 
     private static ServedBy servedBy(io.kvcluster.proto.kv.ServedBy served) {

@@ -2,6 +2,7 @@ package io.kvcluster.client;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -98,13 +99,29 @@ public record RequestOptions(
     }
 
     /**
-     * Like {@link #idempotent()}, with the caller's own key. For 10 minutes, another call with the same key and request
-     * returns the first outcome, even from another process. Use a new key for each write.
+     * Like {@link #idempotent()}, with the caller's own key. For the cluster's {@code spec.idempotencyPeriod}, another call
+     * with the same key and request returns the first outcome, even from another process. Use a new key for each write. An
+     * error that does not rule out an earlier call's success gives an unknown outcome.
      *
-     * @param key 1 to 64 printable ASCII characters without spaces
+     * @param key 1 to 255 printable ASCII characters without spaces
      */
     public RequestOptions idempotent(String key) {
         return resending(new Resend.Idempotent(Optional.of(key)));
+    }
+
+    /** Like {@link #idempotent(String)}, for the first call with this key. An error then says that nothing was applied. */
+    public RequestOptions withNewKey(String key) {
+        return resending(new Resend.Idempotent(Optional.of(key), true, Optional.empty()));
+    }
+
+    /**
+     * Like {@link #idempotent(String)}, for a repetition after any delay. If the receipt may be gone, the outcome is unknown
+     * with the reason {@code IDEMPOTENCY_KEY_EXPIRED}, and the request is not applied again.
+     *
+     * @param firstAttempt when the first call with the key started
+     */
+    public RequestOptions repeating(String key, Instant firstAttempt) {
+        return resending(new Resend.Idempotent(Optional.of(key), false, Optional.of(firstAttempt)));
     }
 
     /**
@@ -120,7 +137,7 @@ public record RequestOptions(
     }
 
     Optional<String> idempotencyKey() {
-        return resend instanceof Resend.Idempotent(Optional<String> key) ? key : Optional.empty();
+        return resend instanceof Resend.Idempotent idempotent ? idempotent.key() : Optional.empty();
     }
 
     /** For a call that sends several different requests. */

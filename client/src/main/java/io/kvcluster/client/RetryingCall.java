@@ -33,8 +33,8 @@ final class RetryingCall<Q, R, O> {
     private static final long MIN_WRITE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_ATTEMPTS = 10_000;
 
-    /** Half the time for which a cluster keeps a receipt. */
-    private static final long MAX_RESEND_NANOS = TimeUnit.MINUTES.toNanos(5);
+    /** Half the least time for which a cluster keeps a receipt. */
+    static final long MAX_RESEND_NANOS = TimeUnit.MINUTES.toNanos(5);
     /** Redirects beyond this number use backoff, because two nodes may each name the other as the leader. */
     private static final int MAX_IMMEDIATE_REDIRECTS = 5;
 

@@ -63,6 +63,7 @@ record Transact(KvClient client, ClientContext engine) {
         if (thrown != null) {
             throw thrown;
         }
-        return new TxnOutcome.Applied(applied.version(), List.of(), applied.servedBy());
+        return OutcomeDetails.of(applied)
+                .attachTo(new TxnOutcome.Applied(applied.version(), List.of(), applied.servedBy()));
     }
 }

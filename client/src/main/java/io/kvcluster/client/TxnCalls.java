@@ -1,14 +1,19 @@
 package io.kvcluster.client;
 
 import io.kvcluster.proto.kv.KvServiceGrpc;
+import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.kv.TxnRequest;
 import io.kvcluster.proto.kv.TxnResponse;
+import java.time.Instant;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Sends transactions. One that writes always has an idempotency key, and is sent again after an unknown outcome.
@@ -17,6 +22,9 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 final class TxnCalls {
     /** A higher sequence overwrites the key's receipt, so the cluster stores as many as there are requests in flight. */
     private record PooledKey(String key, long sequence) {}
+
+    /** Permanent errors that an earlier call may not have had. */
+    private static final Set<String> UNSETTLING = Set.of(Reason.READ_ONLY.name(), ClientReason.CLIENT_CLOSED.name());
 
     private final ClientContext engine;
     private final Targets targets;
@@ -31,41 +39,124 @@ final class TxnCalls {
 
     CompletableFuture<TxnOutcome> send(Txn txn, RequestOptions options) {
         if (!txn.writes()) {
-            return call(txn, options, RetryingCall.Kind.READ, "", 0).start();
+            return call(
+                            txn,
+                            options,
+                            RetryingCall.Kind.READ,
+                            txn::request,
+                            failure -> Messages.txnFailure(txn, failure))
+                    .start();
         }
-        Optional<String> own = options.idempotencyKey();
-        if (own.isPresent()) {
-            return write(txn, options, own.get(), 0);
+        if (options.resend() instanceof Resend.Idempotent own && own.key().isPresent()) {
+            Instant started = own.firstAttempt().orElseGet(Instant::now);
+            History history = own.firstAttempt().isPresent()
+                    ? History.REPEATED
+                    : own.isNew() ? History.NEW : History.MAYBE_REPEATED;
+            return new Write(txn, own.key().get(), 0, started, history).send(options);
         }
         PooledKey pooled = Objects.requireNonNullElseGet(
-                idleKeys.pollFirst(), () -> new PooledKey(UUID.randomUUID().toString(), 0));
-        return write(txn, options, pooled.key(), pooled.sequence()).thenApply(outcome -> {
-            // The receipt of an unfinished transaction would delay the key's next one.
-            if (!(outcome instanceof TxnOutcome.Unknown)) {
-                idleKeys.addFirst(new PooledKey(pooled.key(), pooled.sequence() + 1));
-            }
-            return outcome;
-        });
+                idleKeys.pollFirst(), () -> new PooledKey(UUID.randomUUID().toString(), 1));
+        return new Write(txn, pooled.key(), pooled.sequence(), Instant.now(), History.NEW)
+                .send(options)
+                .thenApply(outcome -> {
+                    // The receipt of an unfinished transaction would delay the key's next one.
+                    if (!(outcome instanceof TxnOutcome.Unknown)) {
+                        idleKeys.addFirst(new PooledKey(pooled.key(), pooled.sequence() + 1));
+                    }
+                    return outcome;
+                });
     }
 
-    private CompletableFuture<TxnOutcome> write(Txn txn, RequestOptions options, String key, long sequence) {
-        RetryingCall<TxnRequest, TxnResponse, TxnOutcome> call =
-                call(txn, options, RetryingCall.Kind.KEYED_WRITE, key, sequence);
-        return linkCheck.guard(
-                options, call::start, refusal -> CompletableFuture.completedFuture(Messages.txnFailure(txn, refusal)));
+    /** Whether an earlier call had the same key and sequence. */
+    private enum History {
+        NEW,
+        MAYBE_REPEATED,
+        REPEATED
+    }
+
+    private final class Write {
+        private final Txn txn;
+        private final String key;
+        private final long sequence;
+        private final Instant firstAttempt;
+        private final History history;
+
+        Write(Txn txn, String key, long sequence, Instant firstAttempt, History history) {
+            this.txn = txn;
+            this.key = key;
+            this.sequence = sequence;
+            this.firstAttempt = firstAttempt;
+            this.history = history;
+        }
+
+        CompletableFuture<TxnOutcome> send(RequestOptions options) {
+            if (history != History.REPEATED) {
+                return send(options, 0);
+            }
+            // An earlier release rejects the time of the first attempt, but still has the receipt of a recent one.
+            return send(options, Math.max(1, firstAttempt.toEpochMilli()))
+                    .thenCompose(outcome -> outcome instanceof TxnOutcome.Unknown unknown
+                                    && unknown.reason().equals(Reason.NOT_BUILT.name())
+                                    && firstAttempt
+                                            .plusNanos(RetryingCall.MAX_RESEND_NANOS)
+                                            .isAfter(Instant.now())
+                            ? send(options, 0)
+                            : CompletableFuture.completedFuture(outcome));
+        }
+
+        private CompletableFuture<TxnOutcome> send(RequestOptions options, long firstAttemptMillis) {
+            Function<CallFailure, TxnOutcome> failed = failure -> outcome(failure, options);
+            Supplier<TxnRequest.Builder> request = () -> txn.request()
+                    .setIdempotencyKey(key)
+                    .setSequence(sequence)
+                    .setFirstAttemptMillis(firstAttemptMillis);
+            return linkCheck.guard(
+                    options,
+                    call(txn, options, RetryingCall.Kind.KEYED_WRITE, request, failed)::start,
+                    failed.andThen(CompletableFuture::completedFuture));
+        }
+
+        private TxnOutcome outcome(CallFailure failure, RequestOptions options) {
+            if (failure.nothingApplied() && settles(failure)) {
+                return Messages.txnFailure(txn, failure);
+            }
+            String message = failure.nothingApplied()
+                    ? "this call failed (" + failure.message()
+                            + "), but an earlier one with its idempotency key may have been applied"
+                    : failure.message();
+            Write again = new Write(txn, key, sequence, firstAttempt, History.REPEATED);
+            return new OutcomeDetails(false, Optional.empty(), timeout -> again.send(options.within(timeout)))
+                    .attachTo(new TxnOutcome.Unknown(failure.reason(), message));
+        }
+
+        /** <b>Must</b>: a caller that is told "not applied" may submit its request again with a new key. */
+        private boolean settles(CallFailure failure) {
+            if (history == History.NEW
+                    || failure.index().isPresent()
+                    || failure.receipt() == CallFailure.Receipt.ABSENT
+                    || failure.reason().equals(Reason.IDEMPOTENCY_KEY_REUSED.name())) {
+                return true;
+            }
+            boolean invalid = !failure.retryable() && !UNSETTLING.contains(failure.reason());
+            return history == History.MAYBE_REPEATED
+                    && failure.receipt() == CallFailure.Receipt.NOT_REPORTED
+                    && (invalid || failure.reason().equals(Reason.NOT_BUILT.name()));
+        }
     }
 
     private RetryingCall<TxnRequest, TxnResponse, TxnOutcome> call(
-            Txn txn, RequestOptions options, RetryingCall.Kind kind, String key, long sequence) {
+            Txn txn,
+            RequestOptions options,
+            RetryingCall.Kind kind,
+            Supplier<TxnRequest.Builder> request,
+            Function<CallFailure, TxnOutcome> failed) {
         return new RetryingCall<>(
                 engine,
                 kind,
                 KvServiceGrpc.getTxnMethod(),
                 targets.ofKey(txn.firstKey()),
                 options.timeout(),
-                epoch -> txn.request()
-                        .setIdempotencyKey(key)
-                        .setSequence(sequence)
+                epoch -> request.get()
                         .setRingEpoch(epoch)
                         .setForwardToLeader(engine.nodes().forwardsToLeader())
                         .setReplication(options.replication().wire())
@@ -74,6 +165,6 @@ final class TxnCalls {
                     engine.discovery().onRingEpoch(response.getServedBy().getRingEpoch());
                     return Messages.applied(response);
                 },
-                failure -> Messages.txnFailure(txn, failure));
+                failed);
     }
 }

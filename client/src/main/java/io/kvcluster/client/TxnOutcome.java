@@ -1,10 +1,18 @@
 package io.kvcluster.client;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** The outcome of a transaction or an increment. */
 public sealed interface TxnOutcome {
+    /** Whether an earlier request with the same idempotency key had this outcome, so that this call changed nothing. */
+    default boolean replayed() {
+        return OutcomeDetails.of(this).replayed();
+    }
+
     /**
      * All conditions were met, and all operations took effect.
      *
@@ -31,8 +39,27 @@ public sealed interface TxnOutcome {
      * @param reason as in {@link WriteOutcome.NotApplied}; {@code INTEGER_OUT_OF_RANGE} if an increment would leave its bounds
      * @param index the position of the operation that failed, if one did
      */
-    record NotApplied(String reason, String message, boolean retryable, OptionalInt index) implements TxnOutcome {}
+    record NotApplied(String reason, String message, boolean retryable, OptionalInt index) implements TxnOutcome {
+        /** For {@code INTEGER_OUT_OF_RANGE}: when the counter expires, if it has a TTL. */
+        public Optional<Instant> expiresAt() {
+            return OutcomeDetails.of(this).expiresAt();
+        }
+    }
 
-    /** Either all operations take effect, now or later, or none does. Another call can apply it twice, unless both have the same {@link RequestOptions#idempotent(String) idempotency key}. */
-    record Unknown(String reason, String message) implements TxnOutcome {}
+    /** Either all operations take effect, now or later, or none does. Another call can apply it twice, but {@link #resend} cannot. */
+    record Unknown(String reason, String message) implements TxnOutcome {
+        /**
+         * Sends the same request again, with its idempotency key. It is applied at most once, after any delay. Blocks.
+         *
+         * @throws IllegalStateException if no client has returned this outcome
+         */
+        public TxnOutcome resend(Duration timeout) {
+            RequestOptions.checkTimeout(timeout);
+            var resend = OutcomeDetails.of(this).resend();
+            if (resend == null) {
+                throw new IllegalStateException("this outcome has no request, because no client has returned it");
+            }
+            return resend.apply(timeout).join();
+        }
+    }
 }

@@ -4,6 +4,11 @@ import com.google.protobuf.ByteString;
 
 /** The outcome of a put or a delete. */
 public sealed interface WriteOutcome extends Outcome {
+    /** Whether an earlier request with the same idempotency key had this outcome, so that this call changed nothing. */
+    default boolean replayed() {
+        return OutcomeDetails.of(this).replayed();
+    }
+
     /**
      * The write was acknowledged at its consistency level.
      *

@@ -44,7 +44,7 @@ class ResendTest {
         assertThat(client.increment(KEY, 1, OPTIONS)).isInstanceOf(TxnOutcome.Applied.class);
         assertThat(client.put(KEY, KEY, OPTIONS.idempotent())).isInstanceOf(WriteOutcome.Applied.class);
 
-        assertThat(sent).extracting(TxnRequest::getSequence).containsExactly(0L, 0L, 1L);
+        assertThat(sent).extracting(TxnRequest::getSequence).containsExactly(1L, 1L, 2L);
         assertThat(sent.stream().map(TxnRequest::getIdempotencyKey).distinct())
                 .singleElement()
                 .asString()
@@ -65,6 +65,35 @@ class ResendTest {
                 .hasSizeGreaterThan(2)
                 .extracting(TxnRequest::getIdempotencyKey)
                 .containsOnlyOnce(List.copyOf(sent).getLast().getIdempotencyKey());
+    }
+
+    @Test
+    void aRefusalOfACallersKeyIsDefiniteOnlyForItsFirstCall() {
+        node.recordTransactions();
+        node.alwaysWrites(new Behaviour.Refuse(Status.Code.FAILED_PRECONDITION, Reason.READ_ONLY));
+
+        assertThat(client.increment(KEY, 1, SHORT.withNewKey("pay-1"))).isInstanceOf(TxnOutcome.NotApplied.class);
+        assertThat(client.increment(KEY, 1, SHORT.idempotent("pay-1"))).isInstanceOf(TxnOutcome.Unknown.class);
+        assertThat(client.increment(KEY, 1, SHORT.repeating("pay-1", Instant.now())))
+                .isInstanceOf(TxnOutcome.Unknown.class);
+    }
+
+    @Test
+    void anUnknownOutcomeResendsItsRequestWithTheTimeOfTheFirstAttempt() {
+        Collection<TxnRequest> sent = node.recordTransactions();
+        node.alwaysWrites(UNKNOWN);
+        long before = System.currentTimeMillis();
+        TxnOutcome.Unknown unknown = (TxnOutcome.Unknown) client.increment(KEY, 1, SHORT);
+        long after = System.currentTimeMillis();
+
+        node.always(FakeNode.SERVE);
+        assertThat(unknown.resend(OPTIONS.timeout())).isInstanceOf(TxnOutcome.Applied.class);
+
+        TxnRequest first = List.copyOf(sent).getFirst();
+        TxnRequest last = List.copyOf(sent).getLast();
+        assertThat(last.getIdempotencyKey()).isEqualTo(first.getIdempotencyKey());
+        assertThat(last.getSequence()).isEqualTo(first.getSequence());
+        assertThat(last.getFirstAttemptMillis()).isBetween(before, after);
     }
 
     @Test

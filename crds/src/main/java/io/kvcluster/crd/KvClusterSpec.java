@@ -227,6 +227,11 @@ public record KvClusterSpec(
                 "Time limit of a node's warm-up, in seconds. Defaults to 120; 0 disables the warm-up. A starting node runs internal requests until they are fast. Meanwhile it serves as a replica, but its pod is not Ready. A change restarts no pod, and applies to pods that are created afterwards.")
         @Nullable @Min(0) @Max(600) Integer warmUpSeconds,
 
+        @JsonPropertyDescription(
+                "How long the repetition of a request with an idempotency key returns the first result. Outages do not count. A duration from 10m to 168h; defaults to 10m. Changing it restarts the pods one at a time.")
+        @DurationRange(min = "10m", max = "168h")
+        @Nullable String idempotencyPeriod,
+
         @JsonPropertyDescription("Timeouts for failure detection and automatic member replacement.") @Default("{}")
         Healing healing,
 

@@ -387,6 +387,13 @@ cases:
   spec: {electionTimeoutMillis: 30001}
   verdict: refused
   message: ["spec.electionTimeoutMillis", "30001", "less than or equal to 30000"]
+- title: "an idempotency period of a day"
+  spec: {idempotencyPeriod: 1d}
+  verdict: accepted
+- title: "an idempotency period that is too short"
+  spec: {idempotencyPeriod: 9m}
+  verdict: refused
+  message: ["spec.idempotencyPeriod", "10m"]
 - title: "a disabled warm-up"
   spec: {warmUpSeconds: 0}
   verdict: accepted

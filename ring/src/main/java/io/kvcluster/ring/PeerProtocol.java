@@ -46,7 +46,10 @@ public final class PeerProtocol {
     /** One message for the heartbeats of many Raft groups. Older peers get a message from each group. */
     public static final int BATCHED_HEARTBEATS = 15;
 
-    public static final int NEWEST = 15;
+    /** Claims, requests that only replay a receipt, and the import of receipts. */
+    public static final int CLAIMS = 16;
+
+    public static final int NEWEST = 16;
 
     private PeerProtocol() {}
 }

@@ -179,7 +179,8 @@ record ComponentGauges(
         return new ClockState(
                 clock.skewed(),
                 clock.offsetMillis(),
-                core.peers().counters().framesSkewed.sum());
+                core.peers().counters().framesSkewed.sum(),
+                core.hlcAheadMillis());
     }
 
     @Override
@@ -238,7 +239,9 @@ record ComponentGauges(
                 health.stalled().size(),
                 core.groups().memoryBytes(),
                 core.groups().memoryLimitBytes(),
-                core.groups().oldestLockMillis());
+                core.groups().oldestLockMillis(),
+                core.groups().receiptBytes(),
+                core.groups().receiptQuotaBytes());
     }
 
     /** @param millis epoch milliseconds, or 0 for never, which yields an age of 0 */

@@ -213,7 +213,8 @@ final class Node {
                         RepairConfig.defaults(),
                         GroupSettings.DEFAULT
                                 .withMemory(memory.account(MemoryUse.RAFT).max())
-                                .withElectionTimeout(config.electionTimeoutMillis()),
+                                .withElectionTimeout(config.electionTimeoutMillis())
+                                .withReceiptMillis(1_000L * config.idempotencyPeriodSeconds()),
                         FeedSettings.forHeap(heap),
                         link),
                 NodeComponents.PRODUCTION,

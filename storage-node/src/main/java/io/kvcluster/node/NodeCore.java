@@ -23,6 +23,7 @@ import io.kvcluster.node.coordinator.RingPolicies;
 import io.kvcluster.node.feed.FeedSettings;
 import io.kvcluster.node.feed.Watches;
 import io.kvcluster.node.feed.journal.JournalService;
+import io.kvcluster.node.history.HistoryStart;
 import io.kvcluster.node.history.StoreHistory;
 import io.kvcluster.node.link.Checkpoints;
 import io.kvcluster.node.link.LinkLedger;
@@ -187,6 +188,7 @@ public final class NodeCore {
     private final Links links;
     private final Lookups lookups;
     private final StoreHistory history;
+    private final HistoryStart historyStart;
     private final RequestTable requests;
 
     /**
@@ -226,6 +228,7 @@ public final class NodeCore {
         policies = new RingPolicies(keeper::current);
         replicas = newReplicas(records, findings);
         NodeContext unlessExcluded = node.withRings(keeper::currentUnlessExcluded);
+        historyStart = new HistoryStart(environment.disk(), ringLoop, () -> Hlc.millis(hlc.current()));
         groups = newGroups(unlessExcluded, world.backup(), world.scripts());
         history =
                 new StoreHistory(store, environment.disk(), environment.clock().wallMillis(), ringLoop);
@@ -300,8 +303,12 @@ public final class NodeCore {
                 replicas,
                 new RaftGroups.Storage(
                         store.raftLog(),
-                        store::space,
-                        store::headroomBytes,
+                        new RaftGroups.Disk(
+                                store::space,
+                                store::headroomBytes,
+                                store::spareBytes,
+                                store::volumeBytes,
+                                store::reclaimUrgently),
                         store::hasInternalRecords,
                         store::hasTypedRecords),
                 new RaftGroups.Callbacks(
@@ -309,7 +316,8 @@ public final class NodeCore {
                         this::resolveFence,
                         this::requireProtocol,
                         addresses::protocol,
-                        () -> links().typesObstacle()),
+                        () -> links().typesObstacle(),
+                        this::historyStartMillis),
                 () -> environment.newRandom("groups"),
                 settings.groups(),
                 backup.map(target -> target.settings().roundInterval().toMillis())
@@ -345,7 +353,9 @@ public final class NodeCore {
                 repair,
                 groups::hasWholeLog,
                 () -> groups.redisObstacle() == null,
-                groups::hasTypes);
+                groups::hasTypes,
+                groups,
+                groups::canImportReceipts);
     }
 
     private Coordination.Setup coordinationSetup(NodeContext node, Map<String, ConflictResolver> byName) {
@@ -388,7 +398,15 @@ public final class NodeCore {
                         links::importedMillis,
                         store::requiresClientAuth,
                         this::isLowOnSpace,
-                        groups::mayHaveTransactions));
+                        groups::mayHaveTransactions,
+                        groups::knownLeader,
+                        partition -> groups.health().leaderless().contains(partition),
+                        hlc::aheadMillis));
+    }
+
+    private long historyStartMillis() {
+        Ring ring = keeper.current();
+        return ring == null ? Long.MAX_VALUE : historyStart.millis(ring);
     }
 
     private boolean isLowOnSpace() {
@@ -501,6 +519,7 @@ public final class NodeCore {
         }
         peers.start(requests);
         keeper.listen(ringLoop, addresses::onRingAdopted);
+        keeper.listen(ringLoop, historyStart::onRing);
         keeper.listenMembership(ringLoop, listeners.membership());
         addresses.open();
         keeper.open(mounted);
@@ -554,6 +573,11 @@ public final class NodeCore {
     /** The cluster's time, by which values expire. Thread-safe. */
     public long nowMillis() {
         return Hlc.millis(hlc.current());
+    }
+
+    /** See {@link NodeHlc#aheadMillis}. Thread-safe. */
+    long hlcAheadMillis() {
+        return hlc.aheadMillis();
     }
 
     public Watches watches() {

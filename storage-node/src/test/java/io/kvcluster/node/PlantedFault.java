@@ -140,7 +140,7 @@ public enum PlantedFault {
             "unfinished = value.getParticipantsCount(); drop();")),
     REPLAY_BEFORE_FINISH(patch("consensus.LeaderTransaction", "end(decision == null);", "end(true);")),
     NEW_LEADER_REPLAYS_BEFORE_FINISH(
-            patch("consensus.LeaderTransaction", "decision.addLocked(KeyLocks.hash(receipt.key));", "")),
+            patch("consensus.LeaderTransaction", "decision.addAllLocked(KeyLocks.hashes(receipt.keys));", "")),
     NEW_LEADER_ABORTS_DECISION(patch("consensus.Decisions", "pending.add(value.getAttempt());", "")),
     DECIDE_IN_ANY_TERM(patch("consensus.LeaderExecutor", "ended.close();", "")
             .and(patch(
@@ -168,12 +168,10 @@ public enum PlantedFault {
     IGNORE_UNCOMMITTED_RECEIPT(
             patch(
                     "consensus.Receipt",
-                    "term.latestMeta(key);",
-                    "term.replica.newest(key) != term.replica.newestCommitted(key) ? RecordMeta.EMPTY : term.latestMeta(key);")),
+                    "term.latestMeta(each);",
+                    "term.replica.newest(each) != term.replica.newestCommitted(each) ? RecordMeta.EMPTY : term.latestMeta(each);")),
     ENTRY_OMITS_RECEIPT(patch(
-            "consensus.LeaderTransaction",
-            "records.put(receipt.key, receipt.record(effects.toReceipt(), dot, nowMillis));",
-            "")),
+            "consensus.LeaderTransaction", "records.put(receipt.key, receipt.record(effects.toReceipt(), dot));", "")),
     REFUSAL_SETTLES_UNKNOWN_OUTCOME(patch("coordinator.LeaderRequest", "unsettled = unknown;", "")),
     FAILURE_GETS_NO_RECEIPT(patch(
             "consensus.LeaderTransaction",
@@ -196,8 +194,34 @@ public enum PlantedFault {
     STATE_TRANSFER_LEAVES_NO_GAP(patch("backup.Cuts", "roundCounts = false; bases.clear();", "")),
     MARKER_LEAVES_DURABLE_CLOCK(patch("consensus.GroupLogWriter", "clock = Math.max(clock, entry.clock);", "")),
     DRAIN_IGNORES_SLOTS(patch("NodeCore", "writes + unfinished", "writes")),
-    SYNCHRONOUS_REPLAY_SKIPS_LINK(
-            patch("coordinator.LeaderRequest", "execution.onEvaluated();", "if (!replayed) execution.onEvaluated();")),
+    SYNCHRONOUS_REPLAY_SKIPS_LINK(patch(
+            "coordinator.LeaderRequest",
+            "execution.onEvaluated();",
+            "if (receipt != Outcome.ReceiptState.REPLAYED) execution.onEvaluated();")),
+    SKIP_CLAIM(patch("coordinator.KeyedRequest", "!command.transaction().hasCallersKey()", "nowMillis > 0")),
+    REFUSAL_SETTLES_CALLERS_KEY(
+            patch("coordinator.KeyedRequest", "return settled ?", "return settled || outcome != null ?")),
+    EARLY_REFUSAL_SETTLES_CALLERS_KEY(patch("command.Command", "&& error.retryable()", "&& txn == null")),
+    RECEIPT_EXPIRES_BY_WALL_CLOCK(
+            patch(
+                    "consensus.Receipt",
+                    "if (meta.valueBytes() == 0) {",
+                    "if (meta.valueBytes() == 0 || term.replica.stateMachine().now() - meta.greatestHlc() > io.kvcluster.node.version.Hlc.of(600_000, 0)) {")),
+    OUTAGE_COUNTS_FOR_RECEIPTS(patch("consensus.ReceiptExpiry", "&& canServe()", "")),
+    IGNORE_FIRST_ATTEMPT(
+            patch("consensus.ReceiptExpiry", "return firstAttemptMillis != 0", "return firstAttemptMillis < 0")),
+    RECEIPTS_HAVE_NO_QUOTA(patch("consensus.ReceiptQuota", "usedBytes < largeLimitBytes()", "true")),
+    RESTRICTION_HIDES_RECEIPT(patch("coordinator.Execution", "!coordinator.mayHaveReceipts() ||", "ring != null ||")),
+    DRAIN_OMITS_RECEIPTS(patch("link.Sender", "return link.isPrimary()", "return ring == null")),
+    PROMOTION_IGNORES_BUDGET(patch("consensus.PromotionBudget", "spare >= AMPLE_BYTES ||", "key != null ||")),
+    NEVER_SEAL_EARLY(
+            patch("storage.log.Compactor", "if (isWorthSealing(segments, referencedBytes)) {", "if (limit < 0) {")),
+    STEPS_ARE_NOT_RELAYED(patch("consensus.TxnRouter", "step.getRelay() &&", "step == null &&")),
+    FINISH_WITHOUT_LOCK_DROPS_WRITES(patch("consensus.Participant", "term.ring().recoveryEpoch() != 0", "version < 0")),
+    READ_LOCKS_ALL_KEYS(patch("coordinator.ReadOnlyTransaction", "(busy.size() == keys.size()", "(passes > 0")),
+    AGES_FOLLOW_THE_HLC(patch("coordinator.HlcAges", "stretch.untilMillis() >= pointMillis", "stretch == null")),
+    BACKUP_ACCEPTS_EARLIER_POINT(patch("backup.BackupJob", "arrivedMillis + 1", "0")),
+    FIRST_REPLICA_ALWAYS_ARCHIVES(patch("backup.Archiver", "if (up.isEmpty() ||", "if (ring != null ||")),
 
     // --- the change feed
     DELIVER_RAW_RECORD(
@@ -243,7 +267,10 @@ public enum PlantedFault {
             "included.set(replica.partition.number()); if (isWorthSaving(replica)) {")),
     POLL_OMITS_UNAPPLIED_ENTRIES(patch("feed.journal.LoopPoll", "!poll.request().getIncludeUnapplied()", "true")),
     REPORT_WITHOUT_WHOLE_LOG(patch("feed.journal.LoopJournal", "&& setup.groups().hasWholeLog(partition)", "")),
-    REPORT_WHILE_LOADING_LOG(patch("consensus.LoopRaftGroups", "? !recovery.isOpening(partition)", "? true")),
+    REPORT_WHILE_LOADING_LOG(patch(
+            "consensus.LoopRaftGroups",
+            "!recovery.isOpening(partition) : hosted.replica().isComplete()",
+            "true : hosted.replica().isComplete()")),
     COMPLETE_ROUND_WITHOUT_LEADER(patch(
                     "feed.Rounds",
                     "cursor.confirmedRound == current);",
@@ -365,10 +392,10 @@ public enum PlantedFault {
     SYNCHRONOUS_WRITE_IGNORES_DOWN_LINK(patch("coordinator.Execution", "coordinator.link.refusal(ring)", "null")),
     SYNCHRONOUS_WRITE_FALLS_BACK(patch(
             "coordinator.Execution",
-            "failure -> respond(failure == null ? outcome : failure)); } else {",
-            "failure -> respond(outcome)); } else {")),
+            "failure -> respond(failure == null ? outcome : failure)); } else if",
+            "failure -> respond(outcome)); } else if")),
     DRAIN_WITH_A_QUORUM(patch("link.Sender", "feed.startRound(drainEpoch != 0)", "feed.startRound(false)")),
-    DRAIN_BEFORE_MEMBERS_QUIESCE(patch("link.Sender", "gossip.allQuiesced(ring)", "ring.isReadOnly()")),
+    DRAIN_BEFORE_MEMBERS_QUIESCE(patch("link.Sender", "= gossip.allQuiesced(ring)", "= ring.isReadOnly()")),
     QUIESCE_WITH_WRITES_IN_FLIGHT(patch("link.Links", "count == 0", "true")),
     SECONDARY_ACCEPTS_WRITES(patch("coordinator.WriteRestrictions", "!multiWriter && link.isSecondary()", "false")),
     MULTI_WRITER_KEY_ALLOWS_STRONG(patch("coordinator.WriteRestrictions", "multiWriter && strong", "false")),

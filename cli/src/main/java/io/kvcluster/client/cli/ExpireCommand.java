@@ -3,7 +3,6 @@ package io.kvcluster.client.cli;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
-import io.kvcluster.client.Level;
 import io.kvcluster.client.Txn;
 import io.kvcluster.client.TxnOutcome;
 import io.kvcluster.client.TxnResult;
@@ -38,6 +37,9 @@ final class ExpireCommand implements Callable<Integer> {
 
     @Mixin
     private ConnectionOptions connection;
+
+    @Mixin
+    private StrongLevelOption consistency;
 
     @Mixin
     private ReplicationOption replication;
@@ -79,7 +81,7 @@ final class ExpireCommand implements Callable<Integer> {
         TxnOutput printer = new TxnOutput(output, "expiry change of", name, exitCodes, idempotency);
         try (KvClient client = connection.open()) {
             TxnOutcome outcome =
-                    printer.send(client, txn.build(), replication.applyTo(connection.options(Level.STRONG)));
+                    printer.send(client, txn.build(), replication.applyTo(connection.options(consistency.level())));
             if (!(outcome instanceof TxnOutcome.Applied applied)) {
                 return printer.printFailure(outcome);
             }

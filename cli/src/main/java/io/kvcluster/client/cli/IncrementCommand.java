@@ -3,7 +3,6 @@ package io.kvcluster.client.cli;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.Increment;
 import io.kvcluster.client.KvClient;
-import io.kvcluster.client.Level;
 import io.kvcluster.client.Txn;
 import io.kvcluster.client.TxnOutcome;
 import io.kvcluster.client.cli.common.ConnectionOptions;
@@ -37,6 +36,9 @@ final class IncrementCommand implements Callable<Integer> {
     private ConnectionOptions connection;
 
     @Mixin
+    private StrongLevelOption consistency;
+
+    @Mixin
     private ReplicationOption replication;
 
     @Mixin
@@ -67,7 +69,7 @@ final class IncrementCommand implements Callable<Integer> {
             names = "--ttl",
             paramLabel = "DURATION",
             description =
-                    "Time to live if the increment creates the key, from 1ms to 3650d. An existing key keeps its expiry time.")
+                    "Time to live if the counter has none, from 1ms to 3650d. A counter that already expires keeps its expiry time.")
     private @Nullable Duration ttl;
 
     @Override
@@ -78,7 +80,8 @@ final class IncrementCommand implements Callable<Integer> {
                 .build();
         TxnOutput printer = new TxnOutput(output, "increment of", name, exitCodes, idempotency);
         try (KvClient client = connection.open()) {
-            TxnOutcome outcome = printer.send(client, txn, replication.applyTo(connection.options(Level.STRONG)));
+            TxnOutcome outcome =
+                    printer.send(client, txn, replication.applyTo(connection.options(consistency.level())));
             if (!(outcome instanceof TxnOutcome.Applied applied)) {
                 return printer.printFailure(outcome);
             }

@@ -76,7 +76,7 @@ final class Outcomes {
                         .put("reason", "VERSION_MISMATCH")
                         .put("version", version)
                         .put("retryable", false);
-                output.result(json, out -> {});
+                output.result(noteReplay(output, outcome.replayed(), json), out -> {});
                 if (output.isHumanReadable()) {
                     output.error(operation + " '" + KeyText.abbreviated(key) + "' was not applied: the key "
                             + (version == 0 ? "has no value" : "has version " + Long.toUnsignedString(version))
@@ -120,7 +120,7 @@ final class Outcomes {
     }
 
     static void print(Output output, String operation, ByteString key, WriteOutcome outcome) {
-        output.result(json(key, outcome), out -> {
+        output.result(noteReplay(output, outcome.replayed(), json(key, outcome)), out -> {
             if (outcome instanceof WriteOutcome.Applied applied) {
                 out.println(summary(operation, key, applied));
             }
@@ -128,6 +128,14 @@ final class Outcomes {
         if (output.isHumanReadable()) {
             printError(output, operation, key, outcome);
         }
+    }
+
+    /** Says on standard error, or in the returned JSON, that an outcome is a replay. */
+    static ObjectNode noteReplay(Output output, boolean replayed, ObjectNode json) {
+        if (replayed && output.isHumanReadable()) {
+            output.error("replayed: this is the outcome of an earlier command with the same idempotency key");
+        }
+        return replayed ? json.put("replayed", true) : json;
     }
 
     static String summary(String operation, ByteString key, WriteOutcome.Applied applied) {

@@ -2,8 +2,8 @@ package io.kvcluster.client.cli;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
 import io.kvcluster.client.KvClient;
-import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.TxnOutcome;
 import io.kvcluster.client.TxnResult;
@@ -14,8 +14,10 @@ import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.ReplicationOption;
 import io.kvcluster.client.cli.common.Table;
 import io.kvcluster.client.records.TxnFile;
+import io.kvcluster.proto.kv.Reason;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,6 +40,9 @@ final class TxnCommand implements Callable<Integer> {
     private ConnectionOptions connection;
 
     @Mixin
+    private StrongLevelOption consistency;
+
+    @Mixin
     private ReplicationOption replication;
 
     @Mixin
@@ -56,23 +61,47 @@ final class TxnCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         TxnFile request;
         try (Input in = Input.open(file)) {
-            request = TxnFile.read(in);
+            request = read(in);
         }
-        RequestOptions options = replication.applyTo(connection.options(Level.STRONG));
+        RequestOptions options = replication.applyTo(connection.options(consistency.level()));
         try (KvClient client = connection.open()) {
-            TxnOutput printer = new TxnOutput(
-                    output,
-                    "transaction starting with",
-                    request.operations().getFirst().key(),
-                    exitCodes,
-                    idempotency);
-            TxnOutcome outcome = printer.send(client, request.txn(), options);
+            TxnOutcome outcome = client.txn(request.txn(), idempotency.applyToTransaction(options));
             if (!(outcome instanceof TxnOutcome.Applied applied)) {
-                return printer.printFailure(outcome);
+                return printFailure(request, outcome);
             }
             print(request.operations(), applied);
             return ExitCode.OK;
         }
+    }
+
+    private static TxnFile read(Input in) throws IOException {
+        try {
+            return TxnFile.read(in);
+        } catch (IOException invalid) {
+            throw new IOException(
+                    invalid.getMessage()
+                            + "\nA transaction has the form {\"operations\": [{\"type\": \"PUT\", \"key\": \"a\", \"value\": \"1\"}]}. See kv txn --help",
+                    invalid);
+        }
+    }
+
+    /** Names the key of the condition or operation that failed, if one did. */
+    private int printFailure(TxnFile request, TxnOutcome outcome) {
+        Optional<ByteString> failed = switch (outcome) {
+            case TxnOutcome.Mismatch mismatch ->
+                Optional.of(request.conditionKeys().get(mismatch.index()));
+            case TxnOutcome.NotApplied error
+            when error.index().isPresent() && !error.reason().equals(Reason.TXN_TOO_LARGE.name()) ->
+                Optional.of(request.operations().get(error.index().getAsInt()).key());
+            default -> Optional.empty();
+        };
+        return new TxnOutput(
+                        output,
+                        failed.isPresent() ? "transaction with the key" : "transaction starting with",
+                        failed.orElse(request.operations().getFirst().key()),
+                        exitCodes,
+                        idempotency)
+                .printFailure(outcome);
     }
 
     private void print(List<TxnFile.Operation> operations, TxnOutcome.Applied applied) {
@@ -101,6 +130,6 @@ final class TxnCommand implements Callable<Integer> {
                     item.path("version").asText("-"),
                     KeyText.of(result.value()));
         }
-        output.result(json, table::print);
+        output.result(Outcomes.noteReplay(output, applied.replayed(), json), table::print);
     }
 }

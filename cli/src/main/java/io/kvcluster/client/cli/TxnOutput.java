@@ -7,6 +7,7 @@ import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.Txn;
 import io.kvcluster.client.TxnOutcome;
 import io.kvcluster.client.WriteOutcome;
+import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.proto.kv.Reason;
@@ -19,7 +20,7 @@ import io.kvcluster.proto.kv.Reason;
 record TxnOutput(
         Output output, String operation, ByteString key, ExitCodeOption exitCodes, IdempotencyOption idempotency) {
     TxnOutcome send(KvClient client, Txn txn, RequestOptions options) {
-        return client.txn(txn, options.idempotent(idempotency.ofTransaction()));
+        return client.txn(txn, idempotency.applyToTransaction(options));
     }
 
     /** Describes a successful transaction, with the expiry time of its last result. */
@@ -27,7 +28,7 @@ record TxnOutput(
         ObjectNode json = Outcomes.json(key, asWrite(applied));
         json.remove("context");
         applied.results().getLast().expiresAt().ifPresent(time -> json.put("expiresAt", time.toString()));
-        return json;
+        return Outcomes.noteReplay(output, applied.replayed(), json);
     }
 
     static WriteOutcome.Applied asWrite(TxnOutcome.Applied applied) {
@@ -41,33 +42,54 @@ record TxnOutput(
             case TxnOutcome.Mismatch(int index, long version) -> {
                 WriteOutcome failure = new WriteOutcome.NotApplied(
                         Reason.CONDITION_FAILED.name(),
-                        "conditions[" + index + "] is not met; its key has "
+                        "conditions[" + index + "] is not met; the key has "
                                 + (version == 0 ? "no value" : "version " + Long.toUnsignedString(version)),
                         false);
-                output.result(Outcomes.json(key, failure).put("index", index).put("version", version), _ -> {});
-                if (output.isHumanReadable()) {
-                    Outcomes.printError(output, operation, key, failure);
-                }
+                print(
+                        outcome,
+                        failure,
+                        Outcomes.json(key, failure).put("index", index).put("version", version));
                 yield exitCodes.negative();
             }
-            case TxnOutcome.NotApplied(String reason, String message, boolean retryable, var _) -> {
-                Outcomes.print(output, operation, key, new WriteOutcome.NotApplied(reason, message, retryable));
-                yield reason.equals(Reason.INTEGER_OUT_OF_RANGE.name()) ? exitCodes.negative() : ExitCode.FAILED;
+            case TxnOutcome.NotApplied error -> {
+                WriteOutcome failure = new WriteOutcome.NotApplied(error.reason(), error.message(), error.retryable());
+                ObjectNode json = Outcomes.json(key, failure);
+                error.index().ifPresent(index -> json.put("index", index));
+                error.expiresAt().ifPresent(time -> json.put("expiresAt", time.toString()));
+                print(outcome, failure, json);
+                yield error.reason().equals(Reason.INTEGER_OUT_OF_RANGE.name())
+                        ? exitCodes.negative()
+                        : ExitCode.FAILED;
             }
             case TxnOutcome.Unknown(String reason, String message) -> {
                 WriteOutcome.Unknown unknown = new WriteOutcome.Unknown(reason, message);
-                output.result(Outcomes.json(key, unknown).put("idempotencyKey", idempotency.ofTransaction()), _ -> {});
+                ObjectNode json = Outcomes.json(key, unknown).put("idempotencyKey", idempotency.ofTransaction());
+                idempotency.firstAttempt().ifPresent(time -> json.put("firstAttempt", time.toString()));
+                output.result(json, _ -> {});
                 if (output.isHumanReadable()) {
-                    Outcomes.printUnknown(
-                            output,
-                            operation,
-                            key,
-                            unknown,
-                            "To apply it exactly once, repeat the command within 10 minutes with --idempotency-key="
-                                    + idempotency.ofTransaction());
+                    Outcomes.printUnknown(output, operation, key, unknown, advice(reason));
                 }
                 yield ExitCode.UNKNOWN;
             }
         };
+    }
+
+    private void print(TxnOutcome outcome, WriteOutcome failure, ObjectNode json) {
+        output.result(Outcomes.noteReplay(output, outcome.replayed(), json), _ -> {});
+        if (output.isHumanReadable()) {
+            Outcomes.printError(output, operation, key, failure);
+        }
+    }
+
+    private String advice(String reason) {
+        if (reason.equals(Reason.IDEMPOTENCY_KEY_EXPIRED.name())) {
+            return "Check with: kv get -c quorum " + KeyText.of(key);
+        }
+        return "To apply it exactly once, repeat the command with "
+                + idempotency
+                        .firstAttempt()
+                        .map(time -> "--first-attempt=" + time + " ")
+                        .orElse("")
+                + "--idempotency-key=" + idempotency.ofTransaction();
     }
 }

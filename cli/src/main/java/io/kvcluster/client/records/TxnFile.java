@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  *
  * @param operations the type and key of each
  */
-public record TxnFile(Txn txn, List<Operation> operations) {
+public record TxnFile(Txn txn, List<ByteString> conditionKeys, List<Operation> operations) {
     public record Operation(String type, ByteString key) {}
 
     /** @throws IOException if the input is not one valid transaction */
@@ -34,11 +34,12 @@ public record TxnFile(Txn txn, List<Operation> operations) {
             }
             Txn.Builder txn = Txn.builder();
             List<Operation> added = new ArrayList<>();
+            List<ByteString> conditionKeys = new ArrayList<>();
             String at = "";
             try {
                 for (int i = 0; i < conditions.size(); i++) {
                     at = "conditions[" + i + "]";
-                    addCondition(conditions.get(i), txn);
+                    conditionKeys.add(addCondition(conditions.get(i), txn));
                 }
                 for (int i = 0; i < operations.size(); i++) {
                     at = "operations[" + i + "]";
@@ -49,7 +50,7 @@ public record TxnFile(Txn txn, List<Operation> operations) {
                         at + ": " + String.valueOf(invalid.getMessage()).replaceFirst("^line [0-9]+[,:] ", ""),
                         invalid);
             }
-            return new TxnFile(txn.build(), added);
+            return new TxnFile(txn.build(), conditionKeys, added);
         }
     }
 
@@ -58,7 +59,8 @@ public record TxnFile(Txn txn, List<Operation> operations) {
         return array == null ? List.of() : JsonObjects.nested(body, name, array);
     }
 
-    private static void addCondition(RecordFields fields, Txn.Builder txn) throws IOException {
+    /** Returns its key. */
+    private static ByteString addCondition(RecordFields fields, Txn.Builder txn) throws IOException {
         ByteString key = RecordSchema.key(fields);
         if (Stream.of("version", "exists", "value").filter(fields::has).count() != 1) {
             throw fields.error("a condition must have exactly one of version, exists and value");
@@ -72,6 +74,7 @@ public record TxnFile(Txn txn, List<Operation> operations) {
             txn.ifAbsent(key);
         }
         fields.rejectUnknownFields(false);
+        return key;
     }
 
     private static Operation addOperation(RecordFields fields, Txn.Builder txn) throws IOException {

@@ -136,7 +136,11 @@ public record NodeClient(String name, PodAddress address, Optional<Credentials> 
     }
 
     public Response post(String path, String json) {
-        return send("POST", path, json.getBytes(StandardCharsets.UTF_8), Map.of("Content-Type", "application/json"));
+        return post(path, json, Map.of("Content-Type", "application/json"));
+    }
+
+    public Response post(String path, String json, Map<String, String> headers) {
+        return send("POST", path, json.getBytes(StandardCharsets.UTF_8), headers);
     }
 
     /** Sends a JSON body with the header Idempotency-Key. */

@@ -51,6 +51,10 @@ final class AlertRulesCheck {
             kvstore_groups_incomplete{cluster="well"} 0
             kvstore_transaction_oldest_lock_seconds{cluster="failing"} 31
             kvstore_transaction_oldest_lock_seconds{cluster="well"} 2
+            kvstore_receipt_bytes{cluster="failing"} 90
+            kvstore_receipt_bytes{cluster="well"} 50
+            kvstore_receipt_quota_bytes{cluster="failing"} 100
+            kvstore_receipt_quota_bytes{cluster="well"} 100
             kvstore_raft_memory_bytes{cluster="failing"} 95
             kvstore_raft_memory_bytes{cluster="well"} 50
             kvstore_resp_overdue_scripts{cluster="failing"} 1
@@ -83,6 +87,7 @@ final class AlertRulesCheck {
                             "KvOperatorMemberLost short",
                             "KvRaftMemoryHigh failing",
                             "KvScriptStuck failing",
+                            "KvReceiptsNearQuota failing",
                             "KvTransactionStuck failing");
         }
     }

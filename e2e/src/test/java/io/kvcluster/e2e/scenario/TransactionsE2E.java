@@ -14,10 +14,16 @@ import io.kvcluster.client.TxnOutcome;
 import io.kvcluster.client.TxnResult;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
+import io.kvcluster.e2e.earlier.Release;
+import io.kvcluster.e2e.earlier.Shell;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.UUID;
@@ -29,6 +35,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions through the Java client and HTTP, against a running cluster. */
 @Scenario
@@ -139,6 +146,97 @@ final class TransactionsE2E {
         assertThat(first.sendOnce("reused", "POST", "/increment/txn/stock?by=2", "")
                         .status())
                 .isEqualTo(422);
+    }
+
+    @Test
+    void everySpellingOfARepetitionIsReplayed() {
+        NodeClient node = cluster.nodes().getFirst();
+        String key = "k".repeat(219) + UUID.randomUUID();
+        List<String> operations = IntStream.range(0, 8)
+                .mapToObj(i -> "{\"type\":\"INCREMENT\",\"key\":\"txn/spelled/%d\",\"by\":%d}".formatted(i, i))
+                .toList();
+        String request = "{\"operations\":" + operations + "}";
+        String reversed = "{\"operations\":" + operations.reversed() + "}";
+
+        assertThat(node.sendOnce(key, "POST", "/txn?consistency=strong", request)
+                        .status())
+                .isEqualTo(200);
+        NodeClient.Response quoted = node.sendOnce('"' + key + '"', "POST", "/txn", request);
+        NodeClient.Response prefixed = node.post("/txn", request, Map.of("X-Idempotency-Key", key));
+        NodeClient.Response reordered = cluster.nodes().getLast().sendOnce(key, "POST", "/txn", reversed);
+
+        assertThat(List.of(quoted, prefixed, reordered))
+                .allMatch(response -> response.json().path("replayed").asBoolean());
+        assertThat(reordered.json().at("/results/0/value").asInt()).isEqualTo(7);
+        assertThat(node.get("txn/spelled/7", "consistency=strong").value()).isEqualTo("7");
+        assertThat(node.sendOnce(key, "POST", "/increment/txn/spelled/7", "").reason())
+                .isEqualTo("IDEMPOTENCY_KEY_REUSED");
+        assertThat(node.sendOnce(key + "k", "POST", "/txn", request).text()).contains("255");
+        assertThat(node.post("/txn", request, Map.of("Idempotence-Key", key)).text())
+                .contains("Idempotency-Key");
+        assertThat(node.post("/txn?consistency=quorum", request).status()).isEqualTo(400);
+        assertThat(node.post(
+                                "/txn",
+                                request,
+                                Map.of("Idempotency-Key", "old", "Idempotency-First-Attempt", "2020-01-01T00:00:00Z"))
+                        .reason())
+                .isEqualTo("IDEMPOTENCY_KEY_EXPIRED");
+        assertThat(node.get("txn/spelled/7", "consistency=strong").value()).isEqualTo("7");
+    }
+
+    @Test
+    void theJavaClientAndKvSayThatAResultIsAReplay() {
+        ByteString key = ByteString.copyFromUtf8("txn/replayed");
+        String name = UUID.randomUUID().toString();
+        try (KvClient client = cluster.connect()) {
+            assertThat(client.increment(key, 1, OPTIONS.withNewKey(name)).replayed())
+                    .isFalse();
+            assertThat(client.increment(key, 1, OPTIONS.idempotent(name)).replayed())
+                    .isTrue();
+        }
+        Shell.CommandResult again =
+                kv().runSuccessfully("increment", "txn/replayed", "--idempotency-key", name, "-o", "json");
+        assertThat(again.json().path("replayed").asBoolean()).as("%s", again).isTrue();
+    }
+
+    @Test
+    void aRateLimitThatWasResetStillExpiresAndSaysWhen() {
+        NodeClient node = cluster.nodes().getFirst();
+        node.put("txn/rate", "0", "consistency=strong");
+
+        NodeClient.Response counted = node.post("/increment/txn/rate?max=1&ttl=1h&consistency=strong", "");
+        NodeClient.Response limited = node.post("/increment/txn/rate?max=1&ttl=1h", "");
+
+        assertThat(limited.status()).as("%s", limited).isEqualTo(409);
+        assertThat(limited.json().get("expiresAt"))
+                .isNotNull()
+                .isEqualTo(counted.json().get("expiresAt"));
+        assertThat(limited.text()).doesNotContain("operations[");
+    }
+
+    @Test
+    void anErrorNamesTheKeyOfTheItemThatFailed(@TempDir Path folder) throws IOException {
+        NodeClient node = cluster.nodes().getFirst();
+        node.put("txn/named/order", "ada", "consistency=strong");
+        String order = """
+                {"conditions":[{"key":"txn/named/stock","exists":false},{"key":"txn/named/order","exists":false}],
+                 "operations":[{"type":"INCREMENT","key":"txn/named/stock"}]}""";
+        Path file = Files.writeString(folder.resolve("order.json"), order);
+
+        assertThat(List.of(
+                        node.post("/txn", order).json(),
+                        kv().run("txn", file.toString(), "-c", "strong", "-o", "json")
+                                .json()))
+                .extracting(error -> error.path("key").asText() + " " + error.path("index"))
+                .containsOnly("txn/named/order 1");
+
+        Files.writeString(file, "[{\"KV\":{}}]");
+        assertThat(kv().run("txn", file.toString()).err()).contains("kv txn --help");
+    }
+
+    private Shell kv() {
+        return new Shell(
+                Release.current(), cluster.nodes().getFirst().address().grpc().toString());
     }
 
     @Test

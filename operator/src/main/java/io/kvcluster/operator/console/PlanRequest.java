@@ -57,6 +57,7 @@ final class PlanRequest {
                 now.fsyncIntervalMillis(),
                 now.electionTimeoutMillis(),
                 now.warmUpSeconds(),
+                now.idempotencyPeriod(),
                 now.healing(),
                 now.faultInjection(),
                 now.backup(),

@@ -59,6 +59,7 @@ public final class HeldSettings {
                 imports ? null : spec.fsyncIntervalMillis(),
                 spec.electionTimeoutMillis(),
                 spec.warmUpSeconds(),
+                spec.idempotencyPeriod(),
                 spec.healing(),
                 raft ? spec.faultInjection() : null,
                 spec.backup(),

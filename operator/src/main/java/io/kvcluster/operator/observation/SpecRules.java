@@ -259,6 +259,11 @@ public final class SpecRules {
         if (spec.warmUpSeconds() != null) {
             range("spec.warmUpSeconds", spec.warmUpSeconds(), 0, 600);
         }
+        if (spec.idempotencyPeriod() != null) {
+            require(
+                    isInRange(Durations.parse(spec.idempotencyPeriod()), Duration.ofMinutes(10), Duration.ofHours(168)),
+                    "spec.idempotencyPeriod is " + spec.idempotencyPeriod() + " but must be from 10m to 168h");
+        }
         healing(spec.healing());
     }
 

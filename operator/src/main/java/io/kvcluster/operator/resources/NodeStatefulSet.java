@@ -24,6 +24,7 @@ import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.Topology;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,7 @@ public final class NodeStatefulSet {
         if (spec.electionTimeoutMillis() != null) {
             requested.put("electionTimeoutMillis", spec.electionTimeoutMillis());
         }
+        idempotencySeconds(spec).ifPresent(seconds -> requested.put("idempotencyPeriod", seconds));
         if (spec.resp() != null) {
             requested.put("resp", spec.resp());
         }
@@ -289,6 +291,9 @@ public final class NodeStatefulSet {
             environment.add(
                     new EnvVar("KV_ELECTION_TIMEOUT_MILLIS", String.valueOf(spec.electionTimeoutMillis()), null));
         }
+        idempotencySeconds(spec)
+                .ifPresent(seconds ->
+                        environment.add(new EnvVar("KV_IDEMPOTENCY_PERIOD_SECONDS", String.valueOf(seconds), null)));
         if (spec.warmUpSeconds() != null) {
             environment.add(new EnvVar("KV_WARM_UP_SECONDS", String.valueOf(spec.warmUpSeconds()), null));
         }
@@ -335,5 +340,11 @@ public final class NodeStatefulSet {
                 .endResources()
                 .endSpec()
                 .build();
+    }
+
+    private static Optional<Long> idempotencySeconds(KvClusterSpec spec) {
+        return Optional.ofNullable(spec.idempotencyPeriod())
+                .flatMap(Durations::parse)
+                .map(Duration::toSeconds);
     }
 }

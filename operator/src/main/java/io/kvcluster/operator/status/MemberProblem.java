@@ -21,7 +21,7 @@ enum MemberProblem {
     DISK_FULL(
             "DiskFull",
             "the disk is full and puts are refused",
-            "delete keys, or increase spec.storage.size if the StorageClass allows expansion"),
+            "delete keys, or increase spec.storage.size if the StorageClass allows expansion. Receipts of idempotency keys (kvstore_receipt_bytes) are freed only after spec.idempotencyPeriod"),
     SUSPECT(
             "ReplicasSuspect",
             "replicas may lack data",

@@ -16,6 +16,7 @@ import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +90,12 @@ final class Recoverability {
         if (inaccessible.isPresent()) {
             return inaccessible.get();
         }
+        if (reports.values().stream().anyMatch(report -> report.getClockAheadMillis() != 0)) {
+            return unmet(
+                    "ClockSetBack",
+                    "the cluster's timestamps are ahead of the members' clocks, so no new recovery point or backup can be named until the clocks catch up",
+                    "wait for as long as the clocks were set back, which kvstore_hlc_ahead_seconds shows; kv export copies the current data meanwhile");
+        }
         Optional<Condition> before = conditions.previous(TYPE);
         if (before.filter(Conditions::isTrue).isPresent()
                 && onlyReportsAreMissing(reports, lacking)
@@ -128,8 +135,22 @@ final class Recoverability {
         }
         return unmet(
                 "RpoExceeded",
-                count + " have no recovery point within spec.backup.rpo, " + backup.rpo() + detail,
-                "restore any unavailable members, and check the throughput of the archive; or increase spec.backup.rpo");
+                count + " have no recovery point within spec.backup.rpo, " + backup.rpo()
+                        + firstBehind(reports, lacking) + detail,
+                "restore any unavailable members, free any full disks, and check the throughput of the archive; or increase spec.backup.rpo");
+    }
+
+    /** One partition holds back the restore of all. */
+    private static String firstBehind(Map<String, ArchiveStatus> reports, Set<Integer> lacking) {
+        int partition = Collections.min(lacking);
+        return "; the first is partition " + partition + ", which "
+                + reports.entrySet().stream()
+                        .filter(entry -> entry.getValue().getBehindList().contains(partition))
+                        .map(Map.Entry::getKey)
+                        .sorted()
+                        .findFirst()
+                        .orElse("no member")
+                + " archives";
     }
 
     /** Nothing is known about the later half of the objective, because its cuts may not be uploaded yet. */

@@ -91,7 +91,12 @@ class ArchivingTest {
                 .as("an error within the objective")
                 .startsWith("True");
         assertThat(withFirst(ArchiveStatus.newBuilder().addAllBehind(FIRST)))
-                .contains("False RpoExceeded", "spec.backup.rpo, 30s. Remedy: ");
+                .contains(
+                        "False RpoExceeded",
+                        "spec.backup.rpo, 30s; the first is partition " + FIRST.getFirst()
+                                + ", which demo-0 archives. Remedy: ");
+        assertThat(withFirst(ArchiveStatus.newBuilder().addAllBehind(FIRST).setClockAheadMillis(3_600_000)))
+                .startsWith("False ClockSetBack");
         assertThat(withFirst(ArchiveStatus.newBuilder()
                         .addAllBehind(FIRST)
                         .setProblem(problem(ArchiveProblem.Kind.UNREACHABLE))))

@@ -1,5 +1,6 @@
 package io.kvcluster.node.backup;
 
+import io.kvcluster.node.coordinator.HlcAges;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import java.time.Duration;
 import java.util.Map;
@@ -16,21 +17,23 @@ public record ArchiveReport(Duration lag, long bufferedBytes, Optional<ArchiveSt
 
     /** @param assignments by partition, in ascending order */
     static ArchiveReport of(
-            ArchiverContext context, Map<Integer, Assignment> assignments, ArchiveStatus.Builder status) {
+            ArchiverContext context, HlcAges ages, Map<Integer, Assignment> assignments, ArchiveStatus.Builder status) {
         long rpo = context.settings().rpo().toMillis();
         long now = context.millis();
-        long oldest = now;
+        long lag = 0;
+        ages.sample();
         for (Map.Entry<Integer, Assignment> each : assignments.entrySet()) {
             Assignment assignment = each.getValue();
             long uploaded = assignment.uploaded.beginMillis();
             long complete = uploaded - assignment.uploaded.linkLagMillis();
-            oldest = Math.min(oldest, complete == 0 ? assignment.assignedMillis : complete);
+            lag = Math.max(lag, ages.ageMillis(complete == 0 ? assignment.assignedMillis : complete));
             if (assignment.hasOnlyNewCuts(now, rpo)) {
                 status.addSnapshotPending(each.getKey());
-            } else if (now - complete <= rpo && !assignment.hasLaggingCut(now, rpo)) {
+            } else if (ages.ageMillis(complete) <= rpo && !assignment.hasLaggingCut(now, rpo)) {
                 status.addCurrent(each.getKey());
             } else if (uploaded != 0 && assignment.chain != null) {
-                status.addBehind(each.getKey()).setWaitsForLink(status.getWaitsForLink() || now - uploaded <= rpo);
+                status.addBehind(each.getKey())
+                        .setWaitsForLink(status.getWaitsForLink() || ages.ageMillis(uploaded) <= rpo);
             } else if (assignment.searched || now - assignment.assignedMillis > rpo / 2) {
                 status.addSnapshotPending(each.getKey());
             }
@@ -39,8 +42,10 @@ public record ArchiveReport(Duration lag, long bufferedBytes, Optional<ArchiveSt
                 .flatMap(each -> each.gaps(now, rpo))
                 .distinct()
                 .forEach(status::addGaps);
+        if (ages.isAhead()) {
+            status.setClockAheadMillis(context.origin().clockAheadMillis().getAsLong());
+        }
         context.queue().failure().map(ArchiveProblems::of).ifPresent(status::setProblem);
-        return new ArchiveReport(
-                Duration.ofMillis(now - oldest), context.queue().bufferedBytes(), Optional.of(status.build()));
+        return new ArchiveReport(Duration.ofMillis(lag), context.queue().bufferedBytes(), Optional.of(status.build()));
     }
 }

@@ -1,8 +1,10 @@
 package io.kvcluster.node.backup;
 
+import io.kvcluster.node.coordinator.HlcAges;
 import io.kvcluster.node.feed.RecordFeed;
 import io.kvcluster.node.history.StoreHistory;
 import io.kvcluster.node.peer.NodeContext;
+import io.kvcluster.node.peer.Peers;
 import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.ByteBudget;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Archives the partitions of which this node is the first live replica. Confined to the loop of its feeds. */
+/** Archives the partitions of which this node is the first live replica, or for which it replaces that one. Confined to the loop of its feeds. */
 public final class Archiver {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
 
@@ -50,6 +52,7 @@ public final class Archiver {
     private final Map<Integer, Assignment> assignments = new TreeMap<>();
     private final LogSealer sealer;
     private final ArchiveCheck check;
+    private final HlcAges ages;
     private @Nullable SnapshotWriter snapshot;
 
     /** The partition of the running or the latest snapshot. */
@@ -90,6 +93,7 @@ public final class Archiver {
                         node.memory().account(MemoryUse.ARCHIVE),
                         target.settings().objectBytes() / 4));
         this.holds = holds;
+        this.ages = new HlcAges(node.clock(), context::millis, services.origin().clockAheadMillis());
         this.partitions = services.replicas().size();
         this.sealer = new LogSealer(context, assignments.values(), this::resume);
         this.check = new ArchiveCheck(context, this::onArchiveDamaged);
@@ -184,7 +188,7 @@ public final class Archiver {
 
     private void publish(ArchiveStatus.Builder status) {
         check.addTo(status);
-        report = ArchiveReport.of(context, assignments, status.setChainStartedMillis(chainStartedMillis));
+        report = ArchiveReport.of(context, ages, assignments, status.setChainStartedMillis(chainStartedMillis));
     }
 
     /**
@@ -256,12 +260,29 @@ public final class Archiver {
     /** Two nodes may both be responsible for a while. The chain then forks, and each branch is valid. */
     private boolean isResponsible(Ring ring, int partition) {
         String self = context.node().storeId();
-        return ring.replicas(partition).stream()
-                .map(Member::getStoreId)
-                .filter(store -> store.equals(self) || context.node().peers().isUp(store))
+        Peers peers = context.node().peers();
+        List<String> replicas =
+                ring.replicas(partition).stream().map(Member::getStoreId).toList();
+        List<String> up = replicas.stream()
+                .filter(store -> store.equals(self) || peers.isUp(store))
+                .toList();
+        if (up.isEmpty() || !context.mayHaveTransactions().getAsBoolean()) {
+            return up.indexOf(self) == 0;
+        }
+        // Must: cuts need a replica that gets the entries. One with a full disk, or without a link to the leader, does
+        // not.
+        String first = replicas.stream()
+                .filter(store -> !up.contains(store) || !peers.isDiskFull(store))
                 .findFirst()
-                .filter(self::equals)
-                .isPresent();
+                .orElse(up.getFirst());
+        String leader = context.origin().leader().apply(partition);
+        if (first.equals(self)) {
+            boolean cutOffFromLeader = context.origin().lacksLeader().test(partition)
+                    && up.size() < replicas.size()
+                    && up.size() >= ring.majority(partition);
+            return !cutOffFromLeader;
+        }
+        return !up.contains(first) && self.equals(leader != null && up.contains(leader) ? leader : up.getFirst());
     }
 
     private static boolean endsChain(Assignment assignment, boolean responsible) {

@@ -44,13 +44,17 @@ final class BackupJob implements PlanWalk.Visitor {
     private long records;
     private volatile BackupProgress progress = BackupProgress.getDefaultInstance();
 
-    /** @param random makes the manifest's name unique */
+    /**
+     * @param arrivedMillis the HLC time at which this node first got the request
+     * @param random makes the manifest's name unique
+     */
     BackupJob(
             BackupServices services,
             Environment.Worker worker,
             Ring ring,
             Archiver.Target target,
             CompleteBackupRequest request,
+            long arrivedMillis,
             long random,
             Consumer<CompleteBackupResponse> done) {
         this.services = services;
@@ -60,9 +64,11 @@ final class BackupJob implements PlanWalk.Visitor {
         this.rpoMillis = target.settings().rpo().toMillis();
         this.cluster = new ClusterArchive(archive, ring.clusterId());
         this.request = request;
-        // The second limit keeps the search short while a partition is not being archived.
+        // Must: the points began after the request arrived. After the clocks are set back, old ones are later than its
+        // creation.
+        // The last limit keeps the search short while a partition is not being archived.
         this.notBeforeMillis = Math.max(
-                request.getCreatedMillis(),
+                Math.max(request.getCreatedMillis(), arrivedMillis + 1),
                 services.millis() - 2 * target.settings().rpo().toMillis());
         this.random = random;
         this.done = done;

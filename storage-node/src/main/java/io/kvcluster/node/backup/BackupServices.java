@@ -12,9 +12,12 @@ import io.kvcluster.node.version.Hlc;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a node that backups and restores use.
@@ -37,13 +40,19 @@ public record BackupServices(
      * What the archive records about its source, and what limits its hold. Thread-safe.
      *
      * @param importedMillis by partition, the time before which the cluster has all writes of a linked cluster
+     * @param leader by partition, the store ID of the Raft leader if it is known
+     * @param lacksLeader by partition, whether the local replica has known no leader for several seconds
+     * @param clockAheadMillis how far the HLC is ahead of the members' clocks
      */
     public record Origin(
             StoreHistory history,
             ToLongBiFunction<Ring, Integer> importedMillis,
             BooleanSupplier requiresClientAuth,
             BooleanSupplier lowOnSpace,
-            BooleanSupplier mayHaveTransactions) {}
+            BooleanSupplier mayHaveTransactions,
+            IntFunction<@Nullable String> leader,
+            IntPredicate lacksLeader,
+            LongSupplier clockAheadMillis) {}
 
     /** The loop to which this package's state is confined. */
     Loop loop() {

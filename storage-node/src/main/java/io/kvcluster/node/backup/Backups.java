@@ -21,8 +21,10 @@ import io.kvcluster.proto.backup.RestoreStatus;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /** The entry point of this package: runs the archiver, and serves the calls of {@code BackupService}. Thread-safe. */
 public final class Backups {
     private static final Pattern BACKUP_NAME = Pattern.compile("[a-z0-9]([-.a-z0-9]{0,200}[a-z0-9])?");
+    private static final int MAX_ARRIVALS = 256;
 
     private final BackupServices services;
     private final Optional<Source> source;
@@ -55,6 +58,9 @@ public final class Backups {
             Jobs<CompleteBackupRequest, CompleteBackupResponse> backups,
             Environment.Worker retentionWorker,
             Jobs<Long, ApplyRetentionResponse> retention) {}
+
+    /** The HLC time of the first poll of each recent backup. */
+    private final SequencedMap<CompleteBackupRequest, Long> arrivals = new LinkedHashMap<>();
 
     private @Nullable BackupJob latestBackup;
     private Supplier<JobProgress> planProgress = JobProgress::getDefaultInstance;
@@ -157,6 +163,7 @@ public final class Backups {
                                     ring,
                                     to.target(),
                                     request,
+                                    arrivedMillis(request),
                                     to.random().nextLong(),
                                     response -> {
                                         backupRunning = false;
@@ -171,6 +178,14 @@ public final class Backups {
                                                         .progress()
                                                 : BackupProgress.getDefaultInstance())
                                 .build()));
+    }
+
+    private long arrivedMillis(CompleteBackupRequest request) {
+        long millis = arrivals.computeIfAbsent(request, _ -> services.millis());
+        if (arrivals.size() > MAX_ARRIVALS) {
+            arrivals.pollFirstEntry();
+        }
+        return millis;
     }
 
     public void applyRetention(ApplyRetentionRequest request, Consumer<ApplyRetentionResponse> done) {

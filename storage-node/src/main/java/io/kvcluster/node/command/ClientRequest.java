@@ -13,7 +13,7 @@ public sealed interface ClientRequest {
     record Execute(Command command, Consumer<Outcome> done) implements ClientRequest {
         @Override
         public void refuse(Outcome.NotApplied error) {
-            done.accept(error);
+            done.accept(command.refusedEarly(error));
         }
     }
 

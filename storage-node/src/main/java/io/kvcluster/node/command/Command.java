@@ -12,6 +12,17 @@ public sealed interface Command {
         return this instanceof Get || (this instanceof Txn txn && !txn.transaction.writes());
     }
 
+    /**
+     * The outcome if a node refuses the command before it has looked for a receipt.
+     *
+     * <p><b>Must</b>: a caller that is told "not applied" may submit its request again with a new key.
+     */
+    default Outcome refusedEarly(Outcome.NotApplied error) {
+        return this instanceof Txn txn && txn.transaction.hasCallersKey() && error.retryable()
+                ? error.unsettled()
+                : error;
+    }
+
     /** Returns a copy that a follower in single-leader mode forwards to the leader instead of rejecting. */
     default Command forwardingToLeader() {
         return this instanceof Get ? this : withRequest(request().forwardingToLeader());

@@ -18,12 +18,17 @@ public final class InternalKeys {
 
     private static final byte RECEIPT = 'r';
     private static final byte SLOT = 's';
+    private static final byte RECEIPT_CLOCK = 'c';
     private static final int RECEIPT_NAME_BYTES = 16;
 
     /** Per partition. */
     public static final int SLOTS = 256;
 
     public static final KeyRange ALL_SLOTS = KeyRange.withPrefix(start(SLOT, 0).array());
+
+    /** Includes the claims, which are kept, counted and sent over links in the same way. */
+    public static final KeyRange ALL_RECEIPTS =
+            KeyRange.withPrefix(start(RECEIPT, 0).array());
 
     /** Sorts after all internal keys, and before all later keys of clients. */
     public static final Key END = Key.of(start(Byte.MAX_VALUE, 0).array());
@@ -58,9 +63,24 @@ public final class InternalKeys {
 
     /** The name includes the caller, so that one client cannot read or replace the receipt of another. */
     public static Key receipt(int partition, Transaction.Idempotency request) {
-        byte[] name = Hashing.sha256()
-                .hashString(request.key() + " " + request.caller(), StandardCharsets.UTF_8)
-                .asBytes();
+        return receipt(partition, hash(request.key() + " " + request.caller()));
+    }
+
+    /** The claim of a caller's key, which all identities share. No receipt has its name, because a key has no spaces. */
+    public static Key claim(int partition, Transaction.Idempotency request) {
+        return receipt(partition, hash(request.name()));
+    }
+
+    public static Key receiptClock(int partition) {
+        return Key.of(
+                start(RECEIPT_CLOCK, Short.BYTES).putShort((short) partition).array());
+    }
+
+    private static byte[] hash(String name) {
+        return Hashing.sha256().hashString(name, StandardCharsets.UTF_8).asBytes();
+    }
+
+    private static Key receipt(int partition, byte[] name) {
         return Key.of(start(RECEIPT, Short.BYTES + RECEIPT_NAME_BYTES)
                 .putShort((short) partition)
                 .put(name, 0, RECEIPT_NAME_BYTES)

@@ -12,8 +12,10 @@ public final class Limits {
 
     public static final int TXN_KEYS = 128;
 
-    /** How long a receipt makes a repeated request return the first outcome. */
+    /** The default and the least time for which a receipt is kept. Client libraries resend a request for half of it. */
     public static final long RECEIPT_MILLIS = 600_000;
+
+    public static final int IDEMPOTENCY_KEY_CHARACTERS = 255;
 
     /** The values that a transaction sends, and separately those that it reads and those that it writes. */
     public static final int TXN_BYTES = 2 * 1024 * 1024;

@@ -56,7 +56,7 @@ public sealed interface Outcome {
      * @param version for VERSION_MISMATCH and CONDITION_FAILED, the current version, or 0 if the key has no value
      * @param leader set only for NOT_LEADER
      * @param missing set only for FORBIDDEN
-     * @param index the position of the condition or operation that failed a transaction
+     * @param item the condition or operation that failed a transaction
      */
     record NotApplied(
             Reason reason,
@@ -65,10 +65,11 @@ public sealed interface Outcome {
             long version,
             @Nullable Leader leader,
             @Nullable MissingPermission missing,
-            OptionalInt index)
+            @Nullable FailedItem item,
+            ReceiptState receipt)
             implements Outcome {
         public NotApplied(Reason reason, boolean retryable, String message, long version, @Nullable Leader leader) {
-            this(reason, retryable, message, version, leader, null, OptionalInt.empty());
+            this(reason, retryable, message, version, leader, null, null, ReceiptState.UNREAD);
         }
 
         public NotApplied(Reason reason, boolean retryable, String message) {
@@ -76,12 +77,30 @@ public sealed interface Outcome {
         }
 
         public static NotApplied forbidden(String message, MissingPermission missing) {
-            return new NotApplied(Reason.FORBIDDEN, false, message, 0, null, missing, OptionalInt.empty());
+            return new NotApplied(Reason.FORBIDDEN, false, message, 0, null, missing, null, ReceiptState.UNREAD);
         }
 
-        /** Fails a transaction because of its condition or operation at this position. */
-        public static NotApplied at(int index, Reason reason, String message, long version) {
-            return new NotApplied(reason, false, message, version, null, null, OptionalInt.of(index));
+        /** Fails a transaction because of one of its conditions or operations. */
+        public static NotApplied at(FailedItem item, Reason reason, String message, long version) {
+            return new NotApplied(reason, false, message, version, null, null, item, ReceiptState.UNREAD);
+        }
+
+        /** Present if a transaction was evaluated. */
+        public OptionalInt index() {
+            return item == null ? OptionalInt.empty() : OptionalInt.of(item.index());
+        }
+
+        public NotApplied with(ReceiptState state) {
+            return new NotApplied(reason, retryable, message, version, leader, missing, item, state);
+        }
+
+        /** The outcome of a request that an earlier attempt may have applied. */
+        public Unknown unsettled() {
+            return new Unknown(
+                    reason,
+                    message.replace("; nothing was applied", "")
+                            + "; an earlier attempt with this idempotency key may have been applied",
+                    this);
         }
 
         /** Rejects a write on a follower in single-leader mode. */
@@ -109,6 +128,22 @@ public sealed interface Outcome {
     }
 
     /**
+     * @param index its position among the conditions, or among the operations
+     * @param key null for a Redis command, and from an earlier release
+     * @param expiresAtMillis of a counter that would leave its bounds; 0 for none
+     */
+    record FailedItem(int index, @Nullable Key key, long expiresAtMillis) {}
+
+    /** What an error shows about the earlier attempts of a request with an idempotency key. */
+    enum ReceiptState {
+        UNREAD,
+        /** None was applied. */
+        ABSENT,
+        /** One had this error. */
+        REPLAYED
+    }
+
+    /**
      * The leader in single-leader mode.
      *
      * @param address the leader's address as known to the rejecting node
@@ -120,8 +155,14 @@ public sealed interface Outcome {
     /**
      * The write may have been applied, or may still be applied later. Also used for a read if too few replicas respond
      * in time.
+     *
+     * @param refusal set if only an earlier attempt with the same idempotency key may have been applied
      */
-    record Unknown(Reason reason, String message) implements Outcome {}
+    record Unknown(Reason reason, String message, @Nullable NotApplied refusal) implements Outcome {
+        public Unknown(Reason reason, String message) {
+            this(reason, message, null);
+        }
+    }
 
     /**
      * One version of a key. A tombstone is marked as deleted and has no bytes.

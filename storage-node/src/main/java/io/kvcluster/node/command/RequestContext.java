@@ -43,7 +43,8 @@ public record RequestContext(
         this(level, deadlineNanos, requestId, forwarded, condition, false);
     }
 
-    RequestContext forwardingToLeader() {
+    /** Returns a copy that a follower in single-leader mode forwards. */
+    public RequestContext forwardingToLeader() {
         return new RequestContext(level, deadlineNanos, requestId, forwarded, condition, true, replication);
     }
 

@@ -3,6 +3,7 @@ package io.kvcluster.node.command;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +30,48 @@ public record Transaction(
     /**
      * Identifies a request among its repetitions.
      *
-     * @param key has no spaces
-     * @param sequence unsigned
+     * @param key as it was sent; has no spaces
+     * @param sequence unsigned; 0 for a caller's own key, and otherwise a client library has chosen the key
      * @param caller the client's identity; empty if it has none
+     * @param firstAttemptMillis when the request was first sent; 0 if that is unknown
+     * @param replayOnly without a receipt, the request is refused
      */
-    public record Idempotency(String key, long sequence, String caller) {}
+    public record Idempotency(String key, long sequence, String caller, long firstAttemptMillis, boolean replayOnly) {
+        public Idempotency(String key, long sequence, String caller) {
+            this(key, sequence, caller, 0, false);
+        }
+
+        /** The key without the quotes of a structured HTTP field (RFC 8941). */
+        public String name() {
+            return key.length() > 1 && key.startsWith("\"") && key.endsWith("\"")
+                    ? key.substring(1, key.length() - 1).replaceAll("\\\\([\"\\\\])", "$1")
+                    : key;
+        }
+
+        public Idempotency as(String otherKey, String otherCaller) {
+            return new Idempotency(otherKey, sequence, otherCaller, firstAttemptMillis, replayOnly);
+        }
+
+        public Idempotency firstSentAt(long millis) {
+            return new Idempotency(key, sequence, caller, millis, replayOnly);
+        }
+    }
+
+    /** Whether a caller has chosen its idempotency key, and may repeat it in another form and from another process. */
+    public boolean hasCallersKey() {
+        return idempotency != null && idempotency.sequence() == 0;
+    }
+
+    public boolean isReplayOnly() {
+        return idempotency != null && idempotency.replayOnly();
+    }
+
+    /** Returns a copy that can only replay its receipt. It must have an idempotency key. */
+    public Transaction replayOnly() {
+        Idempotency request = Objects.requireNonNull(idempotency);
+        return with(new Idempotency(
+                request.key(), request.sequence(), request.caller(), request.firstAttemptMillis(), true));
+    }
 
     /** A transaction that only reads needs no receipt, and is returned unchanged. */
     public Transaction with(@Nullable Idempotency request) {
@@ -42,7 +80,7 @@ public record Transaction(
 
     /** Returns a copy whose idempotency key, if it has one, belongs to this client. */
     public Transaction ofCaller(String caller) {
-        return idempotency == null ? this : with(new Idempotency(idempotency.key(), idempotency.sequence(), caller));
+        return idempotency == null ? this : with(idempotency.as(idempotency.key(), caller));
     }
 
     /** The key whose partition is the home: its leader evaluates the transaction and keeps the receipt. */
@@ -184,7 +222,7 @@ public record Transaction(
 
     public record Delete(Key key) implements Operation {}
 
-    /** @param ttlMillis applies only to a new key; 0 for no expiry */
+    /** @param ttlMillis applies only to a counter without an expiry; 0 for no expiry */
     public record Increment(Key key, long by, long min, long max, long ttlMillis) implements Operation {}
 
     /** @param ttlMillis 0 removes the expiry */

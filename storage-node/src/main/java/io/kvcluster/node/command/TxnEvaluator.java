@@ -1,8 +1,10 @@
 package io.kvcluster.node.command;
 
+import com.google.common.base.Ascii;
 import com.google.common.primitives.Longs;
 import io.kvcluster.node.command.Transaction.Result;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -18,11 +20,13 @@ import org.jspecify.annotations.Nullable;
 /** Maps a transaction, the values of its keys and a time to the writes and the results. It has no side effects. */
 public final class TxnEvaluator {
     private static final byte[] EMPTY = {};
+    private static final int MAX_QUOTED_CHARACTERS = 80;
     private static final Result NOT_FOUND = new Result(false, EMPTY, 0, 0);
     private static final int COUNTER_BYTES = Long.toString(Long.MIN_VALUE).length();
 
     private final long version;
     private final long nowMillis;
+    private final boolean hasOneOperation;
     private final List<Result> results = new ArrayList<>();
     private final Map<Key, Value> stored;
     private final Map<Key, Optional<Value>> writes = new LinkedHashMap<>();
@@ -48,7 +52,8 @@ public final class TxnEvaluator {
     /** @param writes the new value of each key that an operation changed; empty for a delete */
     public record Succeeded(Map<Key, Optional<Value>> writes, List<Result> results) implements Evaluation {}
 
-    private TxnEvaluator(Map<Key, Value> stored, long version, long nowMillis) {
+    private TxnEvaluator(Map<Key, Value> stored, long version, long nowMillis, boolean hasOneOperation) {
+        this.hasOneOperation = hasOneOperation;
         this.stored = stored;
         this.version = version;
         this.nowMillis = nowMillis;
@@ -87,7 +92,8 @@ public final class TxnEvaluator {
         if (program != null) {
             return program.run(stored, nowMillis, cancelled);
         }
-        TxnEvaluator state = new TxnEvaluator(stored, version, nowMillis);
+        TxnEvaluator state =
+                new TxnEvaluator(stored, version, nowMillis, txn.operations().size() == 1);
         for (Transaction.Operation operation : txn.operations()) {
             Outcome.NotApplied error = state.run(operation);
             if (error != null) {
@@ -106,7 +112,7 @@ public final class TxnEvaluator {
                     ? valueBytes.applyAsLong(condition.key())
                     : 0;
             if (bytes > Limits.TXN_BYTES) {
-                return tooLarge("conditions", i, "read", bytes);
+                return tooLarge("conditions", i, condition.key(), "read", bytes);
             }
         }
         for (int i = 0; i < txn.operations().size(); i++) {
@@ -117,15 +123,15 @@ public final class TxnEvaluator {
                         : 0;
             }
             if (bytes > Limits.TXN_BYTES) {
-                return tooLarge("operations", i, "read", bytes);
+                return tooLarge("operations", i, txn.operations().get(i).key(), "read", bytes);
             }
         }
         return null;
     }
 
-    private static Outcome.NotApplied tooLarge(String list, int index, String verb, long bytes) {
+    private static Outcome.NotApplied tooLarge(String list, int index, Key key, String verb, long bytes) {
         return Outcome.NotApplied.at(
-                index,
+                new Outcome.FailedItem(index, key, 0),
                 Reason.TXN_TOO_LARGE,
                 list + "[" + index + "]: the values " + verb + " so far have " + bytes
                         + " bytes, more than the limit of " + Limits.TXN_BYTES,
@@ -148,9 +154,9 @@ public final class TxnEvaluator {
                 : (condition instanceof Transaction.IfValue ? "another value, with version " : "version ")
                         + Long.toUnsignedString(value.version());
         return Outcome.NotApplied.at(
-                index,
+                new Outcome.FailedItem(index, condition.key(), 0),
                 Reason.CONDITION_FAILED,
-                "conditions[" + index + "] is not met: the key has " + state,
+                "conditions[" + index + "] is not met: the key " + quoted(condition.key()) + " has " + state,
                 value == null ? 0 : value.version());
     }
 
@@ -162,7 +168,7 @@ public final class TxnEvaluator {
             case Transaction.Get _ -> {
                 bytesRead += before == null ? 0 : before.bytes().length;
                 if (bytesRead > Limits.TXN_BYTES) {
-                    return tooLarge("operations", results.size(), "read", bytesRead);
+                    return tooLarge("operations", results.size(), key, "read", bytesRead);
                 }
                 results.add(
                         before == null
@@ -198,7 +204,7 @@ public final class TxnEvaluator {
             case Transaction.Call _ -> throw new IllegalArgumentException("a call must be the only operation");
         }
         return bytesWritten > Limits.TXN_BYTES
-                ? tooLarge("operations", results.size() - 1, "written", bytesWritten)
+                ? tooLarge("operations", results.size() - 1, key, "written", bytesWritten)
                 : null;
     }
 
@@ -215,24 +221,34 @@ public final class TxnEvaluator {
                 : before.type() == ValueType.STRING ? parseCounter(before.bytes()) : null;
         if (count == null) {
             return error(
+                    increment.key(),
+                    0,
                     Reason.NOT_AN_INTEGER,
-                    "the key's value must be a signed 64-bit integer in decimal text, without spaces, a plus sign or leading zeros");
+                    "the value of " + quoted(increment.key())
+                            + " must be a signed 64-bit integer in decimal text, without spaces, a plus sign or leading zeros");
         }
+        long expiresAtMillis = before == null ? 0 : before.expiresAtMillis();
         long sum = count + increment.by();
         boolean overflows = increment.by() > 0 ? sum < count : sum > count;
         if (overflows || sum < increment.min() || sum > increment.max()) {
             boolean tooHigh = overflows ? increment.by() > 0 : sum > increment.max();
             return error(
+                    increment.key(),
+                    expiresAtMillis,
                     Reason.INTEGER_OUT_OF_RANGE,
-                    "adding " + increment.by() + " to " + count + " would give a value "
+                    "adding " + increment.by() + " to " + count + " in " + quoted(increment.key())
+                            + " would give a value "
                             + (tooHigh
                                     ? "above the maximum of " + increment.max()
-                                    : "below the minimum of " + increment.min()));
+                                    : "below the minimum of " + increment.min())
+                            + (expiresAtMillis == 0
+                                    ? ""
+                                    : "; the counter expires at " + Instant.ofEpochMilli(expiresAtMillis)));
         }
         Value after = new Value(
                 Long.toString(sum).getBytes(StandardCharsets.US_ASCII),
                 version,
-                before == null ? expiry(increment.ttlMillis()) : before.expiresAtMillis());
+                expiresAtMillis == 0 ? expiry(increment.ttlMillis()) : expiresAtMillis);
         write(increment.key(), after);
         results.add(new Result(false, after.bytes(), version, after.expiresAtMillis()));
         return null;
@@ -253,12 +269,20 @@ public final class TxnEvaluator {
         writes.put(key, Optional.ofNullable(value));
     }
 
+    private static String quoted(Key key) {
+        return "'" + Ascii.truncate(key.toString(), MAX_QUOTED_CHARACTERS, "...") + "'";
+    }
+
     private long expiry(long ttlMillis) {
         return ttlMillis == 0 ? 0 : nowMillis + ttlMillis;
     }
 
     /** The error of the running operation. */
-    private Outcome.NotApplied error(Reason reason, String cause) {
-        return Outcome.NotApplied.at(results.size(), reason, "operations[" + results.size() + "]: " + cause, 0);
+    private Outcome.NotApplied error(Key key, long expiresAtMillis, Reason reason, String cause) {
+        return Outcome.NotApplied.at(
+                new Outcome.FailedItem(results.size(), key, expiresAtMillis),
+                reason,
+                hasOneOperation ? cause : "operations[" + results.size() + "]: " + cause,
+                0);
     }
 }

@@ -35,6 +35,9 @@ final class Decisions {
     private long attempts;
     private int inheritedInMemory;
 
+    /** The finishes that are being sent again. */
+    private int retrying;
+
     Decisions(LeaderTerm term) {
         this.term = term;
     }
@@ -80,6 +83,11 @@ final class Decisions {
         pending.add(value.getAttempt());
         deferred.add(
                 new Decision(slot, value.getAttempt(), bytes, term.locks.enqueue(value.getLockedList(), () -> {})));
+    }
+
+    /** Whether a participant is failing to finish, which keeps a receipt locked. */
+    boolean isWaiting() {
+        return !deferred.isEmpty() || retrying > 0;
     }
 
     void tick() {
@@ -136,18 +144,20 @@ final class Decisions {
                         .setFinish(participant.getFinish())
                         .build();
                 term.context.memory().charge(step.getSerializedSize(), 0);
-                send(participant.getPartition(), step);
+                send(participant.getPartition(), step, false);
             }
         }
 
-        private void send(int partition, TxnStep step) {
+        private void send(int partition, TxnStep step, boolean again) {
             term.context.router().send(partition, step, term.context.loop(), result -> {
                 client = client == null || client.requester().isAbandoned() ? null : client;
                 boolean finished = result.getStatus() == Status.DONE;
                 if (!finished && (term.isOpen() || client != null)) {
-                    term.context.loop().schedule(RETRY_NANOS, () -> send(partition, step));
+                    retrying += again ? 0 : 1;
+                    term.context.loop().schedule(RETRY_NANOS, () -> send(partition, step, true));
                     return;
                 }
+                retrying -= again ? 1 : 0;
                 term.context.memory().charge(-step.getSerializedSize(), 0);
                 if (finished && --unfinished == 0) {
                     onAllFinished();

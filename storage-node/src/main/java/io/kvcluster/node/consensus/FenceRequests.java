@@ -13,20 +13,26 @@ import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.proto.peer.FenceAnswer;
 import io.kvcluster.proto.peer.PeerMessage;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /** Serves the fence requests of a leader that promotes a key. */
 final class FenceRequests {
     private final List<PartitionReplica> replicas;
+    private final IntFunction<PromotionBudget> budgets;
 
-    /** @param replicas by partition */
-    FenceRequests(List<PartitionReplica> replicas) {
+    /** Both are by partition. */
+    FenceRequests(List<PartitionReplica> replicas, IntFunction<PromotionBudget> budgets) {
         this.replicas = replicas;
+        this.budgets = budgets;
     }
 
     void serve(PeerRequest request) throws MalformedMessageException {
         RaftStateMachine copy = replicas.get(request.partition()).stateMachine();
         Key key = PeerValueDecoder.key(request.message().getFenceRequest().getKey());
         Refusal refusal = copy.checkEpoch(request.epoch());
+        if (refusal == null && !budgets.apply(request.partition()).tryFollow(copy, key)) {
+            refusal = Refusal.DISK_FULL;
+        }
         if (refusal != null) {
             request.reject(refusal);
             return;

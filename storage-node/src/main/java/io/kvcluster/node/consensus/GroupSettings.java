@@ -1,5 +1,6 @@
 package io.kvcluster.node.consensus;
 
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.raft.Event;
 import io.kvcluster.raft.RaftConfig;
 import java.util.concurrent.TimeUnit;
@@ -13,13 +14,15 @@ import java.util.concurrent.TimeUnit;
  * @param maxRetainedBytes entry bytes that a group retains for a reachable but lagging replica, which gets a state transfer
  *     beyond that
  * @param memoryBytes the node's memory budget for the entries of all groups
+ * @param receiptMillis how long the receipt of a request is kept
  */
 public record GroupSettings(
         RaftConfig raft,
         int minRetainedBytes,
         int retainedBytesForUnreachable,
         int maxRetainedBytes,
-        long memoryBytes) {
+        long memoryBytes,
+        long receiptMillis) {
     static final long TICK_MILLIS = 50;
 
     /** An election takes several round trips and disk writes. */
@@ -34,7 +37,8 @@ public record GroupSettings(
     private static final RaftConfig RAFT =
             RaftConfig.DEFAULT.withElectionSpread(3, 1).withRetainedEntries(Integer.MAX_VALUE);
 
-    public static final GroupSettings DEFAULT = new GroupSettings(RAFT, 16 << 10, 256 << 10, 16 << 20, 40L << 20);
+    public static final GroupSettings DEFAULT =
+            new GroupSettings(RAFT, 16 << 10, 256 << 10, 16 << 20, 40L << 20, Limits.RECEIPT_MILLIS);
 
     /** The members that compaction may leave behind when a group retains this many bytes. */
     Event.LeftBehind leftBehindAt(long bytes) {
@@ -51,15 +55,22 @@ public record GroupSettings(
     }
 
     public GroupSettings withRetention(int few, int bytes, int most) {
-        return new GroupSettings(raft, few, bytes, most, memoryBytes);
+        return new GroupSettings(raft, few, bytes, most, memoryBytes, receiptMillis);
     }
 
     public GroupSettings withMemory(long bytes) {
-        return new GroupSettings(raft, minRetainedBytes, retainedBytesForUnreachable, maxRetainedBytes, bytes);
+        return new GroupSettings(
+                raft, minRetainedBytes, retainedBytesForUnreachable, maxRetainedBytes, bytes, receiptMillis);
     }
 
     public GroupSettings withElectionTimeout(long millis) {
         RaftConfig timed = raft.withElectionTicks((int) Math.ceilDiv(millis, TICK_MILLIS));
-        return new GroupSettings(timed, minRetainedBytes, retainedBytesForUnreachable, maxRetainedBytes, memoryBytes);
+        return new GroupSettings(
+                timed, minRetainedBytes, retainedBytesForUnreachable, maxRetainedBytes, memoryBytes, receiptMillis);
+    }
+
+    public GroupSettings withReceiptMillis(long millis) {
+        return new GroupSettings(
+                raft, minRetainedBytes, retainedBytesForUnreachable, maxRetainedBytes, memoryBytes, millis);
     }
 }

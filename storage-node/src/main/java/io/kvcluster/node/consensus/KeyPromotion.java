@@ -19,9 +19,11 @@ import io.kvcluster.raft.Term;
 import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Promotes a key from leaderless quorums to the Raft group. The leader fences enough replicas to intersect every
@@ -43,6 +45,9 @@ final class KeyPromotion {
     private final Set<String> fenced = new HashSet<>();
     /** Whether the local record is part of the merge. */
     private boolean localRead;
+
+    /** The local replica, while it waits for replicas with full disks. Its fence would block the key if they refuse. */
+    private @Nullable Member fencedLast;
 
     private KeyRecord merged = KeyRecord.EMPTY;
     private boolean finished;
@@ -101,7 +106,20 @@ final class KeyPromotion {
         context.memory().charge(bytes, 0);
         replica.stateMachine().beginPromotion(key, this);
         // During a move, the holders include the target replicas, which must be fenced too.
-        ring.holders(partition).stream().filter(this::needsFence).forEach(this::requestFence);
+        List<Member> holders = ring.holders(partition);
+        if (!localOnly && !isEnough(store -> isLocal(store) || !context.peers().isDiskFull(store))) {
+            fencedLast = holders.stream()
+                    .filter(member -> isLocal(member.getStoreId()))
+                    .findFirst()
+                    .orElse(null);
+        }
+        holders.stream()
+                .filter(member -> needsFence(member) && !member.equals(fencedLast))
+                .forEach(this::requestFence);
+    }
+
+    private boolean isLocal(String storeId) {
+        return storeId.equals(context.storeId());
     }
 
     private boolean needsFence(Member member) {
@@ -208,7 +226,11 @@ final class KeyPromotion {
             if (isFenced) {
                 fenced.add(member.getStoreId());
             }
-            if (localRead && isEnough(fenced::contains)) {
+            Member local = fencedLast;
+            if (local != null && isEnough(store -> isLocal(store) || fenced.contains(store))) {
+                fencedLast = null;
+                requestFence(local);
+            } else if (localRead && isEnough(fenced::contains)) {
                 finish(() -> listener.fenced(merged));
             }
         });

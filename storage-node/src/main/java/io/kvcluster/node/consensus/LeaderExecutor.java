@@ -505,8 +505,9 @@ final class LeaderExecutor {
                         promotion.canFinishWith(context.peers()::isUp) ? null : LeaderRefusal.TOO_FEW_REPLICAS)) {
             return;
         }
-        if (!promotion.canFinishWith(context.peers()::isLinked)) {
-            // A replica is reconnecting, or will soon be marked down.
+        // A replica may be reconnecting, or about to be marked down.
+        if (!promotion.canFinishWith(context.peers()::isLinked)
+                || !context.promotions().tryLead(replica.stateMachine(), key)) {
             context.loop().schedule(RETRY_NANOS, () -> replica.run(waiter.retry()));
             return;
         }

@@ -52,6 +52,7 @@ final class LeaderTerm {
     final Slots slots;
     final Participant participant;
     final Decisions decisions;
+    final ReceiptExpiry expiry;
 
     private final Supplier<Ring> rings;
     private final Term term;
@@ -74,6 +75,7 @@ final class LeaderTerm {
         this.slots = new Slots(this);
         this.participant = new Participant(this);
         this.decisions = new Decisions(this);
+        this.expiry = new ReceiptExpiry(this);
     }
 
     // --- lifecycle
@@ -98,6 +100,24 @@ final class LeaderTerm {
                 task.run();
             }
         });
+    }
+
+    /** For periodic work, which simply runs again after a refusal. */
+    Requester background() {
+        return new Requester() {
+            @Override
+            public boolean isAbandoned() {
+                return !open;
+            }
+
+            @Override
+            public long deadlineNanos() {
+                return Long.MAX_VALUE;
+            }
+
+            @Override
+            public void refused(LeaderRefusal why) {}
+        };
     }
 
     void begin(Work work) {
@@ -131,6 +151,7 @@ final class LeaderTerm {
                     participant.tick();
                     decisions.tick();
                     slots.tick();
+                    expiry.tick();
                     proposeMarker(markerMillis);
                 }
             });

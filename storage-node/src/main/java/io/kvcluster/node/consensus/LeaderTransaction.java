@@ -84,6 +84,9 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     private int reserved;
 
+    /** No attempt of this request was applied, and none can be while this one holds the receipt. */
+    private boolean foundNoReceipt;
+
     private int locked;
     private long valueBytes;
     private long chargedBytes;
@@ -148,7 +151,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
                     receipt.read(this, this::mayLoadReceipt, earlier -> replayOr(earlier, next));
                 }
             };
-            receiptTicket = term.locks.enqueue(List.of(KeyLocks.hash(receipt.key)), granted);
+            receiptTicket = term.locks.enqueue(KeyLocks.hashes(receipt.keys), granted);
             homeTicket = term.locks.enqueue(hashes, granted);
         }
     }
@@ -167,7 +170,15 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             return;
         }
         if (earlier == null) {
-            next.run();
+            foundNoReceipt = true;
+            if (txn.isReplayOnly()) {
+                confirm(() -> {
+                    callback.foundNoReceipt();
+                    callback.refused(LeaderRefusal.READ_ONLY); // The coordinator knows why it must not write.
+                });
+            } else {
+                next.run();
+            }
             return;
         }
         Outcome.NotApplied reused = Objects.requireNonNull(receipt).checkSameRequest(earlier);
@@ -265,8 +276,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         } else if (result.getStatus() == Status.CONTENDED) {
             restartInOrder();
         } else {
-            abort();
-            callback.refusedBy(partition, StepRequest.refusalOf(result.getStatus()));
+            refusedBy(partition, LeaderRefusal.of(result.getStatus()));
         }
     }
 
@@ -337,7 +347,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             if (effects.writes().isEmpty() && receipt == null) {
                 confirm(() -> effects.reportTo(callback));
             } else {
-                propose(effects, dot, nowMillis, slot, slotMeta);
+                propose(effects, dot, slot, slotMeta);
             }
         });
     }
@@ -362,7 +372,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         }
     }
 
-    private void propose(TxnEffects effects, Dot dot, long nowMillis, int slot, RecordMeta slotMeta) {
+    private void propose(TxnEffects effects, Dot dot, int slot, RecordMeta slotMeta) {
         dropValues(); // Their charge could refuse this attempt, and each repetition.
         long receiptBytes = receipt == null ? 0 : effects.resultBytes();
         // Only its run shows whether a script stores a value. Locks are released by scripts that delete.
@@ -372,13 +382,17 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         if (isRefused(term.replica.writeObstacle(storesValues, effects.writtenBytes() + receiptBytes))) {
             return;
         }
+        if (receipt != null && !term.context.quota().admits(receiptBytes, onlyDeletes || receipt.isReusable())) {
+            refused(LeaderRefusal.RECEIPTS_FULL);
+            return;
+        }
         Map<Key, KeyRecord> records = new LinkedHashMap<>();
         for (TxnWrite write : writesOf(term.partition, effects)) {
             Key key = Key.of(PeerValueDecoder.bytes(write.getKey()));
             records.put(key, LeaderTerm.record(home.meta(key), dot, write));
         }
         if (receipt != null) {
-            records.put(receipt.key, receipt.record(effects.toReceipt(), dot, nowMillis));
+            records.put(receipt.key, receipt.record(effects.toReceipt(), dot));
         }
         TxnSlot decision = attempt == null ? null : decision(attempt, effects, dot.hlc());
         if (decision != null) {
@@ -404,7 +418,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     private TxnSlot decision(TxnAttempt id, TxnEffects effects, long version) {
         TxnSlot.Builder decision = TxnSlot.newBuilder().setAttempt(id);
         if (receipt != null) {
-            decision.addLocked(KeyLocks.hash(receipt.key));
+            decision.addAllLocked(KeyLocks.hashes(receipt.keys));
         }
         asked.forEach(partition -> decision.addParticipants(TxnParticipant.newBuilder()
                 .setPartition(partition)
@@ -538,9 +552,21 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     @Override
     public void refused(LeaderRefusal why) {
+        refusedBy(term.partition, why);
+    }
+
+    private void refusedBy(int partition, LeaderRefusal why) {
         if (abort()) {
-            callback.refused(why);
+            // A deposed leader may lack the receipt.
+            if (foundNoReceipt && term.isOpen() && (partition != term.partition || knowsItLeads(why))) {
+                callback.foundNoReceipt();
+            }
+            callback.refusedBy(partition, why);
         }
+    }
+
+    private static boolean knowsItLeads(LeaderRefusal why) {
+        return why != LeaderRefusal.NOT_THE_LEADER && why != LeaderRefusal.TOO_FEW_REPLICAS;
     }
 
     @Override

@@ -102,6 +102,10 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         return context.loop();
     }
 
+    PromotionBudget promotions() {
+        return context.promotions();
+    }
+
     // --- timers
 
     void start() {
@@ -147,6 +151,9 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         }
         refreshFullDisks();
         relieveMemory();
+        if (context.promotions().tick()) {
+            groups.values().forEach(hosted -> hosted.replica().releaseLogSpace());
+        }
         shutdown.tick(ticks);
         if (++ticks % MAINTENANCE_TICKS == 0) {
             findAbandonedFences();
@@ -166,6 +173,9 @@ final class LoopRaftGroups implements GroupRecovery.Host {
                 oldest = Math.max(oldest, oldestLockMillis(hosted));
             }
             oldestLockMillis = oldest;
+            if (loopIndex == 0 && raftSupport.haveTransactionsStarted()) {
+                context.quota().measure();
+            }
             memoryUsed = context.memory().used();
             health = new RaftGroups.Health(
                     partitions(RaftReplica::isLeaderless),
@@ -560,7 +570,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         applyNewRing();
         Hosted hosted = groups.get(partition);
         return hosted == null
-                ? !recovery.isOpening(partition)
+                ? currentRing != null && !recovery.isOpening(partition)
                 : hosted.replica().isComplete();
     }
 

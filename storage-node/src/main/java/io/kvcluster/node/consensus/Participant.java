@@ -228,6 +228,8 @@ final class Participant {
         }
         if (version == 0) {
             request.respond(Status.DONE);
+        } else if (term.ring().recoveryEpoch() != 0 && !writes.isEmpty()) {
+            new FinishWithoutLock(term, request, writes).start();
         } else {
             // Must: a deposed leader may not know of the lock.
             term.executor.afterReadIndex(request, () -> request.respond(Status.DONE));

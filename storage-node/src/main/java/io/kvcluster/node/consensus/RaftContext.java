@@ -7,6 +7,7 @@ import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.raft.RaftLog;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ record RaftContext(
         Peers peers,
         RaftLog log,
         Supplier<LogSpace> space,
+        PromotionBudget promotions,
         RaftMemory memory,
         EntryLoader loader,
         RaftGroups.StateTransfers stateTransfers,
@@ -37,5 +39,7 @@ record RaftContext(
         FollowedLeaders followed,
         RaftSupport support,
         TxnRouter router,
+        ReceiptQuota quota,
+        LongSupplier historyStartMillis,
         ScriptThreads scripts,
         Supplier<Outcome.@Nullable NotApplied> typesObstacle) {}

@@ -10,17 +10,21 @@ import io.kvcluster.node.peer.PeerRequest;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.redis.ScriptThreads;
 import io.kvcluster.node.replica.PartitionReplica;
+import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
 import io.kvcluster.proto.raft.GroupHeartbeats;
+import io.kvcluster.proto.txn.TxnStep;
+import io.kvcluster.proto.txn.TxnStepResult;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -56,13 +60,16 @@ public final class RaftGroups implements GroupLeaders {
         }
     }
 
-    /** @param headroom the bytes of records for which the disk is guaranteed to have space */
     public record Storage(
-            RaftLog log,
+            RaftLog log, Disk disk, BooleanSupplier hasInternalRecords, BooleanSupplier hasTypedRecords) {}
+
+    /** The state of the volume. The components are the methods of {@code storage.log.Log} with these names. Thread-safe. */
+    public record Disk(
             Supplier<LogSpace> space,
-            LongSupplier headroom,
-            BooleanSupplier hasInternalRecords,
-            BooleanSupplier hasTypedRecords) {}
+            LongSupplier headroomBytes,
+            LongSupplier spareBytes,
+            LongSupplier volumeBytes,
+            Runnable reclaimUrgently) {}
 
     /**
      * Work that the groups delegate to the rest of the node.
@@ -70,13 +77,15 @@ public final class RaftGroups implements GroupLeaders {
      * @param requireProtocol refuses peers below this protocol version from then on; runs on any thread
      * @param reportedProtocol a store's newest protocol version according to the operator; 0 if unknown
      * @param typesObstacle why the linked cluster could not store a hash or a set; runs on any thread
+     * @param historyStartMillis requests from before this time may have been applied without a receipt in this cluster
      */
     public record Callbacks(
             StateTransfers stateTransfers,
             FencedKeys fenced,
             IntConsumer requireProtocol,
             ToIntFunction<String> reportedProtocol,
-            Supplier<Outcome.@Nullable NotApplied> typesObstacle) {}
+            Supplier<Outcome.@Nullable NotApplied> typesObstacle,
+            LongSupplier historyStartMillis) {}
 
     /** Starts state transfers. Called on the partition's loop. */
     public interface StateTransfers {
@@ -131,6 +140,7 @@ public final class RaftGroups implements GroupLeaders {
     private final GroupStats stats;
     private final FollowedLeaders followed;
     private final TxnRouter router;
+    private final ReceiptQuota quota;
     private final List<LoopRaftGroups> loops = new ArrayList<>();
 
     public RaftGroups(Setup setup, GroupEvents events) {
@@ -149,11 +159,14 @@ public final class RaftGroups implements GroupLeaders {
                 stats,
                 (partition, step, from, deadline, responder) ->
                         loopOf(partition).serve(partition, step, from, deadline, responder));
+        Disk disk = setup.storage().disk();
+        this.quota = new ReceiptQuota(setup.replicas(), disk.volumeBytes());
+        PromotionBudget.Granted granted = new PromotionBudget.Granted(new AtomicLong(), new AtomicLong());
         for (int i = 0; i < setup.node().loops().size(); i++) {
             RandomGenerator random = setup.randoms().get();
             RaftMemory memory = new RaftMemory(
                     setup.settings().memoryBytes() / setup.node().loops().size(),
-                    () -> setup.storage().headroom().getAsLong()
+                    () -> disk.headroomBytes().getAsLong()
                             / setup.node().loops().size(),
                     setup.node().memory().account(MemoryUse.RAFT));
             RaftContext context = new RaftContext(
@@ -164,7 +177,8 @@ public final class RaftGroups implements GroupLeaders {
                     setup.settings(),
                     setup.node().peers(),
                     setup.storage().log(),
-                    setup.storage().space(),
+                    disk.space(),
+                    new PromotionBudget(disk, setup.node().clock(), granted),
                     memory,
                     new EntryLoader(setup.storage().log(), memory),
                     setup.callbacks().stateTransfers(),
@@ -178,6 +192,8 @@ public final class RaftGroups implements GroupLeaders {
                     followed,
                     raftSupport,
                     router,
+                    quota,
+                    setup.callbacks().historyStartMillis(),
                     setup.scripts(),
                     setup.callbacks().typesObstacle());
             loops.add(new LoopRaftGroups(i, setup, context));
@@ -234,7 +250,10 @@ public final class RaftGroups implements GroupLeaders {
         table.registerPartitionService(BodyCase.GROUP_HEARTBEATS, this::receiveHeartbeats);
         table.registerPartitionService(BodyCase.TXN_STEP, router::serve);
         table.registerNodeService(BodyCase.CONFIRM_REQUEST, followed::serve);
-        table.registerPartitionService(BodyCase.FENCE_REQUEST, new FenceRequests(setup.replicas())::serve);
+        table.registerPartitionService(
+                BodyCase.FENCE_REQUEST,
+                new FenceRequests(
+                        setup.replicas(), partition -> loopOf(partition).promotions())::serve);
     }
 
     /** A batch concerns several loops if the sender has another number of loops. */
@@ -325,6 +344,21 @@ public final class RaftGroups implements GroupLeaders {
         return setup.replicas().stream()
                 .mapToLong(replica -> replica.stateMachine().internalRecords())
                 .sum();
+    }
+
+    /** The disk space of the receipts and claims. Thread-safe. */
+    public long receiptBytes() {
+        return quota.usedBytes();
+    }
+
+    /** Above this, receipts with large results are refused. Thread-safe. */
+    public long receiptQuotaBytes() {
+        return quota.largeLimitBytes();
+    }
+
+    /** Whether every member can store the receipts of a linked cluster. Thread-safe. */
+    public boolean canImportReceipts() {
+        return raftSupport.canImportReceipts();
     }
 
     /** Counts the groups in which a transaction may be unfinished. {@code done} runs on a core loop. Thread-safe. */
@@ -447,6 +481,16 @@ public final class RaftGroups implements GroupLeaders {
     @Override
     public void transact(int partition, Transaction txn, TxnCallback response) {
         loopOf(partition).transact(partition, txn, response);
+    }
+
+    @Override
+    public boolean mayHaveReceipts() {
+        return raftSupport.mayHaveReceipts();
+    }
+
+    @Override
+    public void send(int partition, TxnStep step, Loop caller, long deadlineNanos, Consumer<TxnStepResult> done) {
+        router.send(partition, step, caller, deadlineNanos, done);
     }
 
     @Override

@@ -236,18 +236,28 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         run(() -> {
             proposals.dropAbandoned();
             reads.dropAbandoned();
-            if (entries.bytes() > context.settings().minRetainedBytes()) {
-                compact(context.settings().leftBehindAt(entries.bytes()));
-            }
-            if (logWriter.compactedBytes() > context.settings().minRetainedBytes()) {
-                writeState(() -> {});
-            }
+            discardStoredEntries();
         });
         String from = leader;
         if (declined && from != null) {
             context.stateTransfers().start(partition, from); // repair fetches the deletes that free space on this node
         }
         declined = false;
+    }
+
+    /** Lets compaction reclaim the entries that are no longer needed, without waiting for the next maintenance. */
+    void releaseLogSpace() {
+        storeNow();
+        run(this::discardStoredEntries);
+    }
+
+    private void discardStoredEntries() {
+        if (entries.bytes() > context.settings().minRetainedBytes()) {
+            compact(context.settings().leftBehindAt(entries.bytes()));
+        }
+        if (logWriter.compactedBytes() > context.settings().minRetainedBytes()) {
+            writeState(() -> {});
+        }
     }
 
     /** Writes the records of committed entries without waiting for the next batch. */
@@ -350,14 +360,18 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     /** The append up to the first new value for which this replica has no memory or disk space. The leader sends the rest again. */
     private Message.Append trimToCapacity(Message.Append append, List<RaftEntry> newEntries) {
         boolean noMemory = context.memory().isExhausted();
-        if (!noMemory && context.space().get() != LogSpace.EXHAUSTED) {
+        LogSpace space = context.space().get();
+        if (!noMemory && space == LogSpace.AVAILABLE) {
             return append;
         }
         for (int i = 0; i < newEntries.size(); i++) {
             long index = append.previous().index() + 1 + i;
-            if (newEntries.get(i).isDeclinable
+            RaftEntry entry = newEntries.get(i);
+            if (entry.isDeclinable
                     && index > entries.last()
-                    && (noMemory || !isNeededToCommit(index, append))) {
+                    && (noMemory
+                            || (space == LogSpace.EXHAUSTED && !isNeededToCommit(index, append))
+                            || !tryJoinPromotion(entry))) {
                 declined |= !noMemory;
                 return append.truncated(i);
             }
@@ -368,6 +382,16 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     /** A full disk still accepts a value that cannot commit without this replica, because it would block later deletes. */
     private boolean isNeededToCommit(long index, Message.Append append) {
         return index > append.commit() && !members.canCommit(this::hasSpace);
+    }
+
+    /** The first entry of a key may wait for this replica's budget, because the fenced replicas can commit it. A single leader fences none. */
+    private boolean tryJoinPromotion(RaftEntry entry) {
+        Key key = entry.records.getFirst().key;
+        return entries.newest(key) != null
+                || context.promotions().tryFollow(stateMachine, key)
+                || stateMachine.isWrittenByLeader()
+                || !members.canCommit(member ->
+                        !member.equals(context.storeId()) && context.peers().isUp(member));
     }
 
     // --- persistence
@@ -571,6 +595,11 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
             return LeaderRefusal.DISK_FULL;
         }
         return context.memory().admitsValue(bytes) ? null : LeaderRefusal.OVERLOADED;
+    }
+
+    /** Whether enough replicas have space to commit values, even if this one is not among them. */
+    boolean mayFindSpace() {
+        return acceptsValues || members.canCommit(this::hasSpace);
     }
 
     /** Why this leader cannot serve a read now; null if it can. Reads need one committed entry of its term. */

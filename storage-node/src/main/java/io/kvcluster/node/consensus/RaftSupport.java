@@ -79,6 +79,22 @@ final class RaftSupport {
         return transactionsStarted;
     }
 
+    /** Whether any member is known to have stored an internal record. */
+    boolean mayHaveReceipts() {
+        Ring ring = rings.get();
+        return transactionsStarted || (ring != null && isRequiredByAny(ring, PeerProtocol.INTERNAL_RECORDS));
+    }
+
+    boolean allSupportClaims() {
+        return obstacle(PeerProtocol.CLAIMS, "claims") == null;
+    }
+
+    /** False only if a member is known to run an earlier release. */
+    boolean canImportReceipts() {
+        Outcome.NotApplied obstacle = obstacle(PeerProtocol.CLAIMS, "claims");
+        return obstacle == null || obstacle.reason() != Reason.NOT_BUILT;
+    }
+
     /** Whether the cluster can have transactions without further notice: it uses Raft, and every member supports them. */
     boolean mayHaveTransactions() {
         Ring ring = rings.get();

@@ -4,20 +4,19 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
 import io.kvcluster.node.version.Dot;
-import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.Sibling;
 import io.kvcluster.node.wire.TxnCodec;
 import io.kvcluster.proto.txn.TxnReceipt;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -30,20 +29,51 @@ import org.jspecify.annotations.Nullable;
  * writes. A failed evaluation gets one too, or a delayed repetition could apply after the client has seen the failure.
  */
 final class Receipt {
+    /** The form of the keys that the Java client chooses. */
+    private static final int UUID_CHARACTERS = 36;
+
+    /** The key under which it is written. */
     final Key key;
+
+    /** The keys under which an earlier attempt may have written it, starting with {@link #key}. */
+    final List<Key> keys;
 
     private final LeaderTerm term;
     private final String name;
     private final long sequence;
+    private final long firstAttemptMillis;
     private final ByteString requestHash;
     private RecordMeta current = RecordMeta.EMPTY;
+    private long greatestHlc;
 
     Receipt(LeaderTerm term, Transaction txn, Transaction.Idempotency request) {
         this.term = term;
-        this.key = InternalKeys.receipt(term.partition, request);
-        this.name = request.key();
+        this.keys = keys(term, request);
+        this.key = keys.getFirst();
+        this.name = request.name();
+        this.firstAttemptMillis = request.firstAttemptMillis();
         this.sequence = request.sequence();
         this.requestHash = TxnCodec.hash(txn);
+    }
+
+    /**
+     * A library's random key belongs to no identity, because its client gains or loses one when authentication is turned on
+     * or off. Earlier releases know only the identity's receipt.
+     */
+    private static List<Key> keys(LeaderTerm term, Transaction.Idempotency request) {
+        Key own = InternalKeys.receipt(term.partition, request);
+        if (request.sequence() == 0 || request.caller().isEmpty() || !isUuid(request.key())) {
+            return List.of(own);
+        }
+        Key shared = InternalKeys.receipt(term.partition, request.as(request.key(), ""));
+        return term.context.support().allSupportClaims() ? List.of(shared, own) : List.of(own, shared);
+    }
+
+    private static boolean isUuid(String key) {
+        return key.length() == UUID_CHARACTERS
+                && key.charAt(8) == '-'
+                && key.charAt(13) == '-'
+                && key.charAt(14) == '4';
     }
 
     /**
@@ -51,24 +81,55 @@ final class Receipt {
      * @param then receives null if the request is new
      */
     void read(Requester requester, LongPredicate mayLoad, Consumer<@Nullable TxnReceipt> then) {
-        RecordMeta meta = term.latestMeta(key);
-        if (meta == null) {
-            requester.refused(LeaderRefusal.CANNOT_SAY);
-            return;
+        Key latest = key;
+        RecordMeta meta = RecordMeta.EMPTY;
+        for (Key each : keys) {
+            RecordMeta found = term.latestMeta(each);
+            if (found == null) {
+                requester.refused(LeaderRefusal.CANNOT_SAY);
+                return;
+            }
+            current = each.equals(key) ? found : current;
+            if (found.valueBytes() > 0 && found.greatestHlc() > meta.greatestHlc()) {
+                latest = each;
+                meta = found;
+            }
         }
-        current = meta;
-        if (meta.isDeletedAt(Hlc.millis(term.replica.stateMachine().now()))) {
-            then.accept(null);
+        greatestHlc = Math.max(current.greatestHlc(), meta.greatestHlc());
+        // The receipt of an earlier release has an expiry, and counts for as long as it has its bytes.
+        if (meta.valueBytes() == 0) {
+            onAbsent(requester, then);
         } else if (mayLoad.test(meta.valueBytes())) {
-            term.readLatest(key, requester, record -> {
+            term.readLatest(latest, requester, record -> {
                 TxnReceipt earlier = decode(record);
                 if (earlier == null) {
                     requester.refused(LeaderRefusal.CANNOT_SAY);
+                } else if (Long.compareUnsigned(sequence, earlier.getSequence()) > 0) {
+                    onAbsent(requester, then);
                 } else {
-                    then.accept(Long.compareUnsigned(sequence, earlier.getSequence()) > 0 ? null : earlier);
+                    then.accept(earlier);
                 }
             });
         }
+    }
+
+    private void onAbsent(Requester requester, Consumer<@Nullable TxnReceipt> then) {
+        if (firstAttemptMillis == 0) {
+            then.accept(null);
+            return;
+        }
+        term.expiry.load(requester, () -> {
+            if (term.expiry.mayHaveLost(firstAttemptMillis)) {
+                requester.refused(LeaderRefusal.RECEIPT_EXPIRED);
+            } else {
+                then.accept(null);
+            }
+        });
+    }
+
+    /** Whether a small receipt would not add to the stored ones for long: a library overwrites its own. */
+    boolean isReusable() {
+        return sequence != 0;
     }
 
     /** Null if the value is malformed, or was lost or emptied since its lookup. */
@@ -92,23 +153,26 @@ final class Receipt {
                 false,
                 earlier.getSequence() == sequence
                         ? "the idempotency key '" + name
-                                + "' was used for a different request in the last 10 minutes; use a new key for each request"
+                                + "' belongs to a different request, which may have been applied; use a new key for each request"
                         : "sequence is " + Long.toUnsignedString(sequence) + ", but must be at least "
                                 + Long.toUnsignedString(earlier.getSequence())
                                 + ", the last one of this idempotency key");
     }
 
     long greatestHlc() {
-        return current.greatestHlc();
+        return greatestHlc;
     }
 
-    /** Its ownership is that of a released key, so that it is collected after its expiry without another entry. */
-    KeyRecord record(TxnReceipt.Builder outcome, Dot dot, long nowMillis) {
+    KeyRecord record(TxnReceipt.Builder outcome, Dot dot) {
         byte[] value = outcome.setRequestHash(requestHash)
                 .setSequence(sequence)
                 .build()
                 .toByteArray();
-        return LeaderTerm.record(current, Sibling.expiring(dot, value, nowMillis + Limits.RECEIPT_MILLIS))
-                .withOwnership(KeyOwnership.RELEASED);
+        return record(current, Sibling.value(dot, value));
+    }
+
+    /** A receipt or a claim has the ownership of a released key, so that its tombstone is collected without another entry. */
+    static KeyRecord record(RecordMeta current, Sibling write) {
+        return LeaderTerm.record(current, write).withOwnership(KeyOwnership.RELEASED);
     }
 }

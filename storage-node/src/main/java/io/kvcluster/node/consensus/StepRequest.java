@@ -1,6 +1,6 @@
 package io.kvcluster.node.consensus;
 
-import com.google.common.base.Enums;
+import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
@@ -13,7 +13,10 @@ import io.kvcluster.proto.txn.TxnStepResult;
 import io.kvcluster.proto.txn.TxnStepResult.Status;
 import io.kvcluster.proto.txn.TxnWrite;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** A step that another leader has requested. It gets exactly one response, at the latest at its deadline. Confined to the partition's loop. */
@@ -59,15 +62,42 @@ final class StepRequest implements Requester {
                 return term -> term.participant.lock(this, keys);
             }
             case FINISH -> {
-                Map<Key, TxnWrite> writes = new LinkedHashMap<>();
-                for (TxnWrite write : step.getFinish().getWritesList()) {
-                    writes.put(PeerValueDecoder.key(write.getKey()), write);
-                }
+                Map<Key, TxnWrite> writes = byKey(step.getFinish().getWritesList());
                 return term -> term.participant.finish(this, writes);
+            }
+            case CLAIM -> {
+                Key key = PeerValueDecoder.key(step.getClaim().getKey());
+                requireReceipts(Set.of(key));
+                return term -> new Claim(term, this, key).start();
+            }
+            case LIST_RECEIPTS -> {
+                Optional<Key> after = step.getListReceipts().isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(PeerValueDecoder.key(step.getListReceipts()));
+                return term -> new ReceiptListing(term, this).start(after);
+            }
+            case STORE_RECEIPTS -> {
+                Map<Key, TxnWrite> receipts = byKey(step.getStoreReceipts().getRecordsList());
+                requireReceipts(receipts.keySet());
+                return term -> new ReceiptImport(term, this, receipts).start();
             }
             default -> {
                 return term -> term.decisions.ask(this);
             }
+        }
+    }
+
+    private static Map<Key, TxnWrite> byKey(List<TxnWrite> writes) throws MalformedMessageException {
+        Map<Key, TxnWrite> byKey = new LinkedHashMap<>();
+        for (TxnWrite write : writes) {
+            byKey.put(PeerValueDecoder.key(write.getKey()), write);
+        }
+        return byKey;
+    }
+
+    private static void requireReceipts(Set<Key> keys) throws MalformedMessageException {
+        if (keys.isEmpty() || !keys.stream().allMatch(InternalKeys.ALL_RECEIPTS::contains)) {
+            throw new MalformedMessageException("the step must have the keys of receipts or claims");
         }
     }
 
@@ -96,11 +126,6 @@ final class StepRequest implements Requester {
 
     @Override
     public void refused(LeaderRefusal why) {
-        respond(Status.valueOf(why.name()));
-    }
-
-    /** A status that is no refusal of this release counts as a missing leader. */
-    static LeaderRefusal refusalOf(Status status) {
-        return Enums.getIfPresent(LeaderRefusal.class, status.name()).or(LeaderRefusal.NOT_THE_LEADER);
+        respond(why.status());
     }
 }

@@ -49,12 +49,29 @@ final class TxnRouter {
     }
 
     void serve(PeerRequest request) {
-        local.serve(
-                request.partition(),
-                request.message().getTxnStep(),
-                request.storeId(),
-                node.clock().nanos() + request.timeoutNanos(),
-                result -> request.respond(PeerMessage.newBuilder().setTxnStepResponse(result)));
+        int partition = request.partition();
+        TxnStep step = request.message().getTxnStep();
+        long deadlineNanos = node.clock().nanos() + request.timeoutNanos();
+        Consumer<TxnStepResult.Builder> responder =
+                result -> request.respond(PeerMessage.newBuilder().setTxnStepResponse(result));
+        String leader = stats.leader(partition);
+        if (step.getRelay() && leader != null && !leader.equals(node.storeId()) && !leader.equals(request.storeId())) {
+            TxnStep relayed = step.toBuilder().clearRelay().build();
+            new Call(
+                            partition,
+                            relayed,
+                            loopOf(partition),
+                            deadlineNanos,
+                            true,
+                            result -> responder.accept(result.toBuilder()))
+                    .tryNext(leader);
+        } else {
+            local.serve(partition, step, request.storeId(), deadlineNanos, responder);
+        }
+    }
+
+    private Loop loopOf(int partition) {
+        return node.loops().get(partition % node.loops().size());
     }
 
     /** As {@link #send(int, TxnStep, Loop, long, Consumer)}, with a short timeout. */
@@ -63,12 +80,12 @@ final class TxnRouter {
     }
 
     /**
-     * Tries each replica at most once. A step with any result but DONE may still take effect.
+     * Tries each replica at most once. If one is unreachable, the others pass the step on to their leader. A step with any result but DONE may still take effect.
      *
      * @param done runs once on the calling loop, after this method has returned
      */
     void send(int partition, TxnStep step, Loop caller, long deadlineNanos, Consumer<TxnStepResult> done) {
-        new Call(partition, step, caller, deadlineNanos, done).tryNext(stats.leader(partition));
+        new Call(partition, step, caller, deadlineNanos, false, done).tryNext(stats.leader(partition));
     }
 
     private final class Call implements PeerResponseListener {
@@ -76,10 +93,18 @@ final class TxnRouter {
         private final TxnStep step;
         private final Loop caller;
         private final long deadlineNanos;
+        private final boolean relayed;
         private final Consumer<TxnStepResult> done;
         private final List<String> tried = new ArrayList<>(1);
 
-        Call(int partition, TxnStep step, Loop caller, long deadlineNanos, Consumer<TxnStepResult> done) {
+        Call(
+                int partition,
+                TxnStep step,
+                Loop caller,
+                long deadlineNanos,
+                boolean relayed,
+                Consumer<TxnStepResult> done) {
+            this.relayed = relayed;
             this.partition = partition;
             this.step = step;
             this.caller = caller;
@@ -92,14 +117,13 @@ final class TxnRouter {
             String target = ring == null
                     ? null
                     : choose(ring.holders(partition), leader == null ? hints.get(partition) : leader);
-            if (ring == null || target == null) {
+            if (ring == null || target == null || (relayed && !target.equals(leader))) {
                 caller.post(() -> fail(Status.NOT_THE_LEADER));
                 return;
             }
             tried.add(target);
             if (target.equals(node.storeId())) {
-                node.loops()
-                        .get(partition % node.loops().size())
+                loopOf(partition)
                         .post(() -> local.serve(
                                 partition,
                                 step,
@@ -110,9 +134,21 @@ final class TxnRouter {
                 PeerMessage.Builder message = PeerMessage.newBuilder()
                         .setEpoch(ring.epoch())
                         .setPartition(partition)
-                        .setTxnStep(step);
+                        .setTxnStep(
+                                relayed || reachesAll(ring)
+                                        ? step
+                                        : step.toBuilder().setRelay(true).build());
                 node.peers().sendRequest(target, message, caller, deadlineNanos, this);
             }
+        }
+
+        private boolean reachesAll(Ring ring) {
+            for (Member holder : ring.holders(partition)) {
+                if (!node.peers().isUp(holder.getStoreId())) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         /** A request to a replica of a dormant group starts an election, so warm replicas come first. */

@@ -14,7 +14,6 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.version.ConflictPolicy;
-import io.kvcluster.node.version.Hlc;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.function.Consumer;
@@ -129,7 +128,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
     public void handle(Command command, Consumer<Outcome> done) {
         Outcome.NotApplied refusal = refusal();
         if (refusal != null) {
-            done.accept(refusal);
+            done.accept(command.request().forwarded() ? refusal : command.refusedEarly(refusal));
         } else if (command instanceof Command.Txn txn) {
             transact(txn, command.request().forwarded() ? done : counting(txn, done));
         } else {
@@ -148,23 +147,23 @@ public final class Coordinator implements CommandHandler, KeyLister {
                 && !txn.request().forwarded()
                 && !txn.transaction().hasScripts()) {
             MemoryLease memory = node.memory().account(MemoryUse.RESPONSES).newLease();
-            Runnable withLocks = () -> transactOnLeader((Command.Txn) txn.forwardingToLeader(), done);
-            Loop loop = lanes.get(node.rings().current().partitionOf(txn.key().bytes()) % lanes.size()).loop;
-            new ReadOnlyTransaction(
-                            this::execute,
-                            loop,
-                            txn,
-                            memory,
-                            () -> Hlc.millis(node.hlc().current()),
-                            withLocks,
-                            done)
-                    .startPass();
-        } else {
+            new ReadOnlyTransaction(this, loopOf(txn), txn, memory, done).startPass();
+        } else if (txn.request().forwarded() || txn.transaction().idempotency() == null) {
             transactOnLeader(txn, done);
+        } else {
+            new KeyedRequest(this, groups, loopOf(txn), txn, done).start();
         }
     }
 
-    private void transactOnLeader(Command.Txn txn, Consumer<Outcome> done) {
+    private Loop loopOf(Command command) {
+        return lanes.get(node.rings().current().partitionOf(command.key().bytes()) % lanes.size()).loop;
+    }
+
+    boolean mayHaveReceipts() {
+        return groups.mayHaveReceipts();
+    }
+
+    void transactOnLeader(Command.Txn txn, Consumer<Outcome> done) {
         Outcome.NotApplied obstacle = txn.transaction().needsInternalRecords() ? groups.transactionsObstacle() : null;
         obstacle = obstacle == null && txn.transaction().needsRedis() ? groups.redisObstacle() : obstacle;
         if (obstacle == null) {
@@ -238,7 +237,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
                 : new Outcome.NotApplied(Reason.CLOCK_SKEW, true, "node " + node.name() + ": " + clockSkewReason);
     }
 
-    private void execute(Command given, Consumer<Outcome> done) {
+    void execute(Command given, Consumer<Outcome> done) {
         Ring ring = node.rings().current();
         Command command = withDefaultReplication(given, ring);
         int partition = ring.partitionOf(command.key().bytes());

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Execution implements Runnable {
     private final Coordinator coordinator;
     private final Coordinator.Lane lane;
-    private final Command command;
+    private Command command;
     private final ConsistencyLevel level;
     private final int partition;
     private final OperationTrace trace;
@@ -33,6 +33,9 @@ final class Execution implements Runnable {
     private boolean owned;
 
     private @Nullable Outcome insteadOfRefusal;
+
+    /** The refusal of a new write, while the command looks for its receipt. */
+    private Outcome.@Nullable NotApplied unlessReplayed;
 
     /** A lookup on behalf of another execution, which is not an operation of a client. */
     private boolean internal;
@@ -160,7 +163,9 @@ final class Execution implements Runnable {
         lane.writes += isWrite() ? 1 : 0;
         startedNanos = coordinator.node.clock().nanos();
         Ring ring = coordinator.node.rings().current();
-        Outcome.NotApplied refusal = refusal(ring);
+        Outcome.NotApplied refusal = deadlineNanos() - startedNanos <= 0
+                ? new Outcome.NotApplied(Reason.TIMEOUT, true, "the deadline expired before the operation started")
+                : refuseOrOnlyReplay(ring);
         if (refusal != null) {
             complete(refusal);
         } else if (!loadsValues() || (internal && !isForLeader())) {
@@ -198,10 +203,31 @@ final class Execution implements Runnable {
         return memory == null || memory.tryGrowTo(ReadMemory.OVERHEAD_BYTES + valueBytes, Priority.forSize(valueBytes));
     }
 
-    private Outcome.@Nullable NotApplied refusal(Ring ring) {
-        if (deadlineNanos() - startedNanos <= 0) {
-            return new Outcome.NotApplied(Reason.TIMEOUT, true, "the deadline expired before the operation started");
+    /**
+     * Returns null if the command may run, possibly after restricting it to a replay.
+     *
+     * <p><b>Must</b>: a receipt takes precedence over a refusal of new writes, which would send its client to another cluster.
+     * A primary that was replaced without a drain replays nothing, because the new one may lack the write.
+     */
+    private Outcome.@Nullable NotApplied refuseOrOnlyReplay(Ring ring) {
+        Outcome.NotApplied refusal = restriction(ring);
+        if (refusal == null
+                || !(command instanceof Command.Txn txn)
+                || txn.transaction().idempotency() == null) {
+            return refusal;
         }
+        if (!coordinator.mayHaveReceipts() || refusal.reason() == Reason.MULTI_WRITER_KEY) {
+            return refusal.with(Outcome.ReceiptState.ABSENT);
+        }
+        if (ring.link().isPrimary() && !ring.isReadOnly() && coordinator.link.primaryRefusal(ring, true) != null) {
+            return refusal;
+        }
+        unlessReplayed = refusal;
+        command = new Command.Txn(txn.transaction().replayOnly(), txn.request().forwardingToLeader());
+        return null;
+    }
+
+    private Outcome.@Nullable NotApplied restriction(Ring ring) {
         Outcome.NotApplied restriction = WriteRestrictions.check(ring, this, coordinator.link);
         return restriction == null && isSynchronous(command) ? coordinator.link.refusal(ring) : restriction;
     }
@@ -269,6 +295,10 @@ final class Execution implements Runnable {
                     lane.loop,
                     deadlineNanos(),
                     failure -> respond(failure == null ? outcome : failure));
+        } else if (unlessReplayed != null
+                && outcome instanceof Outcome.NotApplied error
+                && !KeyedRequest.isResult(error)) {
+            respond(unlessReplayed.with(error.receipt()));
         } else {
             respond(insteadOfRefusal != null && outcome instanceof Outcome.NotApplied ? insteadOfRefusal : outcome);
         }

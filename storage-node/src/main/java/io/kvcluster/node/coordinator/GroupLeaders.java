@@ -1,12 +1,16 @@
 package io.kvcluster.node.coordinator;
 
+import com.google.common.base.Enums;
 import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext.Condition;
 import io.kvcluster.node.command.Transaction;
+import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.proto.txn.TxnStep;
+import io.kvcluster.proto.txn.TxnStepResult;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,16 @@ public interface GroupLeaders {
 
     /** Only the leader serves it. */
     void transact(int partition, Transaction txn, TxnCallback callback);
+
+    /** Whether any member is known to have stored an internal record, without which there is no receipt. Thread-safe. */
+    boolean mayHaveReceipts();
+
+    /**
+     * Delivers a step to the partition's leader, on any node. Thread-safe.
+     *
+     * @param done runs once on the calling loop, after this method has returned
+     */
+    void send(int partition, TxnStep step, Loop caller, long deadlineNanos, Consumer<TxnStepResult> done);
 
     /** @param value null for a delete */
     record Write(
@@ -105,6 +119,9 @@ public interface GroupLeaders {
         /** Like {@link #refused}, but by the leader of another of the transaction's partitions. */
         void refusedBy(int partition, LeaderRefusal why);
 
+        /** The refusal that follows is by a leader that has found no receipt. */
+        void foundNoReceipt();
+
         /** The outcome that follows comes from a receipt. */
         void replaying();
 
@@ -134,7 +151,20 @@ public interface GroupLeaders {
         /** The leader's ring is read-only. */
         READ_ONLY,
         /** The deadline is about to pass, and the operation still waits for its keys. */
-        LOCK_TIMEOUT
+        LOCK_TIMEOUT,
+        /** The receipts on the leader have reached their quota. */
+        RECEIPTS_FULL,
+        /** The request has no receipt, and is old enough to have lost one. */
+        RECEIPT_EXPIRED;
+
+        /** A status that is no refusal of this release counts as a missing leader. */
+        public static LeaderRefusal of(TxnStepResult.Status status) {
+            return Enums.getIfPresent(LeaderRefusal.class, status.name()).or(NOT_THE_LEADER);
+        }
+
+        public TxnStepResult.Status status() {
+            return TxnStepResult.Status.valueOf(name());
+        }
     }
 
     /** For a node without Raft groups. */
@@ -167,6 +197,16 @@ public interface GroupLeaders {
         @Override
         public void whenLogIsStored(int partition, Consumer<Boolean> then) {
             then.accept(true);
+        }
+
+        @Override
+        public boolean mayHaveReceipts() {
+            return false;
+        }
+
+        @Override
+        public void send(int partition, TxnStep step, Loop caller, long deadlineNanos, Consumer<TxnStepResult> done) {
+            caller.post(() -> done.accept(TxnStepResult.getDefaultInstance()));
         }
 
         @Override

@@ -22,7 +22,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +60,9 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
     private boolean mayBeAccepted;
 
     private boolean finished;
-    private boolean replayed;
+
+    /** What the leader has reported about the receipt, for the outcome that follows. */
+    private Outcome.ReceiptState receipt = Outcome.ReceiptState.UNREAD;
 
     /** An earlier try of a request with an idempotency key ended like this. */
     private Outcome.@Nullable Unknown unsettled;
@@ -209,8 +210,13 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
     }
 
     @Override
+    public void foundNoReceipt() {
+        receipt = Outcome.ReceiptState.ABSENT;
+    }
+
+    @Override
     public void replaying() {
-        replayed = true;
+        receipt = Outcome.ReceiptState.REPLAYED;
         node.events().replayed();
     }
 
@@ -218,20 +224,20 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
     public void committed(long version, List<Transaction.Result> results) {
         execution.onEvaluated();
         execution.trace().responded(node.name());
-        finish(new Outcome.Committed(version, results, servingInfo(), replayed));
+        finish(new Outcome.Committed(version, results, servingInfo(), receipt == Outcome.ReceiptState.REPLAYED));
     }
 
     @Override
     public void failed(Outcome.NotApplied error) {
         execution.trace().responded(node.name());
-        finish(error);
+        finish(error.with(receipt));
     }
 
     private Outcome.ServingInfo servingInfo() {
         Ring ring = node.rings().current();
         int partition = execution.partition();
         ConsistencyLevel level = ring.hasSingleLeader(partition) ? execution.level() : ConsistencyLevel.STRONG;
-        return new Outcome.ServingInfo(node.name(), level, commitQuorum(ring, partition), ring.epoch());
+        return new Outcome.ServingInfo(node.name(), level, LeaderErrors.commitQuorum(ring, partition), ring.epoch());
     }
 
     @Override
@@ -250,10 +256,12 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
         if (finished) {
             return;
         }
+        Outcome.NotApplied error = notApplied(partition, why).with(receipt);
+        receipt = Outcome.ReceiptState.UNREAD;
         if (execution.isForLeader() || why == GroupLeaders.LeaderRefusal.NO_QUORUM) {
-            finish(notApplied(partition, why));
+            finish(error);
         } else {
-            retryOrFinish(notApplied(partition, why));
+            retryOrFinish(error);
         }
     }
 
@@ -266,7 +274,8 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
                         || why.reason() == Reason.LINK_DOWN
                         || why.reason() == Reason.TIMEOUT
                         || why.reason() == Reason.NOT_BUILT
-                        || (why.reason() == Reason.DISK_FULL && !mayFindSpace()));
+                        || (why.reason() == Reason.DISK_FULL
+                                && !LeaderErrors.mayFindSpace(node, execution.partition())));
         if (why != null && hopeless) {
             finish(why);
         } else if (why == null || why.reason() == Reason.NO_LEADER) {
@@ -275,30 +284,6 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
         } else {
             retryLater();
         }
-    }
-
-    /** Enough replicas have free space to commit: a leader whose own disk is full transfers its leadership to one of them. */
-    private boolean mayFindSpace() {
-        return canCommitWith(store -> !node.peers().isDiskFull(store));
-    }
-
-    /** Full disks, and not missing replicas, prevent a commit. */
-    private boolean lacksSpace() {
-        return !mayFindSpace() && canCommitWith(_ -> true);
-    }
-
-    private boolean canCommitWith(Predicate<String> usable) {
-        Ring ring = node.rings().current();
-        int partition = execution.partition();
-        long live = ring.replicas(partition).stream()
-                .map(Member::getStoreId)
-                .filter(store -> node.peers().isUp(store) && usable.test(store))
-                .count();
-        return live >= commitQuorum(ring, partition);
-    }
-
-    private static int commitQuorum(Ring ring, int partition) {
-        return ring.hasSingleLeader(partition) ? ring.write(partition) : ring.majority(partition);
     }
 
     @Override
@@ -344,7 +329,9 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
 
     private void forward(Ring ring, Member to) {
         int protocol = node.peers().protocol(to.getStoreId());
-        if (execution.command() instanceof Command.Txn && protocol != 0 && protocol < PeerProtocol.TRANSACTIONS) {
+        if (execution.command() instanceof Command.Txn txn
+                && protocol != 0
+                && protocol < (txn.transaction().isReplayOnly() ? PeerProtocol.CLAIMS : PeerProtocol.TRANSACTIONS)) {
             finish(new Outcome.NotApplied(
                     Reason.NOT_BUILT,
                     true,
@@ -422,7 +409,7 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
 
     private void expire() {
         boolean write = !(execution.command() instanceof Command.Get);
-        if (write && lacksSpace()) {
+        if (write && LeaderErrors.lacksSpace(node, execution.partition())) {
             String cause = "partition " + execution.partition()
                     + " has too few replicas with free disk space; increase spec.storage.size";
             finish(
@@ -443,47 +430,7 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
 
     private Outcome.NotApplied notApplied(int partition, GroupLeaders.LeaderRefusal why) {
         String leader = partition == execution.partition() ? "node " + node.name() : "another node";
-        return switch (why) {
-            case NOT_THE_LEADER, NO_QUORUM ->
-                new Outcome.NotApplied(
-                        Reason.NO_LEADER,
-                        true,
-                        "partition " + partition
-                                + " has no Raft leader; the Available condition of the KvCluster gives the cause");
-            case TOO_FEW_REPLICAS ->
-                new Outcome.NotApplied(
-                        Reason.NOT_ENOUGH_REPLICAS,
-                        true,
-                        leader + " leads partition " + partition
-                                + ", but reaches too few replicas for the quorums in spec.quorums");
-            case CANNOT_SAY ->
-                new Outcome.NotApplied(
-                        Reason.CANNOT_SAY,
-                        true,
-                        leader + " leads the key's partition, but its replica is still being repaired or reindexed");
-            case OVERLOADED ->
-                new Outcome.NotApplied(
-                        Reason.OVERLOADED,
-                        true,
-                        "the key's partition is overloaded: too many writes are waiting for replication; retry with backoff");
-            case DISK_FULL ->
-                new Outcome.NotApplied(
-                        Reason.DISK_FULL,
-                        true,
-                        "partition " + partition
-                                + " has too few replicas with free disk space; increase spec.storage.size or delete data; reads still work, and so do deletes that do not return the previous value");
-            case NEEDS_LAST_WRITER_WINS ->
-                new Outcome.NotApplied(
-                        Reason.NEEDS_LAST_WRITER_WINS,
-                        false,
-                        "level strong requires spec.conflictResolution LastWriterWins, but this cluster keeps siblings");
-            case READ_ONLY -> WriteRestrictions.readOnly(node.rings().current());
-            case LOCK_TIMEOUT ->
-                new Outcome.NotApplied(
-                        Reason.TIMEOUT,
-                        true,
-                        "the keys did not become available before the deadline: other transactions hold them, or a partition is slow; nothing was applied");
-        };
+        return LeaderErrors.of(node, partition, leader, why);
     }
 
     /** <b>Must</b>: only an evaluation settles an earlier unknown outcome. Its errors have an index. */

@@ -62,6 +62,11 @@ public final class NodeHlc implements HlcObserver, NodeTime {
         return Math.max(greatest.get(), wall());
     }
 
+    /** How far the HLC is ahead of the members' clocks. It stands still until they have caught up. */
+    public long aheadMillis() {
+        return Math.max(0, Hlc.millis(greatest.get()) - wallMillis.getAsLong());
+    }
+
     /** The current time for a decision, such as an expiry. Every later frame carries at least this timestamp. */
     public long moment() {
         long now = current();

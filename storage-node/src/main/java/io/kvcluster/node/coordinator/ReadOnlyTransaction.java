@@ -3,27 +3,30 @@ package io.kvcluster.node.coordinator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Command;
-import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.command.TxnEvaluator;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.seams.memory.Priority;
+import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.wire.ResponseCodec;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Serves a transaction without writes by strong reads, so that it promotes no key and works in a read-only cluster. Two
- * equal passes over its keys show a state that existed between them. Confined to one loop once it has started.
+ * equal passes over its keys show a state that existed between them. Keys that keep changing are left out of the passes,
+ * and are read at one instant between two of them. Confined to one loop once it has started.
  *
- * <p><b>Must</b>: a pass starts only after the previous one has ended.
+ * <p><b>Must</b>: a pass or such a read starts only after the previous one has ended.
  */
 final class ReadOnlyTransaction {
     /** Allows two comparisons to fail. */
@@ -32,38 +35,31 @@ final class ReadOnlyTransaction {
     /** @param token covers tombstones, so it shows a key that was created and deleted between the passes */
     private record Seen(ByteString token, long version) {}
 
-    private final CommandHandler reader;
+    private final Coordinator coordinator;
     private final Loop loop;
     private final Command.Txn command;
     private final Map<Key, Boolean> keys;
     private final MemoryLease memory;
-    private final LongSupplier nowMillis;
-    private final Runnable contended;
     private final Consumer<Outcome> done;
     private final Map<Key, TxnEvaluator.Value> values = new HashMap<>();
     private final Map<Key, Integer> sizes = new HashMap<>();
+
+    /** The keys that keep changing. Only these are locked, and thereby promoted, and only if there are several. */
+    private final List<Key> busy = new ArrayList<>(0);
+
     private Map<Key, Seen> previous = Map.of();
     private Map<Key, Seen> current = Map.of();
     private long valueBytes;
     private int passes;
     private boolean ended;
 
-    /** @param contended runs instead of {@code done} if the keys keep changing */
     ReadOnlyTransaction(
-            CommandHandler reader,
-            Loop loop,
-            Command.Txn command,
-            MemoryLease memory,
-            LongSupplier nowMillis,
-            Runnable contended,
-            Consumer<Outcome> done) {
-        this.reader = reader;
+            Coordinator coordinator, Loop loop, Command.Txn command, MemoryLease memory, Consumer<Outcome> done) {
+        this.coordinator = coordinator;
         this.loop = loop;
         this.command = command;
         this.keys = command.transaction().keys();
         this.memory = memory;
-        this.nowMillis = nowMillis;
-        this.contended = contended;
         this.done = done;
     }
 
@@ -74,44 +70,100 @@ final class ReadOnlyTransaction {
         values.clear();
         sizes.clear();
         valueBytes = 0;
-        keys.keySet()
-                .forEach(key -> reader.handle(
-                        new Command.Get(key, command.request()), outcome -> loop.post(() -> add(key, outcome))));
+        if (busy.isEmpty()) {
+            readOtherKeys();
+        } else if (busy.size() == keys.size()) {
+            lockAllKeys();
+        } else if (busy.size() == 1) {
+            read(busy.getFirst(), _ -> readOtherKeys());
+        } else {
+            readBusyKeys();
+        }
     }
 
-    private void add(Key key, Outcome outcome) {
-        if (ended) {
-            return;
+    private void readOtherKeys() {
+        for (Key key : keys.keySet()) {
+            if (!busy.contains(key)) {
+                read(key, read -> add(key, read));
+            }
         }
-        if (!(outcome instanceof Outcome.Read read)) {
+    }
+
+    private void read(Key key, Consumer<Outcome.Read> then) {
+        coordinator.execute(
+                new Command.Get(key, command.request()),
+                outcome -> loop.post(() -> {
+                    if (ended) {
+                        return;
+                    }
+                    if (!(outcome instanceof Outcome.Read read)) {
+                        respond(outcome);
+                    } else if (ResponseCodec.newestLiveVersion(read)
+                            .map(live -> keepOrFail(key, live))
+                            .orElse(true)) {
+                        then.accept(read);
+                    }
+                }));
+    }
+
+    private void readBusyKeys() {
+        Transaction gets = new Transaction(
+                List.of(),
+                busy.stream().<Transaction.Operation>map(Transaction.Get::new).toList());
+        coordinator.transactOnLeader(
+                new Command.Txn(gets, command.request().forwardingToLeader()),
+                outcome -> loop.post(() -> onBusyKeys(outcome)));
+    }
+
+    private void onBusyKeys(Outcome outcome) {
+        if (outcome instanceof Outcome.NotApplied error && error.reason() == Reason.TXN_TOO_LARGE) {
+            lockAllKeys(); // The transaction may need fewer of the values.
+        } else if (outcome instanceof Outcome.Committed committed) {
+            for (int i = 0; i < busy.size(); i++) {
+                Transaction.Result found = committed.results().get(i);
+                Outcome.Version live = new Outcome.Version(
+                                found.version(), found.value(), false, found.expiresAtMillis())
+                        .with(found.value(), found.type());
+                if (found.found() && !keepOrFail(busy.get(i), live)) {
+                    return;
+                }
+            }
+            readOtherKeys();
+        } else {
             respond(outcome);
-            return;
         }
-        Outcome.Version live = ResponseCodec.newestLiveVersion(read).orElse(null);
-        current.put(
-                key, new Seen(UnsafeByteOperations.unsafeWrap(read.contextToken()), live == null ? 0 : live.version()));
-        if (live != null && !keep(key, live)) {
-            respond(new Outcome.NotApplied(
-                    Reason.OVERLOADED,
-                    true,
-                    "this node has no memory for the values of the transaction; retry with backoff"));
-        } else if (current.size() == keys.size()) {
+    }
+
+    private void lockAllKeys() {
+        end(() -> coordinator.transactOnLeader((Command.Txn) command.forwardingToLeader(), done));
+    }
+
+    private void add(Key key, Outcome.Read read) {
+        long version = ResponseCodec.newestLiveVersion(read)
+                .map(Outcome.Version::version)
+                .orElse(0L);
+        current.put(key, new Seen(UnsafeByteOperations.unsafeWrap(read.contextToken()), version));
+        if (current.size() + busy.size() == keys.size()) {
             endPass(read.servedBy());
         }
     }
 
     private void endPass(Outcome.ServingInfo servedBy) {
-        if (keys.size() == 1 || current.equals(previous)) {
+        List<Key> changed = keys.keySet().stream()
+                .filter(key -> current.containsKey(key) && !current.get(key).equals(previous.get(key)))
+                .toList();
+        if (keys.size() == 1 || changed.isEmpty()) {
             respond(evaluate(servedBy));
-        } else if (passes < MAX_PASSES) {
-            startPass();
-        } else {
-            end(contended);
+            return;
         }
+        if (passes >= MAX_PASSES) {
+            busy.addAll(changed);
+        }
+        startPass();
     }
 
-    /** Returns false if there is no memory. Values beyond the limit are only counted. */
-    private boolean keep(Key key, Outcome.Version live) {
+    /** Returns false after responding, if there is no memory. Values beyond the limit are only counted. */
+    private boolean keepOrFail(Key key, Outcome.Version live) {
         int size = Objects.requireNonNull(keys.get(key)) ? live.length() : 0;
         sizes.put(key, size);
         valueBytes += size;
@@ -120,12 +172,19 @@ final class ReadOnlyTransaction {
                 key,
                 new TxnEvaluator.Value(
                         needed ? live.value() : new byte[0], live.version(), live.expiresAtMillis(), live.type()));
-        return !needed || memory.tryGrowTo(valueBytes, Priority.forSize(valueBytes));
+        if (needed && !memory.tryGrowTo(valueBytes, Priority.forSize(valueBytes))) {
+            respond(new Outcome.NotApplied(
+                    Reason.OVERLOADED,
+                    true,
+                    "this node has no memory for the values of the transaction; retry with backoff"));
+        }
+        return !ended;
     }
 
     private Outcome evaluate(Outcome.ServingInfo servedBy) {
+        long nowMillis = Hlc.millis(coordinator.node.hlc().current());
         return switch (TxnEvaluator.evaluate(
-                command.transaction(), values, key -> sizes.getOrDefault(key, 0), 0, nowMillis.getAsLong())) {
+                command.transaction(), values, key -> sizes.getOrDefault(key, 0), 0, nowMillis)) {
             case TxnEvaluator.Failed(Outcome.NotApplied error) -> error;
             case TxnEvaluator.Succeeded succeeded -> new Outcome.Committed(0, succeeded.results(), servedBy, false);
         };

@@ -29,25 +29,32 @@ final class StrongProtocol implements Protocol {
 
     @Override
     public void serve(Execution execution, Ring ring) {
-        boolean read = execution.command() instanceof Command.Get;
-        Outcome.NotApplied raftUnavailableReason = groups.obstacle();
-        boolean leaderless = (read || raftUnavailableReason != null)
-                && !execution.isForLeader()
-                && !execution.isOwned()
-                && isLeaderless(execution);
-        Outcome.NotApplied blockingReason = leaderless ? raftUnavailableReason : null;
-        boolean explicitlyStrong = execution.command().request().level() != null
-                || execution.command().request().condition() != null;
-        if (blockingReason != null && !explicitlyStrong) {
-            // strong is only the default here, and quorum is linearizable while no group has started
-            quorums.serve(execution, ring);
-        } else if (blockingReason != null) {
-            execution.complete(blockingReason);
-        } else if (leaderless && read) {
-            quorums.serve(execution, ring);
-        } else {
+        Outcome.NotApplied noRaft = groups.obstacle();
+        if ((noRaft == null && !mayUseQuorums(execution)) || needsLeader(execution)) {
             new LeaderRequest(execution, node, groups, false).start();
+        } else if (noRaft != null && isExplicitlyStrong(execution)) {
+            execution.complete(noRaft);
+        } else {
+            quorums.serve(execution, ring); // Level quorum is linearizable too.
         }
+    }
+
+    /** On a full disk, a plain delete frees the value at once, whereas a promotion would first copy it. */
+    private boolean mayUseQuorums(Execution execution) {
+        Command command = execution.command();
+        return command instanceof Command.Get
+                || (command instanceof Command.Delete
+                        && command.request().condition() == null
+                        && node.peers().isDiskFull(node.storeId()));
+    }
+
+    private boolean needsLeader(Execution execution) {
+        return execution.isForLeader() || execution.isOwned() || !isLeaderless(execution);
+    }
+
+    private static boolean isExplicitlyStrong(Execution execution) {
+        return execution.command().request().level() != null
+                || execution.command().request().condition() != null;
     }
 
     /** Based on the local replica. If another replica reports Raft ownership, the operation is redirected then. */

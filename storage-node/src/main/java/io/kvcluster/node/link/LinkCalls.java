@@ -10,6 +10,7 @@ import io.kvcluster.proto.link.ImportRequest;
 import io.kvcluster.proto.link.ImportResponse;
 import io.kvcluster.proto.link.ImportedRecord;
 import io.kvcluster.proto.link.LinkCheckpoint;
+import io.kvcluster.proto.txn.ReceiptPage;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,28 @@ final class LinkCalls {
                         request,
                         timeoutNanos,
                         reply -> loop.post(() -> done.accept(result(records, reply))));
+    }
+
+    /** @param done runs later on the link's loop with the cause of a failure, or an empty string */
+    void sendReceipts(Ring ring, ReceiptPage page, Consumer<String> done) {
+        ImportRequest request = newRequest(ring).setReceipts(page).build();
+        sentBytes.add(request.getSerializedSize());
+        services.remote()
+                .importRecords(
+                        ring.link().table().getAddress(),
+                        request,
+                        services.settings().importTimeout().toNanos(),
+                        reply -> services.loop()
+                                .post(() -> done.accept(
+                                        switch (reply) {
+                                            case RemoteCluster.Reply.Failed<ImportResponse>(String cause) -> cause;
+                                            case RemoteCluster.Reply.Received<ImportResponse>(
+                                                    ImportResponse response) ->
+                                                response.getReceiptsStored()
+                                                        ? ""
+                                                        : "the other cluster did not store receipts: "
+                                                                + response.getRefusal();
+                                        })));
     }
 
     /** Best effort, because later checkpoints follow. {@code done} runs later on the link's loop. */

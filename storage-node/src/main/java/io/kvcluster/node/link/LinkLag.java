@@ -1,5 +1,6 @@
 package io.kvcluster.node.link;
 
+import io.kvcluster.node.coordinator.HlcAges;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.link.LinkCheckpoint;
 import io.kvcluster.proto.link.LinkStatus;
@@ -14,15 +15,15 @@ final class LinkLag {
     private final LinkServices services;
     private final Ring ring;
     private final long sinceMillis;
-    private final long nowMillis;
+    private final HlcAges ages;
     private final List<Integer> partitions;
 
     /** @param sinceMillis when this node learned of the link; it stands in for unknown checkpoints */
-    LinkLag(LinkServices services, Ring ring, long sinceMillis) {
+    LinkLag(LinkServices services, Ring ring, long sinceMillis, HlcAges ages) {
         this.services = services;
         this.ring = ring;
         this.sinceMillis = sinceMillis;
-        this.nowMillis = services.millis();
+        this.ages = ages;
         this.partitions = IntStream.range(0, ring.partitions())
                 .filter(partition -> ring.isReplica(partition, services.node().storeId()))
                 .boxed()
@@ -58,7 +59,7 @@ final class LinkLag {
     private long oldest(List<LinkCheckpoint> checkpoints, ToLongFunction<LinkCheckpoint> millis) {
         return checkpoints.stream()
                 .mapToLong(millis)
-                .map(time -> Math.max(0, nowMillis - (time == 0 ? sinceMillis : time)))
+                .map(time -> Math.max(0, ages.ageMillis(time == 0 ? sinceMillis : time)))
                 .max()
                 .orElse(0);
     }

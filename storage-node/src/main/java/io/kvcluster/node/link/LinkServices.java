@@ -1,5 +1,6 @@
 package io.kvcluster.node.link;
 
+import io.kvcluster.node.coordinator.GroupLeaders;
 import io.kvcluster.node.coordinator.MissedWrites;
 import io.kvcluster.node.coordinator.NodeHlc;
 import io.kvcluster.node.peer.NodeContext;
@@ -38,7 +39,9 @@ public record LinkServices(
         NodeRepair repair,
         IntPredicate hasWholeRaftLog,
         BooleanSupplier supportsTypes,
-        BooleanSupplier hasTypes) {
+        BooleanSupplier hasTypes,
+        GroupLeaders groups,
+        BooleanSupplier canImportReceipts) {
     public LinkServices {
         replicas = List.copyOf(replicas);
     }

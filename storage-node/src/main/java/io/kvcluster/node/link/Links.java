@@ -2,6 +2,7 @@ package io.kvcluster.node.link;
 
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.coordinator.HlcAges;
 import io.kvcluster.node.coordinator.SynchronousLink;
 import io.kvcluster.node.feed.RecordFeed;
 import io.kvcluster.node.peer.RequestTable;
@@ -160,6 +161,7 @@ public final class Links implements ReplicationEndpoint {
                 .setConflictResolution(ring.defaults().getConflictResolution())
                 .setResolver(ring.defaults().getResolver())
                 .setLoading(ring.isLoading())
+                .setImportsReceipts(services.canImportReceipts().getAsBoolean())
                 .setSupportsTypes(services.supportsTypes().getAsBoolean())
                 .build();
     }
@@ -173,6 +175,8 @@ public final class Links implements ReplicationEndpoint {
     private final class Driver {
         private final RecordFeed.Source feeds;
         private final Writes writes;
+        private final HlcAges ages =
+                new HlcAges(services.node().clock(), services::millis, services.hlc()::aheadMillis);
         private @Nullable Sender sender;
         private @Nullable OwnershipCheck check;
         private @Nullable RecopySweep sweep;
@@ -332,7 +336,8 @@ public final class Links implements ReplicationEndpoint {
             if (sender != null) {
                 report.addAllDrainedPartitions(sender.drainedPartitions(ring));
             }
-            new LinkLag(services, ring, sinceMillis).addTo(report);
+            ages.sample();
+            new LinkLag(services, ring, sinceMillis, ages).addTo(report);
             return report.build();
         }
     }

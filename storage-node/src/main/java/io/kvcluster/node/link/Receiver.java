@@ -1,5 +1,6 @@
 package io.kvcluster.node.link;
 
+import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Refusal;
@@ -10,6 +11,7 @@ import io.kvcluster.node.peer.PeerRequest;
 import io.kvcluster.node.peer.PeerResponseListener;
 import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.peer.RequestTable;
+import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.ByteBudget;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.version.Hlc;
@@ -23,6 +25,9 @@ import io.kvcluster.proto.link.ImportedRecord;
 import io.kvcluster.proto.link.LinkCheckpoint;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.proto.txn.ReceiptPage;
+import io.kvcluster.proto.txn.TxnStep;
+import io.kvcluster.proto.txn.TxnStepResult;
 import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingLink;
@@ -69,7 +74,40 @@ final class Receiver {
             done.accept(refused(refusal));
             return;
         }
-        accept(ring, request, done);
+        if (request.hasReceipts()) {
+            importReceipts(ring, request.getReceipts(), done);
+        } else {
+            accept(ring, request, done);
+        }
+    }
+
+    private void importReceipts(Ring ring, ReceiptPage page, Consumer<ImportResponse> done) {
+        boolean valid = Integer.compareUnsigned(page.getPartition(), ring.partitions()) < 0
+                && page.getRecordsCount() > 0
+                && page.getRecordsList().stream()
+                        .map(record -> record.getKey().toByteArray())
+                        .allMatch(key -> key.length <= Limits.KEY_BYTES
+                                && InternalKeys.ALL_RECEIPTS.contains(key, 0, key.length));
+        if (!valid || !running.hasRoom() || !services.canImportReceipts().getAsBoolean()) {
+            done.accept(
+                    refused(valid ? "the node is busy, or a member runs an older release" : "the page is malformed"));
+            return;
+        }
+        long bytes = page.getSerializedSize();
+        running.forceReserve(bytes);
+        receivedBytes.add(bytes);
+        Loop loop = services.loopOf(page.getPartition());
+        TxnStep store = TxnStep.newBuilder().setStoreReceipts(page).build();
+        long deadline = services.nanos() + services.settings().requestTimeout().toNanos();
+        loop.post(() -> services.groups().send(page.getPartition(), store, loop, deadline, result -> {
+            running.release(bytes);
+            done.accept(
+                    result.getStatus() == TxnStepResult.Status.DONE
+                            ? ImportResponse.newBuilder()
+                                    .setReceiptsStored(true)
+                                    .build()
+                            : refused("partition " + page.getPartition() + " responded with " + result.getStatus()));
+        }));
     }
 
     /** Runs a request without checking its sender. */

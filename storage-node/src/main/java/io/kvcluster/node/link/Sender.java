@@ -32,6 +32,7 @@ final class Sender {
     private final Map<Integer, Long> drainedEpochs = new TreeMap<>();
 
     private @Nullable Run run;
+    private @Nullable ReceiptSender receipts;
     private boolean exchanging;
     private boolean sendingCheckpoints;
     private long checkpointsDueNanos;
@@ -62,7 +63,7 @@ final class Sender {
 
     /** Why records are being sent again; empty if none is. */
     String failure() {
-        return queue.failure();
+        return receipts == null || !queue.failure().isEmpty() ? queue.failure() : receipts.failure();
     }
 
     long memoryBytes() {
@@ -85,7 +86,29 @@ final class Sender {
         return drainedEpochs.entrySet().stream()
                 .filter(each -> each.getValue() == ring.epoch())
                 .map(Map.Entry::getKey)
+                .filter(partition -> !needsReceipts(ring) || hasSentReceipts(ring, partition))
                 .toList();
+    }
+
+    private boolean needsReceipts(Ring ring) {
+        return link.isPrimary()
+                && services.groups().mayHaveReceipts()
+                && connection.state(ring).remote().getImportsReceipts();
+    }
+
+    private boolean hasSentReceipts(Ring ring, int partition) {
+        return receipts != null && receipts.epoch() == ring.epoch() && receipts.isComplete(partition);
+    }
+
+    private void sendReceipts(Ring ring, boolean connected) {
+        if (receipts != null && receipts.epoch() != ring.epoch()) {
+            receipts.close();
+            receipts = null;
+        }
+        if (connected && gossip.allQuiesced(ring) && needsReceipts(ring)) {
+            receipts = receipts == null ? new ReceiptSender(services, calls, ring) : receipts;
+            receipts.send(List.copyOf(drainedEpochs.keySet()));
+        }
     }
 
     void tick(Ring ring) {
@@ -94,6 +117,7 @@ final class Sender {
         if (run != null && connected) {
             run.startRound(ring);
         }
+        sendReceipts(ring, connected);
         if (services.nanos() - checkpointsDueNanos >= 0) {
             checkpointsDueNanos =
                     services.nanos() + services.settings().checkpointInterval().toNanos();
@@ -111,6 +135,9 @@ final class Sender {
     void close() {
         closed = true;
         queue.close();
+        if (receipts != null) {
+            receipts.close();
+        }
         closeRun();
     }
 

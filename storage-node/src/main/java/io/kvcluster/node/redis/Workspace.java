@@ -39,7 +39,8 @@ final class Workspace {
         }
 
         Abort(Reason reason, String message) {
-            this(new TxnEvaluator.Failed(Outcome.NotApplied.at(0, reason, message + "; nothing was applied", 0)));
+            this(new TxnEvaluator.Failed(Outcome.NotApplied.at(
+                    new Outcome.FailedItem(0, null, 0), reason, message + "; nothing was applied", 0)));
         }
     }
 

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * changes to keys that the scan has passed are applied; the scan picks up the rest.
  */
 final class PartitionTree {
+    /** The disk space of a receipt or a claim besides its value. */
+    private static final int RECEIPT_OVERHEAD_BYTES = 200;
+
     private final int partition;
     private final int leaves;
     private MerkleTree tree;
@@ -35,6 +38,7 @@ final class PartitionTree {
     private long deletions;
 
     private final AtomicLong internal = new AtomicLong();
+    private final AtomicLong receiptBytes = new AtomicLong();
     /** Keys that are being promoted. */
     private final Set<Key> fenced = new LinkedHashSet<>();
 
@@ -86,11 +90,19 @@ final class PartitionTree {
         return internal.get();
     }
 
+    /** Likewise, the disk space of the receipts and claims that are not deleted. Thread-safe. */
+    long receiptBytes() {
+        return receiptBytes.get();
+    }
+
     private void count(Key key, @Nullable RecordMeta meta, int by) {
         if (meta != null) {
             boolean isInternal = InternalKeys.includes(key);
             if (isInternal) {
                 internal.addAndGet(by);
+                if (meta.valueBytes() > 0 && InternalKeys.ALL_RECEIPTS.contains(key)) {
+                    receiptBytes.addAndGet(by * (RECEIPT_OVERHEAD_BYTES + (long) meta.valueBytes()));
+                }
             }
             tombstones += Collectable.mayBecomeCollectable(meta) ? by : 0;
             releasable += Collectable.mayBeReleased(meta) ? by : 0;
@@ -135,6 +147,7 @@ final class PartitionTree {
         releasable = 0;
         expiring = 0;
         internal.set(0);
+        receiptBytes.set(0);
         fenced.clear();
         tree = new MerkleTree(2);
     }
@@ -150,6 +163,7 @@ final class PartitionTree {
             releasable = 0;
             expiring = 0;
             internal.set(0);
+            receiptBytes.set(0);
         }
         switch (store.scan(partition, Optional.ofNullable(lastScanned), rows)) {
             case Scan.Unavailable _ -> reset();

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
@@ -114,6 +115,11 @@ public final class RaftStateMachine {
     /** Returns null if this store may hold the partition and accept its records under the current ring. */
     public @Nullable Refusal checkEpoch(long epoch) {
         return gate.check(epoch);
+    }
+
+    /** Whether the partition has a single leader, or is changing to or from that mode. */
+    public boolean isWrittenByLeader() {
+        return gate.isWrittenByLeader();
     }
 
     /** Whether the replica may have lost any of its records. */
@@ -293,19 +299,22 @@ public final class RaftStateMachine {
     }
 
     private @Nullable Map<Key, RecordMeta> storedSlots() {
-        if (!(storage.store().scan(storage.partition(), InternalKeys.ALL_SLOTS, Optional.empty(), InternalKeys.SLOTS)
-                instanceof RecordStore.Scan.Page page)) {
+        return stored(InternalKeys.ALL_SLOTS, Optional.empty(), InternalKeys.SLOTS);
+    }
+
+    private @Nullable SortedMap<Key, RecordMeta> stored(KeyRange range, Optional<Key> after, int rows) {
+        if (!(storage.store().scan(storage.partition(), range, after, rows) instanceof RecordStore.Scan.Page page)) {
             return null;
         }
-        Map<Key, RecordMeta> slots = new TreeMap<>();
+        SortedMap<Key, RecordMeta> found = new TreeMap<>();
         for (IndexRow row : page.rows()) {
             RecordMeta meta = storage.records().meta(row.meta());
             if (meta == null) {
                 return null;
             }
-            slots.put(row.key(), meta);
+            found.put(row.key(), meta);
         }
-        return slots;
+        return found;
     }
 
     /**
@@ -342,6 +351,16 @@ public final class RaftStateMachine {
     /** Thread-safe. */
     public long internalRecords() {
         return storage.tree().internal();
+    }
+
+    /** The disk space of the receipts and claims. Thread-safe. */
+    public long receiptBytes() {
+        return storage.tree().receiptBytes();
+    }
+
+    /** Scans up to {@code rows} stored receipts and claims, including deleted ones. Returns null while the index is unavailable. */
+    public @Nullable SortedMap<Key, RecordMeta> receipts(Optional<Key> after, int rows) {
+        return stored(InternalKeys.ALL_RECEIPTS, after, rows);
     }
 
     // --- key release

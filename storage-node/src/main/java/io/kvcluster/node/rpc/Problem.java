@@ -6,6 +6,7 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.Levels;
 import io.kvcluster.node.wire.ResponseCodec;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,7 +16,7 @@ import java.util.Map;
  *
  * @param effect whether the operation may have changed data
  * @param retryable whether the same request may succeed later
- * @param details ordered additional fields, with camel-case names and string or integer values
+ * @param details ordered additional fields, with camel-case names and string, integer or boolean values
  */
 public record Problem(Reason reason, Effect effect, boolean retryable, String message, Map<String, Object> details) {
     public enum Effect {
@@ -57,7 +58,18 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
 
     public static Problem of(Outcome.NotApplied refused) {
         Map<String, Object> details = new LinkedHashMap<>();
-        refused.index().ifPresent(index -> details.put("index", index));
+        Outcome.FailedItem item = refused.item();
+        if (item != null) {
+            details.put("index", item.index());
+            if (item.expiresAtMillis() != 0) {
+                details.put(
+                        "expiresAt",
+                        Instant.ofEpochMilli(item.expiresAtMillis()).toString());
+            }
+        }
+        if (refused.receipt() != Outcome.ReceiptState.UNREAD) {
+            details.put(refused.receipt() == Outcome.ReceiptState.REPLAYED ? "replayed" : "noReceipt", true);
+        }
         if (refused.reason() == Reason.VERSION_MISMATCH || refused.reason() == Reason.CONDITION_FAILED) {
             details.put("version", Long.toUnsignedString(refused.version()));
         }
@@ -93,6 +105,15 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
         if (!write) {
             return new Problem(unknown.reason(), Effect.READ_INCOMPLETE, true, unknown.message(), Map.of());
         }
+        Outcome.NotApplied refusal = unknown.refusal();
+        if (refusal != null) {
+            return new Problem(
+                    unknown.reason(),
+                    Effect.MAYBE_APPLIED,
+                    refusal.retryable(),
+                    unknown.message(),
+                    Map.of("refusal", refusal.message()));
+        }
         String message = unknown.message().contains("may have been applied")
                 ? unknown.message()
                 : unknown.message() + "; the write may have been applied";
@@ -112,6 +133,20 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
             details.put("ringEpoch", read.servedBy().ringEpoch());
         }
         return new Problem(Reason.NOT_FOUND, Effect.NONE, false, ResponseCodec.NOT_FOUND_MESSAGE, details);
+    }
+
+    /** For a request with a caller's idempotency key that was refused before it became a command. */
+    public Problem unsettled() {
+        return effect == Effect.NONE && retryable
+                ? of(new Outcome.NotApplied(reason, true, message).unsettled(), true)
+                : this;
+    }
+
+    /** Returns a copy with one more detail. */
+    public Problem with(String name, Object value) {
+        Map<String, Object> more = new LinkedHashMap<>(details);
+        more.put(name, value);
+        return new Problem(reason, effect, retryable, message, more);
     }
 
     public static Problem noRing() {

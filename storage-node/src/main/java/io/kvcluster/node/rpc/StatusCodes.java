@@ -52,6 +52,7 @@ final class StatusCodes {
                     NOT_LEADER,
                     MULTI_WRITER_KEY,
                     READ_ONLY,
+                    IDEMPOTENCY_KEY_EXPIRED,
                     TLS_REQUIRED -> Status.Code.FAILED_PRECONDITION;
             case OVERLOADED, DISK_FULL -> Status.Code.RESOURCE_EXHAUSTED;
             case NO_RING,
@@ -99,7 +100,7 @@ final class StatusCodes {
             case NOT_ACCEPTABLE -> 406;
             case TOO_MANY_SIBLINGS, NEEDS_LAST_WRITER_WINS, MULTI_WRITER_KEY, NOT_AN_INTEGER, INTEGER_OUT_OF_RANGE ->
                 409;
-            case HISTORY_GONE -> 410;
+            case HISTORY_GONE, IDEMPOTENCY_KEY_EXPIRED -> 410;
             case VERSION_MISMATCH, CONDITION_FAILED -> 412;
             case UNSUPPORTED_MEDIA_TYPE -> 415;
             case NOT_A_REPLICA -> 421;

@@ -260,6 +260,21 @@ public final class Store implements RecordStore, Scrub {
         return storeLog.headroomBytes();
     }
 
+    /** See {@link Log#spareBytes}. */
+    public long spareBytes() {
+        return storeLog.spareBytes();
+    }
+
+    /** See {@link Log#volumeBytes}. */
+    public long volumeBytes() {
+        return storeLog.volumeBytes();
+    }
+
+    /** See {@link Log#reclaimUrgently}. */
+    public void reclaimUrgently() {
+        storeLog.reclaimUrgently();
+    }
+
     /** Whether the log has ever had an internal record or a Raft entry with several records. Thread-safe. */
     public boolean hasInternalRecords() {
         return storeLog.formatVersion() >= LogEntry.INTERNAL_RECORDS_FORMAT;

@@ -244,6 +244,21 @@ final class GaugeMetrics {
                 () -> node.groups().oldestLockMillis() / 1e3);
         gauge(
                 registry,
+                "kvstore_receipt_bytes",
+                "Disk space of the receipts and claims of idempotency keys",
+                () -> node.groups().receiptBytes());
+        gauge(
+                registry,
+                "kvstore_receipt_quota_bytes",
+                "Disk space of receipts above which requests with large results are refused",
+                () -> node.groups().receiptQuotaBytes());
+        gauge(
+                registry,
+                "kvstore_hlc_ahead_seconds",
+                "How far this node's timestamps are ahead of the members' clocks",
+                () -> node.clock().hlcAheadMillis() / 1e3);
+        gauge(
+                registry,
                 "kvstore_group_lag_entries",
                 "Largest follower lag, in entries, among the Raft groups that this node leads",
                 () -> node.groups().lag());

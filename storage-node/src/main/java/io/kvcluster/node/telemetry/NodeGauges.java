@@ -121,7 +121,9 @@ public interface NodeGauges {
             int stalled,
             long memoryBytes,
             long memoryLimitBytes,
-            long oldestLockMillis) {}
+            long oldestLockMillis,
+            long receiptBytes,
+            long receiptQuotaBytes) {}
 
     /**
      * @param oldestHintSeconds age of the oldest hint; 0 if there are none
@@ -146,7 +148,7 @@ public interface NodeGauges {
      * @param offsetMillis largest clock offset to a peer
      * @param framesRefused peer frames rejected since startup because their timestamp was too far ahead
      */
-    record ClockState(boolean skewed, long offsetMillis, long framesRefused) {}
+    record ClockState(boolean skewed, long offsetMillis, long framesRefused, long hlcAheadMillis) {}
 
     /**
      * Log size and compaction totals.

@@ -29,9 +29,12 @@ public final class ForwardCodec {
                 if (program != null) {
                     forward.setRedis(RedisCodec.encode(program));
                 }
-                yield forward.setTxn(TxnCodec.encode(txn))
-                        .setCaller(idempotency == null ? "" : idempotency.caller())
-                        .build();
+                if (idempotency != null) {
+                    forward.setCaller(idempotency.caller())
+                            .setFirstAttemptMillis(idempotency.firstAttemptMillis())
+                            .setReplayOnly(idempotency.replayOnly());
+                }
+                yield forward.setTxn(TxnCodec.encode(txn)).build();
             }
         };
     }
@@ -68,7 +71,18 @@ public final class ForwardCodec {
                 Command.Txn txn = forward.hasRedis()
                         ? TxnCodec.decode(forward.getTxn(), RedisCodec.decode(forward.getRedis()), deadlineNanos)
                         : TxnCodec.decode(forward.getTxn(), deadlineNanos, true);
-                yield new Command.Txn(txn.transaction().ofCaller(forward.getCaller()), txn.request());
+                Transaction.Idempotency sent = txn.transaction().idempotency();
+                yield sent == null
+                        ? txn
+                        : new Command.Txn(
+                                txn.transaction()
+                                        .with(new Transaction.Idempotency(
+                                                sent.key(),
+                                                sent.sequence(),
+                                                forward.getCaller(),
+                                                forward.getFirstAttemptMillis(),
+                                                forward.getReplayOnly())),
+                                txn.request());
             }
             case OPERATION_NOT_SET ->
                 throw new InvalidRequest(

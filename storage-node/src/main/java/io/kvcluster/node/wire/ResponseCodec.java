@@ -13,7 +13,6 @@ import io.kvcluster.proto.kv.Sibling;
 import io.kvcluster.proto.kv.WriteResponse;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * Converts between outcomes and protobuf responses.
@@ -89,8 +88,18 @@ public final class ResponseCodec {
 
     public static Failure encode(Outcome.NotApplied refused) {
         Failure.Builder failure = failure(refused.reason(), refused.message(), true, refused.retryable())
-                .setVersion(refused.version());
-        refused.index().ifPresent(failure::setIndex);
+                .setVersion(refused.version())
+                .setReplayed(refused.receipt() == Outcome.ReceiptState.REPLAYED)
+                .setNoReceipt(refused.receipt() == Outcome.ReceiptState.ABSENT);
+        Outcome.FailedItem item = refused.item();
+        if (item != null) {
+            failure.setIndex(item.index())
+                    .setKey(
+                            item.key() == null
+                                    ? ByteString.EMPTY
+                                    : wrap(item.key().bytes()))
+                    .setExpiresAtMillis(item.expiresAtMillis());
+        }
         Outcome.Leader leader = refused.leader();
         if (leader != null) {
             failure.setLeader(leader.name()).setLeaderAddress(leader.address());
@@ -99,7 +108,10 @@ public final class ResponseCodec {
     }
 
     public static Failure encode(Outcome.Unknown unknown) {
-        return failure(unknown.reason(), unknown.message(), false, false).build();
+        Outcome.NotApplied refusal = unknown.refusal();
+        return failure(unknown.reason(), unknown.message(), false, refusal != null && refusal.retryable())
+                .setRefusal(refusal == null ? "" : refusal.message())
+                .build();
     }
 
     public static Outcome decode(WriteResponse response) {
@@ -134,8 +146,21 @@ public final class ResponseCodec {
                                 ? null
                                 : new Outcome.Leader(failure.getLeader(), failure.getLeaderAddress()),
                         null,
-                        failure.hasIndex() ? OptionalInt.of(failure.getIndex()) : OptionalInt.empty())
+                        failure.hasIndex() ? failedItem(failure) : null,
+                        receiptState(failure))
                 : new Outcome.Unknown(reason, failure.getMessage());
+    }
+
+    private static Outcome.FailedItem failedItem(Failure failure) {
+        Key key = failure.getKey().isEmpty() ? null : Key.of(failure.getKey().toByteArray());
+        return new Outcome.FailedItem(failure.getIndex(), key, failure.getExpiresAtMillis());
+    }
+
+    private static Outcome.ReceiptState receiptState(Failure failure) {
+        if (failure.getReplayed()) {
+            return Outcome.ReceiptState.REPLAYED;
+        }
+        return failure.getNoReceipt() ? Outcome.ReceiptState.ABSENT : Outcome.ReceiptState.UNREAD;
     }
 
     private static Failure.Builder failure(Reason reason, String message, boolean notApplied, boolean retryable) {

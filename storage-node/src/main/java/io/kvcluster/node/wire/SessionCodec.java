@@ -80,9 +80,21 @@ public final class SessionCodec {
             case Outcome.NotApplied refused ->
                 response.setFailure(ResponseCodec.encode(refused)).build();
             case Outcome.Unknown unknown ->
-                response.setFailure(ResponseCodec.encode(unknown).toBuilder().setRetryable(read))
+                response.setFailure(
+                                read
+                                        ? ResponseCodec.encode(unknown).toBuilder()
+                                                .setRetryable(true)
+                                                .build()
+                                        : ResponseCodec.encode(unknown))
                         .build();
         };
+    }
+
+    /** Refuses a request that was not decoded. See {@link Command#refusedEarly}. */
+    public static SessionAnswer refusal(SessionRequest request, Outcome.NotApplied error) {
+        TxnRequest txn = request.getTxn();
+        boolean hasCallersKey = !txn.getIdempotencyKey().isEmpty() && txn.getSequence() == 0;
+        return encode(request.getId(), hasCallersKey ? error.unsettled() : error, 0, false);
     }
 
     public static SessionAnswer refusal(long id, InvalidRequestException refused) {

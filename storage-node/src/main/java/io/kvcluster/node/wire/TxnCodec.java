@@ -60,11 +60,14 @@ public final class TxnCodec {
     }
 
     private static Command.Txn withOptions(Transaction txn, TxnRequest request, long deadlineNanos, boolean forwarded) {
-        boolean keyed = !request.getIdempotencyKey().isEmpty() || request.getSequence() != 0;
+        boolean keyed = !request.getIdempotencyKey().isEmpty()
+                || request.getSequence() != 0
+                || request.getFirstAttemptMillis() != 0;
         return new Command.Txn(
                 keyed
                         ? txn.with(TxnRules.idempotency(
-                                "idempotency_key", request.getIdempotencyKey(), request.getSequence()))
+                                        "idempotency_key", request.getIdempotencyKey(), request.getSequence())
+                                .firstSentAt(request.getFirstAttemptMillis()))
                         : txn,
                 new RequestContext(
                         ConsistencyLevel.STRONG,

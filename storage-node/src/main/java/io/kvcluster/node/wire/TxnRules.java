@@ -59,15 +59,17 @@ public final class TxnRules {
 
     /** @param field the name of the key in error messages */
     public static Transaction.Idempotency idempotency(String field, String key, long sequence) {
-        if (key.isEmpty() || key.length() > Limits.REQUEST_ID_CHARACTERS || !RequestRules.isPrintable(key)) {
+        Transaction.Idempotency request = new Transaction.Idempotency(key, sequence, "");
+        String name = request.name();
+        if (name.isEmpty() || name.length() > Limits.IDEMPOTENCY_KEY_CHARACTERS || !RequestRules.isPrintable(key)) {
             throw invalid(
                     Reason.INVALID_PARAMETER,
                     field,
                     key.isEmpty() ? "empty" : key,
-                    "1 to " + Limits.REQUEST_ID_CHARACTERS
+                    "1 to " + Limits.IDEMPOTENCY_KEY_CHARACTERS
                             + " printable ASCII characters without spaces, such as a UUID");
         }
-        return new Transaction.Idempotency(key, sequence, "");
+        return request;
     }
 
     /** @param keepTtlField the field name for error messages */

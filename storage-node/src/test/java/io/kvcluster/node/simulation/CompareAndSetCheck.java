@@ -61,7 +61,8 @@ final class CompareAndSetCheck implements KeyCheck {
         List<SimOperation> all = new ArrayList<>(operations);
         for (SimOperation refused : operations) {
             if (refused.outcome
-                            instanceof Outcome.NotApplied(var reason, var _, var _, long present, var _, var _, var _)
+                            instanceof
+                            Outcome.NotApplied(var reason, var _, var _, long present, var _, var _, var _, var _)
                     && reason == Reason.VERSION_MISMATCH
                     && (present == 0 || values.containsKey(present))) {
                 all.add(refused.asRead(present, values.get(present)));

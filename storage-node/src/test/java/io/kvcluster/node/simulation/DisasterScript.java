@@ -7,6 +7,7 @@ import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.command.RequestContexts;
 import io.kvcluster.node.command.Transaction;
@@ -22,6 +23,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Two linked clusters of three members, each with an archive. Every step ends with a {@link StatusCheck}. */
 final class DisasterScript {
@@ -39,6 +41,14 @@ final class DisasterScript {
     final StatusCheck status;
     final RandomGenerator random;
     private int transfers;
+
+    /** The last transfer that was applied; null before the first. */
+    private Transaction lastTransfer;
+
+    private long lastTransferVersion;
+
+    /** The secondary has all writes and receipts. */
+    private boolean drained;
 
     DisasterScript(SimRun run, List<String> multiWriterPrefixes) {
         link = new LinkScript(run, 3, 3, multiWriterPrefixes, UnaryOperator.identity(), archiving(), archiving());
@@ -58,6 +68,7 @@ final class DisasterScript {
 
     /** Changes random keys of the primary: values with and without TTLs, deletes, and keys that Raft owns. */
     void write() {
+        drained = false;
         for (int i = 0; i < KEYS; i++) {
             int number = random.nextInt(KEYS);
             Key key = Key.of((number % 4 == 0 ? "locks/" : number % 4 == 1 ? "shared/" : "plain/") + number);
@@ -77,10 +88,15 @@ final class DisasterScript {
 
     private void transfer() {
         Transaction txn = Transfers.random(random).with(new Transaction.Idempotency("transfer-" + transfers++, 0, ""));
+        long firstAttemptMillis = status.wallMillis();
         for (int attempt = 0; attempt < 100; attempt++) {
             SimMachine node = east.cluster.anyMachine();
             Outcome outcome = east.outcome(node, TwoPhaseScript.command(node, txn, 10_000));
             record(txn, outcome);
+            if (outcome instanceof Outcome.Committed committed) {
+                lastTransfer = txn.with(txn.idempotency().firstSentAt(firstAttemptMillis));
+                lastTransferVersion = committed.version();
+            }
             if (TxnClient.isEvaluated(outcome)) {
                 return;
             }
@@ -165,6 +181,60 @@ final class DisasterScript {
     void changeArchive(MoveScript cluster) {
         StatusCheck.archive(cluster).objects().clear();
         restart(cluster);
+    }
+
+    /** Steps the wall clocks of both clusters, while the clients keep writing. */
+    void stepClocks(long millis) {
+        awaitHealthy();
+        if (millis < 0) {
+            east.cluster.reached(Mark.DISASTER_CLOCKS_SET_BACK);
+            timeline.clocksSetBack(status.wallMillis(), -millis);
+        }
+        Stream.of(east, west)
+                .flatMap(cluster -> cluster.cluster.machines.stream())
+                .forEach(machine -> machine.clock.offsetMillis(machine.clock.offsetMillis() + millis));
+        link.runForMillis(millis < 0 ? 0 : LINK_DETECTION_MILLIS);
+        for (int i = 0; i < 3; i++) {
+            write();
+            observe(1_000);
+        }
+        write();
+        link.runForMillis(1_000);
+        status.checkNewBackup(east);
+    }
+
+    /** Recovery points must continue while one member of the primary has a full disk. */
+    void fillOneDisk(SimMachine machine) {
+        machine.setDiskFull(true);
+        link.runForMillis(1_500);
+        for (int i = 0; i < 40; i++) {
+            Key key = Key.of(FullDisks.PREFIX + "strong-" + i);
+            apply(ConsistencyLevel.STRONG, request -> new Command.Put(key, new byte[2_000], new byte[0], 0, request));
+        }
+        assertArchivingContinues();
+        machine.setDiskFull(false);
+    }
+
+    /** Recovery points must continue while two members of the primary cannot reach each other. */
+    void breakLink(SimMachine one, SimMachine other) {
+        east.cut(one, List.of(other));
+        link.runForMillis(LINK_DETECTION_MILLIS);
+        assertArchivingContinues();
+        east.heal();
+    }
+
+    private void assertArchivingContinues() {
+        write();
+        observe(2 * BackupScript.RPO.toMillis());
+        observeUntil("the primary is " + StatusCheck.RECOVERABLE, () -> StatusCheck.isRecoverable(east));
+    }
+
+    void fillAndEmptyDisks(FullDisks.Deletes way) {
+        FullDisks disks = new FullDisks(east);
+        disks.fill();
+        observe(500);
+        disks.empty(way);
+        east.cluster.reached(Mark.DISASTER_DISKS_EMPTIED);
     }
 
     /** Loses the volumes of the first members, and forces a recovery. The others miss the last writes. */
@@ -253,6 +323,7 @@ final class DisasterScript {
                         .sum())
                 .as("the secondary's total")
                 .isZero();
+        drained = true;
         link.eastLink.setReadOnly(false);
     }
 
@@ -261,6 +332,7 @@ final class DisasterScript {
         east.cluster.machines.forEach(SimMachine::kill);
         link.westLink.remove();
         west.await("the new primary grants the lock", () -> grantsLock(west));
+        repeatLastTransfer();
         east.cluster.machines.forEach(SimMachine::boot);
         assertOldPrimaryGrantsNoLock();
         link.wan.cut();
@@ -268,6 +340,27 @@ final class DisasterScript {
         assertOldPrimaryGrantsNoLock();
         link.eastLink.remove();
         east.await("the old primary accepts writes without the link", () -> grantsLock(east));
+    }
+
+    /** After a drain, the new primary replays it. Otherwise it has no receipt, and must refuse it by its time. */
+    private void repeatLastTransfer() {
+        if (lastTransfer == null) {
+            return;
+        }
+        Transaction reordered =
+                new Transaction(List.of(), lastTransfer.operations().reversed(), lastTransfer.idempotency());
+        SimMachine node = west.cluster.anyMachine();
+        Outcome outcome = west.outcome(node, TwoPhaseScript.command(node, reordered, 10_000));
+        boolean replayed = outcome instanceof Outcome.Committed committed
+                && committed.replayed()
+                && committed.version() == lastTransferVersion;
+        boolean expired =
+                outcome instanceof Outcome.Unknown unknown && unknown.reason() == Reason.IDEMPOTENCY_KEY_EXPIRED;
+        east.cluster.reachedIf(replayed, Mark.DISASTER_REPLAYED_AFTER_SWITCHOVER);
+        east.cluster.reachedIf(expired, Mark.DISASTER_EXPIRED_AFTER_FAILOVER);
+        assertThat(replayed || (expired && !drained))
+                .as("%s of the repetition: %s", TxnRulesTest.OUTCOME, outcome)
+                .isTrue();
     }
 
     private void assertOldPrimaryGrantsNoLock() {

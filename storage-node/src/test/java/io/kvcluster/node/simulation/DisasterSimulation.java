@@ -51,7 +51,7 @@ final class DisasterSimulation {
 
     private void survivableDisaster() {
         MoveScript cluster = anyCluster();
-        int kind = random.nextInt(8);
+        int kind = random.nextInt(13);
         script.east.cluster.trace.log(
                 "disaster", () -> kind + " of " + cluster.ring().cluster());
         switch (kind) {
@@ -62,6 +62,15 @@ final class DisasterSimulation {
                         () -> StatusCheck.archive(cluster).setAvailable(true));
             case 2 -> script.emptyArchive(cluster);
             case 3 -> script.changeArchive(cluster);
+            case 4 -> script.stepClocks(-(3_000 + random.nextInt(6_000)));
+            case 5 -> script.stepClocks(3_000 + random.nextInt(900_000));
+            case 6 -> script.fillOneDisk(script.east.cluster.anyMachine());
+            case 7 -> {
+                SimMachine one = script.east.cluster.anyMachine();
+                script.breakLink(one, script.east.othersThan(one).get(random.nextInt(2)));
+            }
+            case 8 ->
+                script.fillAndEmptyDisks(FullDisks.Deletes.values()[random.nextInt(FullDisks.Deletes.values().length)]);
             default -> {
                 script.link.wan.setFaultPercent(random.nextInt(3) * 5);
                 loseData(script.west);

@@ -40,7 +40,7 @@ final class DisasterWatch {
     /** Omits the values that are about to expire. */
     private Map<Key, String> stored() {
         Map<Key, String> values = new TreeMap<>();
-        StatusCheck.contents(script)
+        Timeline.versions(new Replicas(script.cluster).newest())
                 .keySet()
                 .forEach(key -> LinkScript.get(script, key).forEach(value -> values.put(key, value)));
         return values;

@@ -67,8 +67,17 @@ class FullDiskSimTest {
         Outcome[] written = new Outcome[1];
         leads.submit(put(leads, key, value, ConsistencyLevel.QUORUM), outcome -> written[0] = outcome);
         script.awaitStored(leads, key, true);
-        fillUp(script, leads, value);
-        script.othersThan(leads).forEach(other -> other.setDiskFull(false));
+        script.await(
+                "the leader knows of the full disks",
+                () -> script.othersThan(leads).stream()
+                        .allMatch(other -> StrongScript.core(leads)
+                                .peers()
+                                .isDiskFull(StrongScript.core(other)
+                                        .store()
+                                        .identity()
+                                        .storeIdText())));
+        // A promotion starts only while the leader has space, so its disk fills while it waits for the other fences.
+        script.othersThan(leads).forEach(SimMachine::pause);
         Outcome[] compared = new Outcome[1];
         leads.submit(
                 new Command.Delete(
@@ -77,6 +86,11 @@ class FullDiskSimTest {
                         RequestContexts.of(ConsistencyLevel.STRONG, leads.clock.nanos() + 2_000_000_000L)
                                 .withCondition(new Condition.IfVersion(0))),
                 outcome -> compared[0] = outcome);
+        script.cluster.world.runForMillis(5);
+        fillUp(script, leads, value);
+        script.othersThan(leads).forEach(SimMachine::resume);
+        script.cluster.world.runForMillis(5);
+        script.othersThan(leads).forEach(other -> other.setDiskFull(false));
         script.await("both answers", () -> written[0] != null && compared[0] != null);
 
         assertThat(written[0]).isInstanceOf(Outcome.Applied.class);

@@ -107,7 +107,7 @@ final class PromotionSimulation {
         clients.put(cluster.anyMachine(), key, ConsistencyLevel.STRONG, version, put -> {
             long current = switch (put.outcome) {
                 case Outcome.Applied applied -> applied.version();
-                case Outcome.NotApplied(var reason, var _, var _, long present, var _, var _, var _)
+                case Outcome.NotApplied(var reason, var _, var _, long present, var _, var _, var _, var _)
                 when reason == Reason.VERSION_MISMATCH -> present;
                 case null, default -> version;
             };

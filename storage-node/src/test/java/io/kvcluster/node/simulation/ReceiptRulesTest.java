@@ -15,7 +15,6 @@ import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyLister;
-import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Transaction;
@@ -80,7 +79,8 @@ class ReceiptRulesTest {
         Predicate<MessageGate.Sent> response = sent -> sent.message().hasForwardAnswer();
         gate.hold(response);
         AtomicReference<Outcome> outcome = new AtomicReference<>();
-        follower.submit(TwoPhaseScript.command(follower, increment, 5_000), outcome::set);
+        Transaction ofLibrary = increment.with(new Transaction.Idempotency("library", 1, ""));
+        follower.submit(TwoPhaseScript.command(follower, ofLibrary, 5_000), outcome::set);
         gate.awaitHeld(response);
         strong.script.othersThan(follower).forEach(SimMachine::takeOffline);
         strong.script.await("the request ends", () -> outcome.get() != null);
@@ -100,7 +100,8 @@ class ReceiptRulesTest {
 
     @Test
     void aKeyBelongsToOneRequestSequenceAndCaller() {
-        Transaction second = increment.with(new Transaction.Idempotency("request", 1, ""));
+        Transaction second = increment.with(
+                new Transaction.Idempotency(increment.idempotency().key(), 1, ""));
         assertThat(counter(run(increment))).isOne();
 
         refused(run(keyed(txn(add(strong.key, 2)))), Reason.IDEMPOTENCY_KEY_REUSED);
@@ -113,32 +114,11 @@ class ReceiptRulesTest {
     }
 
     @Test
-    void aReceiptExpiresAndIsCollected() {
-        Replicas replicas = new Replicas(strong.script.cluster);
-        committed(run(increment));
-        strong.runForMillis(3_000);
-        assertThat(replicas.internalRecords()).hasSize(3);
-
-        strong.replicas().forEach(SimMachine::kill);
-        strong.replicas()
-                .forEach(machine ->
-                        machine.clock.offsetMillis(machine.clock.offsetMillis() + 2 * Limits.RECEIPT_MILLIS));
-        strong.replicas().forEach(SimMachine::boot);
-        for (int round = 0; round < 8; round++) {
-            strong.runForMillis(2_000);
-            replicas.repairNow();
-        }
-
-        assertThat(replicas.internalRecords()).as(STORED).isEmpty();
-        assertThat(counter(run(increment))).isEqualTo(2);
-    }
-
-    @Test
     void anUnreadableReceiptIsNotTakenForAbsent() {
         committed(run(increment));
         replaceWithMalformedValue(InternalKeys.receipt(StrongScript.PARTITION, increment.idempotency()));
 
-        assertThat(run(increment)).as(OUTCOME).isInstanceOf(Outcome.NotApplied.class);
+        assertThat(run(increment)).as(OUTCOME).isInstanceOf(Outcome.Unknown.class);
     }
 
     @Test

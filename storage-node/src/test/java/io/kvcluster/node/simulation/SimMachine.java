@@ -32,6 +32,8 @@ final class SimMachine {
     /** Free bytes on a full disk. This is below the reserve, so writes are refused, but small files still fit. */
     private static final long FULL = 40 << 10;
 
+    static final String CONNECTION_REFUSED = "connection refused";
+
     final SimCluster cluster;
     final String name;
     final SimClock clock;
@@ -507,6 +509,7 @@ final class SimMachine {
             cluster.trace.log(name, () -> {
                 StorageReport report = core.store().report();
                 return "has " + disk.freeBytes() + " bytes free, "
+                        + core.store().spareBytes() + " spare, "
                         + report.log().logBytes() + " in its log, live "
                         + new TreeMap<>(report.liveBytes()) + ", " + report.suspectPartitions()
                         + " suspect partition(s), " + report.compaction();
@@ -557,7 +560,7 @@ final class SimMachine {
     void submit(Command command, Consumer<Outcome> done) {
         NodeProcess mine = process;
         if (mine == null || mine.core == null) {
-            done.accept(new Outcome.NotApplied(Reason.STARTING, true, "connection refused"));
+            done.accept(new Outcome.NotApplied(Reason.STARTING, true, CONNECTION_REFUSED));
             return;
         }
         NodeCore core = mine.core;

@@ -32,11 +32,22 @@ record StatusCheck(LinkScript link, Timeline timeline) {
     private static final long SLACK_MILLIS = 700;
 
     long millis() {
+        return timeline.ofWallClock(wallMillis());
+    }
+
+    long wallMillis() {
         return LinkScript.first(link.east).clock.wallMillis();
     }
 
     static Map<Key, Long> contents(MoveScript cluster) {
-        return Timeline.versions(new Replicas(cluster.cluster).newest());
+        return tracked(new Replicas(cluster.cluster).newest());
+    }
+
+    /** The timeline omits the values that fill disks, because their writes can have unknown outcomes. */
+    private static Map<Key, Long> tracked(Map<Key, SiblingMeta> newest) {
+        Map<Key, Long> versions = Timeline.versions(newest);
+        versions.keySet().removeIf(key -> key.toString().startsWith(FullDisks.PREFIX));
+        return versions;
     }
 
     static MemoryArchive archive(MoveScript cluster) {
@@ -55,10 +66,11 @@ record StatusCheck(LinkScript link, Timeline timeline) {
         for (MoveScript cluster : List.of(link.east, link.west)) {
             if (isRecoverable(cluster)) {
                 cluster.cluster.reached(Mark.DISASTER_RECOVERABLE_CHECKED);
-                assertThat(checkRestore(cluster, PlanRestoreRequest.newBuilder(), RECOVERABLE)
+                long rpo = BackupScript.RPO.toMillis();
+                assertThat(checkRestore(cluster, PlanRestoreRequest.newBuilder(), RECOVERABLE, millis() - rpo)
                                 .getCompleteUntilMillis())
                         .as(RECOVERABLE)
-                        .isGreaterThan(millis() - BackupScript.RPO.toMillis() - SLACK_MILLIS);
+                        .isGreaterThan(wallMillis() - rpo - SLACK_MILLIS);
             }
         }
     }
@@ -89,14 +101,26 @@ record StatusCheck(LinkScript link, Timeline timeline) {
 
     void checkNewBackup(MoveScript cluster) {
         String name = "at-" + millis();
+        // The backup of a secondary does not wait for a link that is behind.
+        long requestedMillis = cluster == link.east ? millis() : 0;
         CompleteBackupResponse backup = BackupScript.complete(cluster, LinkScript.first(cluster), name, 0);
         assertThat(backup.hasCompleted()).as("%s", backup).isTrue();
-        assertThat(checkRestore(cluster, PlanRestoreRequest.newBuilder().setBackup(name), "a completed backup")
+        assertThat(checkRestore(
+                                cluster,
+                                PlanRestoreRequest.newBuilder().setBackup(name),
+                                "a completed backup",
+                                requestedMillis)
                         .getCompleteUntilMillis())
                 .isEqualTo(backup.getCompleted().getTimeMillis());
     }
 
     PlannedRestore checkRestore(MoveScript cluster, PlanRestoreRequest.Builder request, String claim) {
+        return checkRestore(cluster, request, claim, 0);
+    }
+
+    /** @param promisedMillis the restore must have the writes up to this true time, whatever its own claim */
+    private PlannedRestore checkRestore(
+            MoveScript cluster, PlanRestoreRequest.Builder request, String claim, long promisedMillis) {
         // The check also reads an archive that the cluster cannot reach.
         MemoryArchive copy = new MemoryArchive();
         copy.objects().putAll(archive(cluster).objects());
@@ -111,8 +135,8 @@ record StatusCheck(LinkScript link, Timeline timeline) {
                 }
             });
             timeline.assertCompleteUntil(
-                    plan.getCompleteUntilMillis() - SLACK_MILLIS,
-                    Timeline.versions(newest),
+                    Math.max(promisedMillis, timeline.ofHlc(plan.getCompleteUntilMillis())) - SLACK_MILLIS,
+                    tracked(newest),
                     claim + " of " + cluster.ring().cluster());
             // The imported writes of a secondary, and the writes after a loss of data, can be parts of transactions.
             if (cluster == link.east

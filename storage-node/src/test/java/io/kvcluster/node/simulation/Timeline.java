@@ -15,6 +15,7 @@ final class Timeline {
     static final long SHORT_TTL_MILLIS = 500;
 
     private final TreeMap<Long, Map<Key, Long>> states = new TreeMap<>(Map.of(0L, Map.of()));
+    private final TreeMap<Long, Long> setBack = new TreeMap<>();
 
     static Map<Key, Long> versions(Map<Key, SiblingMeta> newest) {
         Map<Key, Long> versions = new TreeMap<>();
@@ -26,6 +27,24 @@ final class Timeline {
             }
         });
         return versions;
+    }
+
+    /** Keeps the times increasing when the wall clocks are set back. */
+    void clocksSetBack(long wallMillis, long byMillis) {
+        setBack.put(wallMillis, byMillis);
+    }
+
+    /** The time of the timeline when the wall clocks show this. */
+    long ofWallClock(long wallMillis) {
+        return wallMillis + setBack.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** The earliest time of the timeline at which the HLC can have had this value. It can be a second ahead. */
+    long ofHlc(long hlcMillis) {
+        return hlcMillis
+                + setBack.headMap(hlcMillis - 1_000).values().stream()
+                        .mapToLong(Long::longValue)
+                        .sum();
     }
 
     Map<Key, Long> latest() {

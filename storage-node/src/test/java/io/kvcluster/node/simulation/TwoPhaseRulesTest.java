@@ -336,13 +336,13 @@ class TwoPhaseRulesTest {
     }
 
     @Test
-    void aForcedRecoveryThatLosesTheLockSplitsTheTransferButEndsIt() {
+    void aForcedRecoveryThatLosesTheLockStillFinishesTheTransfer() {
         TwoPhaseScript two = new TwoPhaseScript();
 
         loseTransferAt(two, two.participant);
 
         assertThat(two.home.balance()).isEqualTo(9);
-        assertThat(two.participant.balance()).isEqualTo(10);
+        assertThat(two.participant.balance()).isEqualTo(11);
         committed(two.run(two.transfer()));
     }
 

@@ -18,6 +18,7 @@ import io.kvcluster.node.simulation.MessageGate.Sent;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.txn.TxnStep;
 import io.kvcluster.proto.txn.TxnStepResult;
+import io.kvcluster.ring.Partitioner;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -142,8 +143,18 @@ final class TwoPhaseScript {
         return new Transaction(List.of(), List.of(operations));
     }
 
+    /** Adds a caller's key whose claim is in the home, so that the request needs no further partition. */
     static Transaction keyed(Transaction txn) {
-        return txn.with(new Transaction.Idempotency("request", 0, ""));
+        int home = Partitioner.partition(txn.key().bytes(), SimCluster.PARTITIONS);
+        return txn.with(new Transaction.Idempotency(keyClaimedIn(home), 0, ""));
+    }
+
+    static String keyClaimedIn(int partition) {
+        return IntStream.iterate(0, i -> i + 1)
+                .mapToObj(i -> "request-" + i)
+                .filter(key -> Partitioner.partition(key.getBytes(UTF_8), SimCluster.PARTITIONS) == partition)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Moves 1 from the home to the participant. */

@@ -220,6 +220,88 @@ class TxnFaultsTest {
                         () -> new TxnCopyRulesTest().aPrimaryIsNotDrainedWhileATransactionIsUnfinished(),
                         OUTCOME),
                 fault(
+                        PlantedFault.SKIP_CLAIM,
+                        () -> new IdempotencyRulesTest().aRepetitionInAnotherOrderGetsTheResultsInThatOrder(),
+                        OUTCOME),
+                fault(PlantedFault.SKIP_CLAIM, () -> new IdempotencyRulesTest().quotesAreNotPartOfAKey(), OUTCOME),
+                fault(
+                        PlantedFault.REFUSAL_SETTLES_CALLERS_KEY,
+                        () -> new IdempotencyRulesTest().theRepetitionOfAnUnfinishedTransactionIsUnknown(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.EARLY_REFUSAL_SETTLES_CALLERS_KEY,
+                        () -> new IdempotencyRulesTest().aNodeThatCannotReadTheReceiptReportsAnUnknownOutcome(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.RECEIPT_EXPIRES_BY_WALL_CLOCK,
+                        () -> new IdempotencyRulesTest().aStepOfTheClocksDoesNotEndThePeriod(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.OUTAGE_COUNTS_FOR_RECEIPTS,
+                        () -> new IdempotencyRulesTest().theWaitForAParticipantDoesNotCount(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.IGNORE_FIRST_ATTEMPT,
+                        () -> new IdempotencyRulesTest().aLateRepetitionWithTheTimeOfItsFirstAttemptIsRefused(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.IGNORE_FIRST_ATTEMPT,
+                        () -> new IdempotencyRulesTest().aFailoverRefusesRequestsThatWereFirstSentBeforeIt(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.RECEIPTS_HAVE_NO_QUOTA,
+                        () -> new IdempotencyRulesTest().largeReceiptsStopAtTheirQuota(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.RESTRICTION_HIDES_RECEIPT,
+                        () -> new IdempotencyRulesTest().aReceiptOutlastsASwitchover(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.RESTRICTION_HIDES_RECEIPT,
+                        () -> new IdempotencyRulesTest().aLinkThatIsDownDoesNotHideAReceipt(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.DRAIN_OMITS_RECEIPTS,
+                        () -> new IdempotencyRulesTest().aReceiptOutlastsASwitchover(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.PROMOTION_IGNORES_BUDGET,
+                        () -> new FullDiskPromotionTest().aTransactionThatDoesNotFitLeavesReadsAndPlainDeletesWorking(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.NEVER_SEAL_EARLY,
+                        () -> new FullDiskPromotionTest()
+                                .everyKindOfDeleteRestoresWrites(FullDisks.Deletes.TRANSACTIONS),
+                        OUTCOME),
+                fault(
+                        PlantedFault.STEPS_ARE_NOT_RELAYED,
+                        () -> new TxnAvailabilityTest().stepsPassABrokenLinkBetweenTwoLeaders(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.FINISH_WITHOUT_LOCK_DROPS_WRITES,
+                        () -> new TxnAvailabilityTest().aFinishOutlastsTheLockThatAForcedRecoveryLost(),
+                        TOTAL),
+                fault(
+                        PlantedFault.READ_LOCKS_ALL_KEYS,
+                        () -> new TxnAvailabilityTest().aReadDoesNotPromoteAKeyThatDoesNotChange(),
+                        STORED),
+                fault(
+                        PlantedFault.AGES_FOLLOW_THE_HLC,
+                        () -> new ArchiveFaultsTest().theStatusAndABackupAreTrueAfterTheClocksAreSetBack(),
+                        "Recoverable"),
+                fault(
+                        PlantedFault.BACKUP_ACCEPTS_EARLIER_POINT,
+                        () -> new ArchiveFaultsTest().theStatusAndABackupAreTrueAfterTheClocksAreSetBack(),
+                        "a completed backup"),
+                fault(
+                        PlantedFault.FIRST_REPLICA_ALWAYS_ARCHIVES,
+                        () -> new ArchiveFaultsTest().anotherReplicaArchivesForOneWithAFullDisk(),
+                        "in time: the primary is Recoverable"),
+                fault(
+                        PlantedFault.FIRST_REPLICA_ALWAYS_ARCHIVES,
+                        () -> new ArchiveFaultsTest().theLeaderArchivesForAReplicaThatCannotReachIt(),
+                        "in time: the primary is Recoverable"),
+                fault(
                         PlantedFault.SYNCHRONOUS_REPLAY_SKIPS_LINK,
                         () -> new TxnCopyRulesTest().aSynchronousReplayWaitsForTheLinkedCluster(),
                         OUTCOME));
@@ -234,6 +316,8 @@ class TxnFaultsTest {
     void theScriptDetectsTheFault(PlantedFault fault, ThrowingCallable script, String assertion) {
         Throwable failure = fault.apply(() -> catchThrowable(script));
 
-        assertThat(failure).isInstanceOf(AssertionError.class).hasMessageContaining("[" + assertion + "]");
+        assertThat(failure)
+                .isInstanceOf(AssertionError.class)
+                .hasMessageMatching("(?s).*\\[" + assertion + "[\\];: ].*");
     }
 }

@@ -65,7 +65,9 @@ class TxnRulesTest {
         assertThat(strong.get(strong.key)).doesNotContain("text");
         assertThat(outcome.get())
                 .as(OUTCOME)
-                .matches(ended -> ended instanceof Outcome.NotApplied error && error.reason() == Reason.NO_LEADER);
+                .matches(ended -> ended instanceof Outcome.NotApplied error
+                        ? error.reason() == Reason.NO_LEADER
+                        : counter(ended) == 6); // The node may reach the new leader in time.
     }
 
     @Test

@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Adds transactions to the simulations with Raft groups: bounded counters, {@link Transfers} and a {@link SerialWorkload}.
- * One in three runs also has an archive, whose restorable states must keep the transfers' total.
+ * One in three runs also has an archive, whose restorable states must keep the transfers' total. In every other run, receipts expire.
  */
 final class TxnSimulation implements SimExtension {
     private static final long MILLIS = 1_000_000;
@@ -35,10 +35,12 @@ final class TxnSimulation implements SimExtension {
     private static final long MAX = 10;
     private static final int SLOTS_EMPTY_SECONDS = 5;
     private static final int RESTORES = 8;
+    private static final int SHORT_PERIOD_MILLIS = 2_000;
     private static final Key EXPIRING = Key.of("expiring");
 
     private final Map<Key, CounterHistory> counters = new TreeMap<>();
     private final Optional<MemoryArchive> archive;
+    private final boolean receiptsExpire;
     private SimCluster cluster;
     private TxnClient client;
     private SerialWorkload serial;
@@ -48,6 +50,7 @@ final class TxnSimulation implements SimExtension {
 
     private TxnSimulation(long seed) {
         archive = seed / 5 % 3 == 0 ? Optional.of(new MemoryArchive()) : Optional.empty();
+        receiptsExpire = seed / 5 % 2 == 1;
     }
 
     static Simulation.Result run(long seed, boolean traced) {
@@ -63,9 +66,12 @@ final class TxnSimulation implements SimExtension {
 
     @Override
     public NodeSetup setup() {
-        return archive.map(target -> NodeSetup.DEFAULT.with(
+        NodeSetup setup = receiptsExpire
+                ? NodeSetup.DEFAULT.with(NodeSetup.DEFAULT.groups().withReceiptMillis(SHORT_PERIOD_MILLIS))
+                : NodeSetup.DEFAULT;
+        return archive.map(target -> setup.with(
                         BackupScript.target(target, Duration.ofSeconds(2), Duration.ofHours(1), new BackupEvents() {})))
-                .orElse(NodeSetup.DEFAULT);
+                .orElse(setup);
     }
 
     @Override
@@ -75,6 +81,7 @@ final class TxnSimulation implements SimExtension {
         client = new TxnClient(cluster, others, random);
         serial = new SerialWorkload(cluster, client, random);
         running = CLIENTS;
+        client.receiptsExpire = receiptsExpire;
         client.givesUp = this::waitsForMissingMember;
         for (int i = 0; i < CLIENTS; i++) {
             cluster.world.at(350 * MILLIS, () -> next(OPERATIONS));

@@ -323,7 +323,7 @@ class NodeMetricsTest {
 
         @Override
         public GroupState groups() {
-            return new GroupState(21, 1, 5, 22, 23, 24, 2, 3, 4_096, 8_192, 0);
+            return new GroupState(21, 1, 5, 22, 23, 24, 2, 3, 4_096, 8_192, 0, 0, 0);
         }
 
         @Override
@@ -333,7 +333,7 @@ class NodeMetricsTest {
 
         @Override
         public ClockState clock() {
-            return new ClockState(true, -1_500, 7);
+            return new ClockState(true, -1_500, 7, 0);
         }
 
         @Override

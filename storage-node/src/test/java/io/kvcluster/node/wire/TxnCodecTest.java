@@ -8,6 +8,7 @@ import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnknownFieldSet;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
@@ -64,7 +65,9 @@ class TxnCodecTest {
                 new Outcome.ServingInfo("node", ConsistencyLevel.STRONG, 2, 7),
                 true);
 
-        for (Outcome outcome : List.of(committed, Outcome.NotApplied.at(0, Reason.CONDITION_FAILED, "no", 4))) {
+        for (Outcome outcome : List.of(
+                committed,
+                Outcome.NotApplied.at(new Outcome.FailedItem(0, Key.of("k"), 9), Reason.CONDITION_FAILED, "no", 4))) {
             assertThat(ForwardCodec.decode(ForwardCodec.encode(outcome)))
                     .usingRecursiveComparison()
                     .isEqualTo(outcome);

@@ -139,6 +139,8 @@ final class LinkRemoval {
             out.println(
                     "lost if the primary is read-only and reports Drained. A primary that still accepts writes diverges from "
                             + cluster.name() + ".");
+            out.println(
+                    "Without Drained, the receipts of idempotency keys are lost too, so a repeated request can apply twice.");
         } else {
             out.println("The secondary receives no further writes, and synchronous writes fail. " + cluster.name()
                     + " keeps its data.");

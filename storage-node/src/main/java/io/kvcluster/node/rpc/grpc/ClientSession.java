@@ -164,17 +164,15 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
         AdmissionControl.Decision verdict = admission.tryAdmit();
         if (verdict != AdmissionControl.Decision.ADMITTED) {
             lease.close();
-            enqueueResponse(rejection(id, verdict));
+            enqueueResponse(SessionCodec.refusal(request, rejection(verdict)));
             return;
         }
         if (lease.bytes() == 0 && !lease.tryAdd(bytes)) {
             admission.release();
-            enqueueResponse(SessionCodec.encode(
-                    id,
+            enqueueResponse(SessionCodec.refusal(
+                    request,
                     new Outcome.NotApplied(
-                            Reason.OVERLOADED, true, admission.outOfMemory().message()),
-                    0,
-                    false));
+                            Reason.OVERLOADED, true, admission.outOfMemory().message())));
             return;
         }
         try {
@@ -200,16 +198,12 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
                         TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getDeadlineMillis())));
     }
 
-    private static SessionAnswer rejection(long id, AdmissionControl.Decision verdict) {
+    private static Outcome.NotApplied rejection(AdmissionControl.Decision verdict) {
         boolean closed = verdict == AdmissionControl.Decision.CLOSED;
-        return SessionCodec.encode(
-                id,
-                new Outcome.NotApplied(
-                        closed ? Reason.SHUTTING_DOWN : Reason.OVERLOADED,
-                        true,
-                        closed ? "this node is shutting down" : "this node has too many requests in flight"),
-                0,
-                false);
+        return new Outcome.NotApplied(
+                closed ? Reason.SHUTTING_DOWN : Reason.OVERLOADED,
+                true,
+                closed ? "this node is shutting down" : "this node has too many requests in flight");
     }
 
     // --- responses ---
@@ -219,7 +213,7 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
         SessionAnswer response = answer;
         if (isRefusable(answer) && (unsentBytes.get() >= MAX_UNSENT_BYTES || !memory.tryReserve(sizeOf(answer)))) {
             response = answer.hasGot()
-                    ? rejection(answer.getId(), AdmissionControl.Decision.OVERLOADED)
+                    ? SessionCodec.encode(answer.getId(), rejection(AdmissionControl.Decision.OVERLOADED), 0, false)
                     : SessionCodec.encode(
                             answer.getId(),
                             ResponseMemory.insteadOfTransaction(answer.getTxn().getVersion() != 0),

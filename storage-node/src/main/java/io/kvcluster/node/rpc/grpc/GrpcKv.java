@@ -55,6 +55,8 @@ import java.util.function.Function;
  * exceptions to error responses.
  */
 final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
+    private static final int MAX_KEY_BYTES_IN_TRAILERS = 1024;
+
     private final Function<Caller, RpcBackend> backends;
     private final EventLoops eventLoops;
     private final Deadlines deadlines;
@@ -90,11 +92,19 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
             switch (outcome) {
                 case Outcome.Committed committed ->
                     complete(client, TxnCodec.encode(committed, request.getRingEpoch()));
-                case Outcome.NotApplied refused -> fail(client, Problem.of(refused));
+                case Outcome.NotApplied refused -> fail(client, withKey(refused));
                 case Outcome.Unknown unknown -> fail(client, Problem.of(unknown, !txn.isRead()));
                 case Outcome.Applied _, Outcome.Read _ -> fail(client, Problem.internal(true));
             }
         });
+    }
+
+    /** A long key is omitted, because clients limit the size of the trailers. */
+    private static Problem withKey(Outcome.NotApplied error) {
+        Key key = error.item() == null ? null : error.item().key();
+        return key == null || key.bytes().length > MAX_KEY_BYTES_IN_TRAILERS
+                ? Problem.of(error)
+                : Problem.of(error).with("key", Problem.BASE64URL.encodeToString(key.bytes()));
     }
 
     @Override

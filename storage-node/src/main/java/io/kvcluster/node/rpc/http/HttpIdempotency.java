@@ -8,26 +8,92 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.command.RequestContext.Condition;
 import io.kvcluster.node.command.Transaction;
+import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.TxnRules;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the header {@code Idempotency-Key}, and converts a put or a delete that has it to a transaction. */
 final class HttpIdempotency {
     static final String HEADER = "Idempotency-Key";
+    private static final String ALIAS = "X-Idempotency-Key";
+    private static final String FIRST_ATTEMPT = "Idempotency-First-Attempt";
+    private static final Pattern RELATED = Pattern.compile("idempoten", Pattern.CASE_INSENSITIVE);
 
     private HttpIdempotency() {}
 
+    static boolean isKeyHeader(String name) {
+        return name.equalsIgnoreCase(HEADER) || name.equalsIgnoreCase(ALIAS);
+    }
+
+    static boolean isKeyed(RequestHead request) {
+        return !isRead(request)
+                && (request.header(HEADER).isPresent() || request.header(ALIAS).isPresent());
+    }
+
+    private static boolean isRead(RequestHead request) {
+        return request.method().equals("GET") || request.method().equals("HEAD");
+    }
+
+    /** A client that sends such a header would repeat a write that is then applied again. */
+    static void rejectMisspellings(RequestHead request) {
+        if (isRead(request)) {
+            return;
+        }
+        for (Map.Entry<String, String> header : request.headers()) {
+            String name = header.getKey();
+            if (RELATED.matcher(name).find() && !isKeyHeader(name) && !name.equalsIgnoreCase(FIRST_ATTEMPT)) {
+                throw HttpParameters.refusal(
+                        Reason.INVALID_PARAMETER,
+                        InvalidRequest.shorten(name),
+                        header.getValue(),
+                        "sent under the name " + HEADER);
+            }
+        }
+    }
+
+    private static Optional<String> key(HttpCall call) {
+        Optional<String> key = call.header(HEADER);
+        Optional<String> alias = call.header(ALIAS);
+        if (key.isPresent() && alias.isPresent() && !key.equals(alias)) {
+            throw HttpParameters.refusal(
+                    Reason.INVALID_PARAMETER, ALIAS, alias.get(), "omitted, or equal to " + HEADER);
+        }
+        return key.or(() -> alias);
+    }
+
+    private static long firstAttemptMillis(String text) {
+        try {
+            return Math.max(1, OffsetDateTime.parse(text).toInstant().toEpochMilli());
+        } catch (DateTimeException | ArithmeticException invalid) {
+            throw HttpParameters.refusal(
+                    Reason.INVALID_PARAMETER,
+                    FIRST_ATTEMPT,
+                    text,
+                    "a time in RFC 3339 format, such as 2026-05-01T12:00:00Z");
+        }
+    }
+
     /** Null without the header. */
     static Transaction.@Nullable Idempotency of(HttpCall call) {
-        return call.header(HEADER)
-                .map(key -> TxnRules.idempotency(HEADER, key, 0))
+        Optional<String> firstAttempt = call.header(FIRST_ATTEMPT);
+        return key(call)
+                .or(() -> firstAttempt.map(_ -> ""))
+                .map(key -> TxnRules.idempotency(HEADER, key, 0)
+                        .firstSentAt(firstAttempt
+                                .map(HttpIdempotency::firstAttemptMillis)
+                                .orElse(0L)))
                 .orElse(null);
     }
 
     /** For a route that writes and has no receipts. Its client would otherwise repeat a write that is applied again. */
     static void reject(HttpCall call) {
-        call.header(HEADER).ifPresent(key -> {
+        key(call).ifPresent(key -> {
             throw HttpParameters.refusal(
                     Reason.INVALID_PARAMETER,
                     HEADER,

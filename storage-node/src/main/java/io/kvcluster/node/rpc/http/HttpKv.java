@@ -130,7 +130,9 @@ final class HttpKv {
                         new Outcome.Applied(done.version(), new byte[0], done.servedBy()));
             case Outcome.NotApplied error
             when error.reason() == Reason.CONDITION_FAILED ->
-                writeResponse(write.key(), Outcome.NotApplied.mismatch(error.version()));
+                writeResponse(
+                        write.key(),
+                        Outcome.NotApplied.mismatch(error.version()).with(error.receipt()));
             default -> writeResponse(write.key(), outcome);
         });
     }

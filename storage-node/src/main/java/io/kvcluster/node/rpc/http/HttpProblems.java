@@ -40,7 +40,7 @@ final class HttpProblems {
             // no Retry-After: the client can retry at the leader immediately
             return response.withHeader("X-KV-Leader", leader.toString());
         }
-        boolean again = problem.effect() == Problem.Effect.NONE && problem.retryable();
+        boolean again = problem.effect() != Problem.Effect.READ_INCOMPLETE && problem.retryable();
         return again ? response.withHeader(RETRY_AFTER, RETRY_AFTER_SECONDS) : response;
     }
 

@@ -169,10 +169,10 @@ final class HttpRequestHandler {
             return switch (admission.tryAdmit()) {
                 case OVERLOADED ->
                     CompletableFuture.completedFuture(
-                            HttpProblems.toResponse(Problem.overloaded("this node has too many requests in flight")));
+                            refuse(Problem.overloaded("this node has too many requests in flight")));
                 case CLOSED ->
                     CompletableFuture.completedFuture(
-                            HttpProblems.toResponse(Problem.shuttingDown()).withConnectionClose());
+                            refuse(Problem.shuttingDown()).withConnectionClose());
                 case ADMITTED ->
                     (lease.tryAdd(thread instanceof RequestThread.OnLoop ? RpcLimits.requestMemory(0) : THREAD_BYTES)
                                     ? dispatch()
@@ -184,6 +184,10 @@ final class HttpRequestHandler {
                                 admission.release();
                             });
             };
+        }
+
+        private HttpReply refuse(Problem problem) {
+            return HttpProblems.toResponse(HttpIdempotency.isKeyed(request) ? problem.unsettled() : problem);
         }
 
         private HttpReply httpsOnly() {
@@ -200,6 +204,7 @@ final class HttpRequestHandler {
                     throw HttpParameters.refusal(
                             Reason.INVALID_KEY_ENCODING, "path", "#", "percent-encoded; write '#' in a key as %23");
                 }
+                HttpIdempotency.rejectMisspellings(request);
                 request.header("Origin")
                         .ifPresent(origin -> origins.requireAllowed(
                                 origin, request.header("Host").orElse("")));
@@ -223,7 +228,7 @@ final class HttpRequestHandler {
         private HttpReply problem(Throwable failure) {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             if (cause instanceof InvalidRequestException invalid) {
-                return HttpProblems.toResponse(Problem.of(invalid.error()));
+                return refuse(Problem.of(invalid.error()));
             }
             String method = request.method();
             log.error("event=request_failed method={}", InvalidRequest.shorten(method), cause);

@@ -6,6 +6,7 @@ import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.rpc.Problem;
@@ -20,13 +21,15 @@ import java.util.stream.Stream;
 /** Handles /txn and /increment/{key}. */
 final class HttpTxn {
     private static final String INCREMENT_PREFIX = "/increment/";
-    private static final List<String> TXN_PARAMETERS = List.of(HttpParameters.TIMEOUT, ReplicationModes.FIELD);
+    private static final List<String> TXN_PARAMETERS =
+            List.of(HttpParameters.CONSISTENCY, HttpParameters.TIMEOUT, ReplicationModes.FIELD);
     private static final List<String> INCREMENT_PARAMETERS = List.of(
             "by",
             "min",
             "max",
             HttpParameters.TTL,
             HttpParameters.KEY_ENCODING,
+            HttpParameters.CONSISTENCY,
             HttpParameters.TIMEOUT,
             ReplicationModes.FIELD);
 
@@ -75,16 +78,32 @@ final class HttpTxn {
 
     private static RequestContext context(HttpCall call, HttpQuery.Parameters query) {
         HttpCondition.rejectConditionalHeaders(call, "the conditions of a transaction are in the body of POST /txn");
-        return HttpParameters.writeContext(call, query).withLevel(ConsistencyLevel.STRONG);
+        RequestContext context = HttpParameters.writeContext(call, query);
+        if (context.level() != null && context.level() != ConsistencyLevel.STRONG) {
+            throw HttpParameters.refusal(
+                    Reason.INVALID_CONSISTENCY,
+                    HttpParameters.CONSISTENCY,
+                    query.text(HttpParameters.CONSISTENCY).orElse(""),
+                    "strong or omitted, because transactions and increments always run at that level");
+        }
+        return context.withLevel(ConsistencyLevel.STRONG);
     }
 
     private HttpReply run(Command.Txn txn, HttpCall call, Function<Outcome.Committed, HttpReply> success) {
         return switch (operations.run(txn, call.memory())) {
             case Outcome.Committed committed -> success.apply(committed);
-            case Outcome.NotApplied refused -> HttpProblems.toResponse(Problem.of(refused));
+            case Outcome.NotApplied refused -> HttpProblems.toResponse(Problem.of(refused), failedKey(refused));
             case Outcome.Unknown unknown -> HttpProblems.toResponse(Problem.of(unknown, !txn.isRead()));
             case Outcome.Applied _, Outcome.Read _ -> HttpProblems.toResponse(Problem.internal(true));
         };
+    }
+
+    private static ObjectNode failedKey(Outcome.NotApplied error) {
+        ObjectNode json = HttpJson.newObject();
+        if (error.item() != null && error.item().key() != null) {
+            HttpResults.key(error.item().key(), json);
+        }
+        return json;
     }
 
     /** Each result repeats the key. */

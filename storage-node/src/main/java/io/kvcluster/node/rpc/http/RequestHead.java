@@ -150,7 +150,7 @@ record RequestHead(
     Optional<String> header(String name) {
         String first = headers.get(name);
         return Optional.ofNullable(
-                first != null && (HttpCondition.isList(name) || name.equals(HttpIdempotency.HEADER))
+                first != null && (HttpCondition.isList(name) || HttpIdempotency.isKeyHeader(name))
                         ? String.join(", ", headers.getAll(name))
                         : first);
     }

@@ -47,6 +47,13 @@ final class Compactor implements CompactionRound.Host {
     private static final int MAX_SLICES_IN_FLIGHT = 32;
 
     private static final long RETRY_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long URGENT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** The live-percentage threshold while work waits for space, and no segment offers more. */
+    private static final int LAST_RESORT_LIVE_PERCENT = 99;
+
+    /** The active segment is sealed early only if this part of it is dead. */
+    private static final int EARLY_SEAL_DIVISOR = 8;
 
     /**
      * Dependencies of the compactor.
@@ -90,6 +97,10 @@ final class Compactor implements CompactionRound.Host {
     private boolean mayFallBehind;
 
     private double urgency = 1;
+    private long urgentUntilNanos;
+
+    /** The segments that were removed, and whose files may still exist. */
+    private int undeleted;
 
     private boolean saving;
     private boolean stopped;
@@ -107,6 +118,7 @@ final class Compactor implements CompactionRound.Host {
         this.summaryMemory = setup.memory.account(MemoryUse.INDEX).newLease();
         this.gaps = gaps;
         this.releasedGaps = gaps;
+        this.urgentUntilNanos = setup.clock.nanos();
     }
 
     CompactionReport report() {
@@ -139,6 +151,14 @@ final class Compactor implements CompactionRound.Host {
     }
 
     // --- segment selection ---
+
+    /** See {@link Log#reclaimUrgently}. */
+    void reclaimUrgently() {
+        urgentUntilNanos = setup.clock.nanos() + URGENT_NANOS;
+        if (round == null) {
+            checkNow();
+        }
+    }
 
     private void checkPeriodically() {
         if (stopped) {
@@ -210,10 +230,31 @@ final class Compactor implements CompactionRound.Host {
                 sealedBytes + setup.log.bytesAboveReserve() >= CompactionBounds.HIGH_AMPLIFICATION * neededBytes;
         publish();
         int limit = setup.bounds.liveThresholdPercent(shortOfSpace, sealedBytes <= rest, urgency);
-        boolean mayBegin = round == null && !stopped && 100 * least < limit;
-        if (emptiest != null && mayBegin && view().sealed().contains(emptiest)) {
+        if (round != null || stopped) {
+            return;
+        }
+        if (100 * least >= limit && isSpaceAwaited()) {
+            if (isWorthSealing(segments, referencedBytes)) {
+                setup.log.sealEarly();
+                return;
+            }
+            limit = LAST_RESORT_LIVE_PERCENT;
+        }
+        if (emptiest != null && 100 * least < limit && view().sealed().contains(emptiest)) {
             startRound(emptiest);
         }
+    }
+
+    /** False while the space of a compacted segment is about to return. */
+    private boolean isSpaceAwaited() {
+        return setup.clock.nanos() - urgentUntilNanos < 0 && undeleted == 0;
+    }
+
+    /** The work that waits has left its garbage in the active segment, and cannot fill that. */
+    private boolean isWorthSealing(List<SealedSegment> counted, Map<Integer, Long> referencedBytes) {
+        Segments all = setup.log.segments();
+        long dead = all.position() - referencedBytes.getOrDefault(all.activeNumber(), 0L);
+        return counted.size() == view().sealed().size() && dead >= all.length() / EARLY_SEAL_DIVISOR;
     }
 
     private void startRound(SealedSegment segment) {
@@ -271,6 +312,7 @@ final class Compactor implements CompactionRound.Host {
         retainedBytes.remove(victim.number());
         retryAtNanos.remove(victim.number());
         rounds++;
+        undeleted++;
         freedBytes += victim.end();
         publish();
         awaitUsers(setup.users.iterator(), victim, gaps);
@@ -332,13 +374,14 @@ final class Compactor implements CompactionRound.Host {
             });
         }
         // Queued after the deletions, so that the space check sees their effect and a graceful shutdown waits for them.
-        boolean accepted = setup.files.offer(() -> setup.loop.post(this::onFilesDeleted));
+        boolean accepted = setup.files.offer(() -> setup.loop.post(() -> onFilesDeleted(gone.size())));
         if (!accepted) {
-            onFilesDeleted();
+            onFilesDeleted(gone.size());
         }
     }
 
-    private void onFilesDeleted() {
+    private void onFilesDeleted(int segments) {
+        undeleted -= segments;
         saving = false;
         setup.log.checkDiskSpace();
         if (!stopped && !pendingRemovals.isEmpty()) {

@@ -343,6 +343,11 @@ public final class Log {
         return writer.freeBytes();
     }
 
+    /** Returns the size of the file system, as of the last second. */
+    public long volumeBytes() {
+        return writer.diskBytes();
+    }
+
     /** Returns true if the free space is below the reserve, or the next segment does not fit. */
     public boolean isLowOnSpace() {
         return writer.isLowOnSpace();
@@ -355,6 +360,19 @@ public final class Log {
     /** Returns the value bytes that may be accepted but not yet written and still fit if the disk fills up now. */
     public long headroomBytes() {
         return writer.headroomBytes();
+    }
+
+    /**
+     * Returns the bytes that may still be written into the reserve, so that a segment remains for compaction and a part
+     * of one for deletes. Negative if less remains. Thread-safe.
+     */
+    public long spareBytes() {
+        return writer.spareBytes();
+    }
+
+    /** Compacts sooner and for smaller gains during the next seconds, because work waits for {@link #spareBytes}. Thread-safe. */
+    public void reclaimUrgently() {
+        loop.post(() -> compactor().reclaimUrgently());
     }
 
     /** The format version of the active segment, which never decreases. Thread-safe. */

@@ -67,6 +67,7 @@ final class LogWriter {
     private @Nullable Runnable onClosed;
 
     private volatile LogSpace space = LogSpace.AVAILABLE;
+    private volatile long spareBytes;
     private volatile boolean discardedWrites;
     private volatile boolean closing;
     private volatile LogReport report;
@@ -155,6 +156,11 @@ final class LogWriter {
     /** See {@link Log#headroomBytes}. */
     long headroomBytes() {
         return Math.max(config.segmentBytes(), allocator.freeBytes() - allocator.reserveBytes()) / FULL_SEGMENT_DIVISOR;
+    }
+
+    /** See {@link Log#spareBytes}. */
+    long spareBytes() {
+        return spareBytes;
     }
 
     /** Schedules a write on the log loop, unless one is already pending. */
@@ -246,6 +252,18 @@ final class LogWriter {
         SegmentGaps now = segments.remove(removed, gaps, batchWriter.hlcFloor());
         report = makeReport();
         return now;
+    }
+
+    /** Seals the active segment, so that it can be compacted. If the next one is not ready, only requests that. */
+    void sealEarly() {
+        try {
+            if (!closing && !batchWriter.isRolledBack() && !rotate(segments.version())) {
+                allocator.setPurpose(SegmentAllocator.Purpose.RELOCATION);
+            }
+            report = makeReport();
+        } catch (IOException error) {
+            fail(error);
+        }
     }
 
     /** Rechecks the free space after files were deleted. */
@@ -500,6 +518,7 @@ final class LogWriter {
     }
 
     private void reportWhenDue() {
+        spareBytes = measureSpareBytes();
         if (meter.isReportDue() || measureSpace() != space) {
             report = makeReport();
         }
@@ -510,14 +529,28 @@ final class LogWriter {
             return LogSpace.AVAILABLE;
         }
         long segment = config.segmentBytes();
-        long allocated = batchWriter.remainingBytes() + (allocator.hasSegment() ? segment : 0);
+        long allocated = allocatedBytes();
         if (allocated < segment / EXHAUSTED_SEGMENT_DIVISOR) {
             return LogSpace.EXHAUSTED;
         }
         return allocator.isFull() || allocated < segment / FULL_SEGMENT_DIVISOR ? LogSpace.FULL : LogSpace.AVAILABLE;
     }
 
+    private long allocatedBytes() {
+        return batchWriter.remainingBytes() + (allocator.hasSegment() ? config.segmentBytes() : 0L);
+    }
+
+    /** Compaction may borrow its segment from half of the indexes' reserve. */
+    private long measureSpareBytes() {
+        long segment = config.segmentBytes();
+        long indexReserve = allocator.reserveBytes() - 2 * segment;
+        long forDeletes = Math.max(0, allocator.freeBytes() - indexReserve - segment) / segment;
+        long forCompaction = Math.max(0, allocator.freeBytes() - indexReserve / 2) / segment;
+        return allocatedBytes() + Math.min(forDeletes, forCompaction - 1) * segment - segment / FULL_SEGMENT_DIVISOR;
+    }
+
     private LogReport makeReport() {
+        spareBytes = measureSpareBytes();
         space = measureSpace();
         return meter.report(segments.count(), segments.position(), space != LogSpace.AVAILABLE, allocator);
     }

@@ -138,10 +138,11 @@ class OpenApiTest {
             }
             for (JsonNode header : document.parameters(operation, "header")) {
                 document.assertMatchesSchema(header.get("schema"), header.get("example"));
+                String name = header.get("name").textValue();
+                String required = name.equals("Idempotency-First-Attempt") ? "Idempotency-Key: a\r\n" : "";
                 RawHttp.Response answer = requestWithHeader(
                         requestLineWithQuery(operation),
-                        header.get("name").textValue() + ": "
-                                + header.get("example").textValue(),
+                        required + name + ": " + header.get("example").textValue(),
                         body(operation));
                 document.assertDescribes(operation, answer);
                 assertThat(answer.status()).as(operation).isIn(200, 404);
@@ -340,7 +341,7 @@ class OpenApiTest {
     private static boolean canOccur(Reason reason, String operation) {
         boolean txn = operation.equals("POST /txn") || operation.equals("POST /increment/{key}");
         return switch (reason) {
-            case HISTORY_GONE -> false;
+            case HISTORY_GONE, IDEMPOTENCY_KEY_EXPIRED -> false;
             case VERSION_MISMATCH -> !txn && !operation.startsWith("GET");
             case NOT_FOUND, NOT_A_REPLICA -> !txn;
             case CONDITION_FAILED -> operation.equals("POST /txn");
