@@ -294,7 +294,7 @@ e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
 	$(K8S_$(SUITE)) -De2e.target=kubernetes -De2e.kubeconfig=$(KUBECONFIG) '-De2e.faults=$(abspath $(FAULTS))' $(IMAGES) \
 	  -De2e.chart=$(CURDIR)/helm/kvcluster -De2e.operator.node=$(OPERATOR_NODE) -De2e.auditLog=$(AUDIT_LOG) \
 	  -De2e.s3.host=$(S3_HOST) $(S3) -De2e.sharedStorageClass=$(SHARED_STORAGE_CLASS) \
-	  -De2e.earlierTag=$(EARLIER_TAG) -De2e.curlImage=$(CURL_IMAGE)
+	  -De2e.sizedStorageClass=$(SIZED_STORAGE_CLASS) -De2e.earlierTag=$(EARLIER_TAG) -De2e.curlImage=$(CURL_IMAGE)
 
 e2e-k3d: linux images ## Run e2e-k8s on a new k3d cluster (needs Docker, k3d, kubectl and helm)
 	OPERATOR_IMAGE=$(OPERATOR_IMAGE) NODE_IMAGE=$(NODE_IMAGE) e2e/k3d

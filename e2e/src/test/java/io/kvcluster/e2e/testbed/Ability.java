@@ -40,6 +40,8 @@ public enum Ability {
     DISK_FAULTS("local mode only"),
     /** Provision a ReadWriteMany volume. */
     SHARED_VOLUME("set SHARED_STORAGE_CLASS"),
+    /** Provision volumes that hold no more than their requested size. */
+    SIZED_VOLUMES("on Kubernetes, set SIZED_STORAGE_CLASS"),
     /** Run an S3 server on this machine that the pods can reach. */
     S3("set S3_HOST"),
     /** Run a TCP proxy on this machine that the pods can reach. */
@@ -73,6 +75,7 @@ public enum Ability {
     public static final String NEEDS_NODE_LOSS = "needs-node-loss";
     public static final String NEEDS_DISK_FAULTS = "needs-disk-faults";
     public static final String NEEDS_SHARED_VOLUME = "needs-shared-volume";
+    public static final String NEEDS_SIZED_VOLUMES = "needs-sized-volumes";
     public static final String NEEDS_S3 = "needs-s3";
     public static final String NEEDS_PROXY = "needs-proxy";
     public static final String NEEDS_HELM = "needs-helm";

@@ -115,6 +115,9 @@ class KubernetesTarget implements Target {
         if (Settings.text("sharedStorageClass").isPresent()) {
             abilities.add(Ability.SHARED_VOLUME);
         }
+        if (Settings.text("sizedStorageClass").isPresent()) {
+            abilities.add(Ability.SIZED_VOLUMES);
+        }
         if (Settings.text("s3.host").isPresent()) {
             abilities.add(Ability.S3);
             abilities.add(Ability.PROXY);

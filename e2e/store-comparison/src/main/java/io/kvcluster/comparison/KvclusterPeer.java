@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 
 final class KvclusterPeer implements Peer {
     private final KvClient client;
@@ -47,14 +48,14 @@ final class KvclusterPeer implements Peer {
             public void putAll(List<String> keys, byte[] value) {
                 Txn.Builder txn = Txn.builder();
                 keys.forEach(key -> txn.put(ByteString.copyFromUtf8(key), UnsafeByteOperations.unsafeWrap(value)));
-                commit(txn);
+                commit(txn, workload);
             }
 
             @Override
             public void add(Map<String, Long> amounts) {
                 Txn.Builder txn = Txn.builder();
                 amounts.forEach((key, amount) -> txn.increment(ByteString.copyFromUtf8(key), Increment.by(amount)));
-                commit(txn);
+                commit(txn, workload);
             }
 
             @Override
@@ -77,8 +78,10 @@ final class KvclusterPeer implements Peer {
         };
     }
 
-    private void commit(Txn.Builder txn) {
-        TxnOutcome outcome = client.txn(txn.build(), options);
+    private void commit(Txn.Builder txn, Workload workload) {
+        TxnOutcome outcome = client.txn(
+                txn.build(),
+                workload.hasCallersKeys() ? options.idempotent(UUID.randomUUID().toString()) : options);
         if (!(outcome instanceof TxnOutcome.Applied)) {
             throw new IllegalStateException(outcome.toString());
         }

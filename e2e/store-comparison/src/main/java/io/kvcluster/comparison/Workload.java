@@ -49,7 +49,7 @@ record Workload(String name, int keys, int valueBytes, Operation first, double s
             case "puts", "one-puts" -> only(name, KEYS, Operation.UPDATE);
             case "pairs", "one-pairs" -> only(name, KEYS, Operation.UPDATE_PAIR);
             case "wide" -> only(name, KEYS, Operation.UPDATE_WIDE);
-            case "counters" -> only(name, KEYS, Operation.INCREMENT);
+            case "counters", "keyed-counters" -> only(name, KEYS, Operation.INCREMENT);
             case "counter", "limiter" -> only(name, 1, Operation.INCREMENT);
             case "transfers" -> only(name, 10, Operation.TRANSFER);
             default -> {
@@ -66,6 +66,10 @@ record Workload(String name, int keys, int valueBytes, Operation first, double s
 
     boolean hasOneCaller() {
         return name.startsWith("one-");
+    }
+
+    boolean hasCallersKeys() {
+        return name.startsWith("keyed-");
     }
 
     boolean hasCounters() {
