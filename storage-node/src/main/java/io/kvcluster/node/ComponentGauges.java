@@ -240,8 +240,8 @@ record ComponentGauges(
                 core.groups().memoryBytes(),
                 core.groups().memoryLimitBytes(),
                 core.groups().oldestLockMillis(),
-                core.groups().receiptBytes(),
-                core.groups().receiptQuotaBytes());
+                core.transactions().receiptBytes(),
+                core.transactions().receiptQuotaBytes());
     }
 
     /** @param millis epoch milliseconds, or 0 for never, which yields an age of 0 */

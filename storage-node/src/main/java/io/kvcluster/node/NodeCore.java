@@ -71,6 +71,7 @@ import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.LogReport;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.log.StoreException;
+import io.kvcluster.node.transaction.Transactions;
 import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.peer.PeerFrame;
@@ -183,6 +184,7 @@ public final class NodeCore {
     private final RingGate clients;
     private final NodeRepair repair;
     private final RaftGroups groups;
+    private final Transactions transactions;
     private final Watches watches;
     private final Backups backups;
     private final Links links;
@@ -229,7 +231,8 @@ public final class NodeCore {
         replicas = newReplicas(records, findings);
         NodeContext unlessExcluded = node.withRings(keeper::currentUnlessExcluded);
         historyStart = new HistoryStart(environment.disk(), ringLoop, () -> Hlc.millis(hlc.current()));
-        groups = newGroups(unlessExcluded, world.backup(), world.scripts());
+        groups = newGroups(unlessExcluded, world.backup());
+        transactions = newTransactions(unlessExcluded, world.scripts());
         history =
                 new StoreHistory(store, environment.disk(), environment.clock().wallMillis(), ringLoop);
         Checkpoints checkpoints = new Checkpoints(keeper::current, replicas.size());
@@ -248,6 +251,7 @@ public final class NodeCore {
         coordination.serve(requests);
         repair.registerHandlers(requests);
         groups.serve(requests);
+        transactions.serve(requests);
         watches.register(requests);
         links.register(requests);
         lookups = new Lookups(unlessExcluded);
@@ -296,7 +300,7 @@ public final class NodeCore {
         return Replicas.of(settings.store().partitions(), loops, environment.memory(), shared);
     }
 
-    private RaftGroups newGroups(NodeContext node, Optional<Archiver.Target> backup, ScriptThreads scripts) {
+    private RaftGroups newGroups(NodeContext node, Optional<Archiver.Target> backup) {
         RaftGroups.Setup setup = new RaftGroups.Setup(
                 node,
                 policies,
@@ -304,11 +308,7 @@ public final class NodeCore {
                 new RaftGroups.Storage(
                         store.raftLog(),
                         new RaftGroups.Disk(
-                                store::space,
-                                store::headroomBytes,
-                                store::spareBytes,
-                                store::volumeBytes,
-                                store::reclaimUrgently),
+                                store::space, store::headroomBytes, store::spareBytes, store::reclaimUrgently),
                         store::hasInternalRecords,
                         store::hasTypedRecords),
                 new RaftGroups.Callbacks(
@@ -316,14 +316,25 @@ public final class NodeCore {
                         this::resolveFence,
                         this::requireProtocol,
                         addresses::protocol,
-                        () -> links().typesObstacle(),
-                        this::historyStartMillis),
+                        log -> transactions().beginTerm(log),
+                        () -> transactions().measureReceipts()),
                 () -> environment.newRandom("groups"),
                 settings.groups(),
                 backup.map(target -> target.settings().roundInterval().toMillis())
-                        .orElse(0L),
-                scripts);
+                        .orElse(0L));
         return new RaftGroups(setup, listeners.groups());
+    }
+
+    private Transactions newTransactions(NodeContext node, ScriptThreads scripts) {
+        return new Transactions(new Transactions.Setup(
+                node,
+                groups,
+                replicas,
+                store::volumeBytes,
+                settings.groups().receiptMillis(),
+                this::historyStartMillis,
+                scripts,
+                () -> links().typesObstacle()));
     }
 
     private RepairContext repairSetup(NodeContext node, LinkFloors linkFloors) {
@@ -354,7 +365,7 @@ public final class NodeCore {
                 groups::hasWholeLog,
                 () -> groups.redisObstacle() == null,
                 groups::hasTypes,
-                groups,
+                transactions,
                 groups::canImportReceipts);
     }
 
@@ -371,6 +382,7 @@ public final class NodeCore {
                 new Coordination.Custom(policies::resolver, resolvers),
                 missedWrites(repair),
                 groups,
+                transactions,
                 links.synchronous());
     }
 
@@ -599,6 +611,10 @@ public final class NodeCore {
 
     public MoveReport moves() {
         return new MoveReport(store, keeper, repair, groups);
+    }
+
+    public Transactions transactions() {
+        return transactions;
     }
 
     public RaftGroups groups() {

@@ -90,99 +90,99 @@ public enum PlantedFault {
 
     // --- transactions
     TXN_IGNORES_UNCOMMITTED_ENTRY(
-            patch("consensus.LeaderTransaction", "long index = term.replica.lastIndex();", "long index = 0;")),
+            patch("transaction.LeaderTransaction", "long index = term.log.lastIndex();", "long index = 0;")),
     TXN_SKIPS_READ_INDEX(
-            patch("consensus.LeaderTransaction", "term.executor.afterReadIndex(this,", "term.replica.run(")),
+            patch("transaction.LeaderTransaction", "term.log.afterReadIndex(this,", "term.log.runInAnyTerm(")),
     TXN_RESPONDS_IN_ANY_TERM(patch(
-            "consensus.LeaderTransaction",
+            "transaction.LeaderTransaction",
             "onTermEnded() { refused(LeaderRefusal.NOT_THE_LEADER);",
             "onTermEnded() {")),
     TXN_KEEPS_EXPIRED_VALUE(patch(
-            "consensus.KeyLoad",
+            "transaction.KeyLoad",
             "setExpiresAtMillis(latest.expiryMillis())",
             "setExpiresAtMillis(isGone(meta) ? 0 : latest.expiryMillis())")),
     TXN_IGNORES_LOCKS_AT_HOME(
-            patch("consensus.KeyLocks", "if (blocked == 0) {", "if (queues.size() >= 0 && blocked >= 0) {")
-                    .and(patch("consensus.KeyLocks", "queue.getFirst().grantIfFirst();", ""))),
+            patch("transaction.KeyLocks", "if (blocked == 0) {", "if (queues.size() >= 0 && blocked >= 0) {")
+                    .and(patch("transaction.KeyLocks", "queue.getFirst().grantIfFirst();", ""))),
     READ_IGNORES_LOCK(patch("consensus.LeaderExecutor", "callback.ignoresLocks() ?", "key != null ?")),
-    WRITE_IGNORES_LOCK(
-            patch("consensus.LeaderExecutor", "!isUnlocked(write.key(), callback, retry)", "!mayServe(callback)")),
+    WRITE_IGNORES_LOCK(patch(
+            "consensus.LeaderExecutor", "!admitOrQueue(write.key(), callback, retry)", "!acceptOrRefuse(callback)")),
     UNLOCK_BEFORE_FINISH_COMMITS(
-            patch("consensus.Participant", "finishing = why == null;", "finishing = why == null; ticket.release();")),
-    SERVE_WITHOUT_SLOTS(patch("consensus.Slots", "inUse != null && inUse.isEmpty();", "inUse != null;")),
+            patch("transaction.Participant", "finishing = why == null;", "finishing = why == null; ticket.release();")),
+    SERVE_WITHOUT_SLOTS(patch("transaction.Slots", "inUse != null && inUse.isEmpty();", "inUse != null;")),
     LOCK_TIMES_OUT(patch(
-            "consensus.Participant", "result.getStatus() == Status.ABORTED", "result.getStatus() != Status.PENDING")),
-    LOCK_NEVER_ASKS_HOME(patch("consensus.Participant", "askHome();", "")),
+            "transaction.Participant", "result.getStatus() == Status.ABORTED", "result.getStatus() != Status.PENDING")),
+    LOCK_NEVER_ASKS_HOME(patch("transaction.Participant", "askHome();", "")),
     RESERVATION_NEVER_ENDS(
-            patch("consensus.Participant", "reserved && result.getStatus() != Status.PENDING", "result == null")),
-    RELEASE_LOCKED_KEY(patch("consensus.LeaderExecutor", "&& term.isFree(key)", "")),
+            patch("transaction.Participant", "reserved && result.getStatus() != Status.PENDING", "result == null")),
+    RELEASE_LOCKED_KEY(patch("consensus.LeaderExecutor", "&& term.gate().isFree(key)", "")),
     PROMISE_PASSES_LOCK(patch("replica.RaftStateMachine", "{oldestOccupiedSlot()}", "{Long.MAX_VALUE}")),
     LOCK_ABSENT_KEY_WITHOUT_RECORD(
-            patch("consensus.Participant", "load.meta(key).ownership() != KeyOwnership.OWNED", "key == null")),
+            patch("transaction.Participant", "load.meta(key).ownership() != KeyOwnership.OWNED", "key == null")),
     REPORT_UNCOMMITTED_LOCK(patch(
-            "consensus.Participant", "term.slots.take(slot);", "term.slots.take(slot); request.respond(locked);")),
+            "transaction.Participant", "term.slots.take(slot);", "term.slots.take(slot); request.respond(locked);")),
     FINISH_UNCOMMITTED_DECISION(patch(
-            "consensus.LeaderTransaction",
+            "transaction.LeaderTransaction",
             "term.slots.take(slot);",
             "term.slots.take(slot); new Commit(effects, slot, decision).committed();")),
-    LOAD_UNCOMMITTED_SLOTS(patch("consensus.Slots", "term.replica.lastIndex()", "0")),
+    LOAD_UNCOMMITTED_SLOTS(patch("transaction.Slots", "term.log.lastIndex()", "0")),
     REPORT_UNCOMMITTED_FINISH(
-            patch("consensus.Participant", "lock.waiting.add(request);", "request.respond(Status.DONE);")),
+            patch("transaction.Participant", "lock.waiting.add(request);", "request.respond(Status.DONE);")),
     REPORT_FINISH_WITHOUT_READ_INDEX(
-            patch("consensus.Participant", "term.executor.afterReadIndex(request,", "term.replica.run(")),
+            patch("transaction.Participant", "term.log.afterReadIndex(request,", "term.log.runInAnyTerm(")),
     REPORT_ABORT_WITHOUT_READ_INDEX(
-            patch("consensus.Decisions", "term.executor.afterReadIndex(request,", "term.replica.run(")),
+            patch("transaction.Decisions", "term.log.afterReadIndex(request,", "term.log.runInAnyTerm(")),
     RESPOND_BEFORE_FINISH(
-            patch("consensus.LeaderTransaction", "term.decisions.finish(", "respond.run(); term.decisions.finish(")),
+            patch("transaction.LeaderTransaction", "term.decisions.finish(", "respond.run(); term.decisions.finish(")),
     DROP_DECISION_BEFORE_FINISH(patch(
-            "consensus.Decisions",
+            "transaction.Decisions",
             "unfinished = value.getParticipantsCount();",
             "unfinished = value.getParticipantsCount(); drop();")),
-    REPLAY_BEFORE_FINISH(patch("consensus.LeaderTransaction", "end(decision == null);", "end(true);")),
+    REPLAY_BEFORE_FINISH(patch("transaction.LeaderTransaction", "end(decision == null);", "end(true);")),
     NEW_LEADER_REPLAYS_BEFORE_FINISH(
-            patch("consensus.LeaderTransaction", "decision.addAllLocked(KeyLocks.hashes(receipt.keys));", "")),
-    NEW_LEADER_ABORTS_DECISION(patch("consensus.Decisions", "pending.add(value.getAttempt());", "")),
-    DECIDE_IN_ANY_TERM(patch("consensus.LeaderExecutor", "ended.close();", "")
+            patch("transaction.LeaderTransaction", "decision.addAllLocked(KeyLocks.hashes(receipt.keys));", "")),
+    NEW_LEADER_ABORTS_DECISION(patch("transaction.Decisions", "pending.add(value.getAttempt());", "")),
+    DECIDE_IN_ANY_TERM(patch("consensus.LeaderExecutor", "ended.log().close(); ended.gate().onTermEnded();", "")
             .and(patch(
-                    "consensus.LeaderTerm",
-                    "RaftEntry.ofTransaction(term,",
-                    "RaftEntry.ofTransaction(replica.term(),"))),
-    ABORT_AFTER_PROPOSAL(patch("consensus.LeaderTransaction", "timeout.cancel();", "")
-            .and(patch("consensus.LeaderTransaction", "if (ended) { return false; }", ""))),
-    VERSION_IGNORES_LOCKS(patch("consensus.LeaderTransaction", "floor = Math.max(floor, timestamp);", "")),
-    FINISH_USES_OWN_VERSION(patch("consensus.Participant", "new Dot(version, dot.actor())", "dot")),
+                    "consensus.TermLog", "RaftEntry.ofTransaction(term,", "RaftEntry.ofTransaction(replica.term(),"))),
+    ABORT_AFTER_PROPOSAL(patch("transaction.LeaderTransaction", "timeout.cancel();", "")
+            .and(patch("transaction.LeaderTransaction", "if (ended) { return false; }", ""))),
+    VERSION_IGNORES_LOCKS(patch("transaction.LeaderTransaction", "floor = Math.max(floor, timestamp);", "")),
+    FINISH_USES_OWN_VERSION(patch("transaction.Participant", "new Dot(version, dot.actor())", "dot")),
     FINISH_ANY_LOCK(patch(
-            "consensus.Participant",
+            "transaction.Participant",
             "Lock lock = locks.get(request.step.getAttempt());",
             "Lock lock = locks.values().stream().findFirst().orElse(null);")),
-    FINISH_OVERWRITES_LATER_WRITE(patch("consensus.Participant", "meta.greatestHlc() < version", "version > 0")),
-    WAIT_FOR_LOCKS_IN_ANY_ORDER(patch("consensus.LeaderTransaction", ".setWait(ordered)", ".setWait(true)")),
+    FINISH_OVERWRITES_LATER_WRITE(patch("transaction.Participant", "meta.greatestHlc() < version", "version > 0")),
+    WAIT_FOR_LOCKS_IN_ANY_ORDER(patch("transaction.LeaderTransaction", ".setWait(ordered)", ".setWait(true)")),
     READ_KEYS_IN_ONE_PASS(patch("coordinator.ReadOnlyTransaction", "keys.size() == 1 ||", "passes > 0 ||")),
     WAIT_FOR_SLOT(patch(
-            "consensus.Participant", "refused(slot < 0 ? LeaderRefusal.OVERLOADED : LeaderRefusal.CANNOT_SAY);", "")),
+            "transaction.Participant", "refused(slot < 0 ? LeaderRefusal.OVERLOADED : LeaderRefusal.CANNOT_SAY);", "")),
     FINISH_NEEDS_DISK_SPACE(
             patch(
-                    "consensus.Participant",
-                    "term.propose(records, version, true,",
-                    "term.replica.writeObstacle(true, 0) != null ? LeaderRefusal.DISK_FULL : term.propose(records, version, true,")),
+                    "transaction.Participant",
+                    "term.log.propose(records, version, true,",
+                    "term.log.writeObstacle(true, 0) != null ? LeaderRefusal.DISK_FULL : term.log.propose(records, version, true,")),
     IGNORE_UNCOMMITTED_RECEIPT(
             patch(
-                    "consensus.Receipt",
-                    "term.latestMeta(each);",
-                    "term.replica.newest(each) != term.replica.newestCommitted(each) ? RecordMeta.EMPTY : term.latestMeta(each);")),
+                    "consensus.TermLog",
+                    "return logged.meta();",
+                    "return InternalKeys.ALL_RECEIPTS.contains(key) && logged != replica.newestCommitted(key) ? RecordMeta.EMPTY : logged.meta();")),
     ENTRY_OMITS_RECEIPT(patch(
-            "consensus.LeaderTransaction", "records.put(receipt.key, receipt.record(effects.toReceipt(), dot));", "")),
+            "transaction.LeaderTransaction",
+            "records.put(receipt.key, receipt.record(effects.toReceipt(), dot));",
+            "")),
     REFUSAL_SETTLES_UNKNOWN_OUTCOME(patch("coordinator.LeaderRequest", "unsettled = unknown;", "")),
     FAILURE_GETS_NO_RECEIPT(patch(
-            "consensus.LeaderTransaction",
+            "transaction.LeaderTransaction",
             "effects.writes().isEmpty() && receipt == null",
             "effects.writes().isEmpty()")),
     UNREADABLE_RECEIPT_IS_ABSENT(patch(
-            "consensus.Receipt",
+            "transaction.Receipt",
             "if (earlier == null) {",
             "if (earlier == null && requester != null) { then.accept(null); } else if (earlier == null) {")),
     UNREADABLE_SLOT_IS_EMPTY(patch(
-            "consensus.Slots",
+            "transaction.Slots",
             "malformed.getMessage()); return null;",
             "malformed.getMessage()); return TxnSlot.getDefaultInstance();")),
     LIST_INTERNAL_RECORDS(patch("replica.ReplicaStorage", "if (first < 0) {", "if (first < limit) {")),
@@ -190,7 +190,7 @@ public enum PlantedFault {
     ARCHIVE_OMITS_ENTRIES(patch("replica.RaftStateMachine", "follower.onRecord(key, record);", "")),
     RESTORE_RECORDS_AFTER_CUT(
             patch("backup.PlanWalk", "cutMillis.getOrDefault(partition, Long.MAX_VALUE)", "Long.MAX_VALUE")),
-    MARKER_PASSES_LOCK(patch("consensus.LeaderTerm", "Math.min(now, participant.oldestTimestamp())", "now")),
+    MARKER_PASSES_LOCK(patch("transaction.LeaderTerm", "Math.min(now, participant.oldestTimestamp())", "now")),
     STATE_TRANSFER_LEAVES_NO_GAP(patch("backup.Cuts", "roundCounts = false; bases.clear();", "")),
     MARKER_LEAVES_DURABLE_CLOCK(patch("consensus.GroupLogWriter", "clock = Math.max(clock, entry.clock);", "")),
     DRAIN_IGNORES_SLOTS(patch("NodeCore", "writes + unfinished", "writes")),
@@ -204,20 +204,21 @@ public enum PlantedFault {
     EARLY_REFUSAL_SETTLES_CALLERS_KEY(patch("command.Command", "&& error.retryable()", "&& txn == null")),
     RECEIPT_EXPIRES_BY_WALL_CLOCK(
             patch(
-                    "consensus.Receipt",
+                    "transaction.Receipt",
                     "if (meta.valueBytes() == 0) {",
-                    "if (meta.valueBytes() == 0 || term.replica.stateMachine().now() - meta.greatestHlc() > io.kvcluster.node.version.Hlc.of(600_000, 0)) {")),
-    OUTAGE_COUNTS_FOR_RECEIPTS(patch("consensus.ReceiptExpiry", "&& canServe()", "")),
+                    "if (meta.valueBytes() == 0 || term.log.stateMachine().now() - meta.greatestHlc() > io.kvcluster.node.version.Hlc.of(600_000, 0)) {")),
+    OUTAGE_COUNTS_FOR_RECEIPTS(patch("transaction.ReceiptExpiry", "&& canServe()", "")),
     IGNORE_FIRST_ATTEMPT(
-            patch("consensus.ReceiptExpiry", "return firstAttemptMillis != 0", "return firstAttemptMillis < 0")),
-    RECEIPTS_HAVE_NO_QUOTA(patch("consensus.ReceiptQuota", "usedBytes < largeLimitBytes()", "true")),
+            patch("transaction.ReceiptExpiry", "return firstAttemptMillis != 0", "return firstAttemptMillis < 0")),
+    RECEIPTS_HAVE_NO_QUOTA(patch("transaction.ReceiptQuota", "usedBytes < largeLimitBytes()", "true")),
     RESTRICTION_HIDES_RECEIPT(patch("coordinator.Execution", "!coordinator.mayHaveReceipts() ||", "ring != null ||")),
     DRAIN_OMITS_RECEIPTS(patch("link.Sender", "return link.isPrimary()", "return ring == null")),
     PROMOTION_IGNORES_BUDGET(patch("consensus.PromotionBudget", "spare >= AMPLE_BYTES ||", "key != null ||")),
     NEVER_SEAL_EARLY(
             patch("storage.log.Compactor", "if (isWorthSealing(segments, referencedBytes)) {", "if (limit < 0) {")),
-    STEPS_ARE_NOT_RELAYED(patch("consensus.TxnRouter", "step.getRelay() &&", "step == null &&")),
-    FINISH_WITHOUT_LOCK_DROPS_WRITES(patch("consensus.Participant", "term.ring().recoveryEpoch() != 0", "version < 0")),
+    STEPS_ARE_NOT_RELAYED(patch("transaction.TxnRouter", "step.getRelay() &&", "step == null &&")),
+    FINISH_WITHOUT_LOCK_DROPS_WRITES(
+            patch("transaction.Participant", "term.log.ring().recoveryEpoch() != 0", "version < 0")),
     READ_LOCKS_ALL_KEYS(patch("coordinator.ReadOnlyTransaction", "(busy.size() == keys.size()", "(passes > 0")),
     AGES_FOLLOW_THE_HLC(patch("coordinator.HlcAges", "stretch.untilMillis() >= pointMillis", "stretch == null")),
     BACKUP_ACCEPTS_EARLIER_POINT(patch("backup.BackupJob", "arrivedMillis + 1", "0")),

@@ -23,7 +23,7 @@ public record GroupSettings(
         int maxRetainedBytes,
         long memoryBytes,
         long receiptMillis) {
-    static final long TICK_MILLIS = 50;
+    public static final long TICK_MILLIS = 50;
 
     /** An election takes several round trips and disk writes. */
     private static final int DELAYS_PER_ELECTION_TIMEOUT = 10;

@@ -50,7 +50,9 @@ final class LeaderExecutor {
     private final Map<Key, List<Waiter>> promotions = new HashMap<>();
 
     /** Null unless this replica leads. */
-    private @Nullable LeaderTerm term;
+    private @Nullable Leadership term;
+
+    private record Leadership(TermLog log, KeyGate gate) {}
 
     /** @param write null unless the operation can be the key's first entry */
     private record Waiter(
@@ -73,26 +75,34 @@ final class LeaderExecutor {
     }
 
     private void changeTerm() {
-        LeaderTerm ended = term;
-        term = replica.isLeader() ? new LeaderTerm(context, replica, this, partition, rings) : null;
+        Leadership ended = term;
+        term = replica.isLeader() ? beginTerm() : null;
         if (ended != null) {
-            ended.close();
+            ended.log().close();
+            ended.gate().onTermEnded();
         }
     }
 
-    /** Null unless this replica leads. */
-    @Nullable LeaderTerm term() {
-        return term;
+    private Leadership beginTerm() {
+        TermLog log = new TermLog(context, replica, this, partition, rings);
+        return new Leadership(log, context.gates().apply(log));
     }
 
-    /** Runs the task in a task of the group, once this leader may serve and has loaded its slots. */
-    void inTerm(Requester requester, Consumer<LeaderTerm> task) {
+    /** Null unless this replica leads. */
+    @Nullable KeyGate gate() {
+        return term == null ? null : term.gate();
+    }
+
+    /** Runs the task in a task of the group, once this leader may serve and knows its locks. */
+    void inTerm(Requester requester, Consumer<KeyGate> task) {
         replica.run(() -> tryInTerm(requester, task));
     }
 
-    private void tryInTerm(Requester requester, Consumer<LeaderTerm> task) {
-        if (mayServe(requester) && term != null && term.isLoaded(requester, () -> tryInTerm(requester, task))) {
-            task.accept(term);
+    private void tryInTerm(Requester requester, Consumer<KeyGate> task) {
+        if (acceptOrRefuse(requester)
+                && term != null
+                && term.gate().loadOrQueue(requester, () -> tryInTerm(requester, task))) {
+            task.accept(term.gate());
         }
     }
 
@@ -101,11 +111,11 @@ final class LeaderExecutor {
      *
      * <p><b>Must</b>: reads wait too. Another partition may already show the writes of the lock's transaction.
      */
-    private boolean isUnlocked(Key key, Requester requester, Runnable retry) {
-        return mayServe(requester)
+    private boolean admitOrQueue(Key key, Requester requester, Runnable retry) {
+        return acceptOrRefuse(requester)
                 && term != null
-                && term.isLoaded(requester, retry)
-                && term.isUnlocked(key, requester, retry);
+                && term.gate().loadOrQueue(requester, retry)
+                && term.gate().admitOrQueue(key, requester, retry);
     }
 
     // --- writes
@@ -116,7 +126,7 @@ final class LeaderExecutor {
 
     private void tryWrite(Write write, Callback callback) {
         Runnable retry = () -> tryWrite(write, callback);
-        if (!isUnlocked(write.key(), callback, retry) || isRefused(callback, replica.writeObstacle(write.value()))) {
+        if (!admitOrQueue(write.key(), callback, retry) || callback.refuseIf(replica.writeObstacle(write.value()))) {
             return;
         }
         RecordMeta current =
@@ -138,21 +148,14 @@ final class LeaderExecutor {
     }
 
     /** Returns false if the operation has timed out or was refused by this call. */
-    boolean mayServe(Requester callback) {
+    private boolean acceptOrRefuse(Requester callback) {
         if (callback.isAbandoned()) {
             return false;
         }
         if (!replica.isLeader()) {
-            return !isRefused(callback, LeaderRefusal.NOT_THE_LEADER);
+            return !callback.refuseIf(LeaderRefusal.NOT_THE_LEADER);
         }
-        return !isRefused(callback, replica.isRecovering() ? LeaderRefusal.CANNOT_SAY : null);
-    }
-
-    static boolean isRefused(Requester callback, @Nullable LeaderRefusal obstacle) {
-        if (obstacle != null) {
-            callback.refused(obstacle);
-        }
-        return obstacle != null;
+        return !callback.refuseIf(replica.isRecovering() ? LeaderRefusal.CANNOT_SAY : null);
     }
 
     static LeaderRefusal toRefusal(Effect.Refused.Cause why) {
@@ -293,7 +296,7 @@ final class LeaderExecutor {
 
     private void tryRead(Key key, Callback callback) {
         Runnable retry = () -> tryRead(key, callback);
-        boolean proceeds = callback.ignoresLocks() ? mayServe(callback) : isUnlocked(key, callback, retry);
+        boolean proceeds = callback.ignoresLocks() ? acceptOrRefuse(callback) : admitOrQueue(key, callback, retry);
         if (proceeds && ownedMetaOrPromote(key, callback, retry) != null) {
             afterReadIndex(
                     callback,
@@ -352,12 +355,12 @@ final class LeaderExecutor {
      * @param retry repeats the operation afterwards
      */
     private void deleteExpired(Key key, RecordMeta expired, Callback callback, Runnable retry) {
-        RecordMeta current = isUnlocked(key, callback, retry) ? ownedMetaOrPromote(key, callback, retry) : null;
+        RecordMeta current = admitOrQueue(key, callback, retry) ? ownedMetaOrPromote(key, callback, retry) : null;
         if (current == null) {
             return;
         }
         if (current.equals(expired)) {
-            if (isRefused(callback, replica.writeObstacle(null))) {
+            if (callback.refuseIf(replica.writeObstacle(null))) {
                 return;
             }
             Optional<KeyRecord> deleted = replica.stateMachine().buildRecord(current, null, Expiry.NEVER);
@@ -376,14 +379,14 @@ final class LeaderExecutor {
 
     /** <b>Must</b>: only the current term counts. The caller has not seen the locks that a later one inherits. */
     void afterReadIndex(Requester callback, Runnable then) {
-        if (isRefused(callback, replica.readObstacle())) {
+        if (callback.refuseIf(replica.readObstacle())) {
             return;
         }
-        LeaderTerm started = term;
+        Leadership started = term;
         replica.read(new PendingRead() {
             @Override
             public void ready() {
-                if (started != null && started.isOpen()) {
+                if (started != null && started.log().isOpen()) {
                     then.run();
                 } else {
                     failed();
@@ -434,7 +437,7 @@ final class LeaderExecutor {
             return meta;
         }
         if (meta == null && isOnlyWriter()) {
-            return isRefused(callback, replica.stateMachine().damaged() ? LeaderRefusal.CANNOT_SAY : null)
+            return callback.refuseIf(replica.stateMachine().damaged() ? LeaderRefusal.CANNOT_SAY : null)
                     ? null
                     : ABSENT;
         }
@@ -468,7 +471,7 @@ final class LeaderExecutor {
         replica.run(() -> {
             RecordView held = replica.stateMachine().lookup(key);
             boolean may = term != null
-                    && term.isFree(key)
+                    && term.gate().isFree(key)
                     && replica.writeObstacle(null) == null
                     && replica.newest(key) == null
                     && !promotions.containsKey(key)
@@ -496,13 +499,14 @@ final class LeaderExecutor {
         KeyPromotion promotion =
                 new KeyPromotion(context, replica, ring, partition, isOnlyWriter(), key, new PromotionListener(key));
         long bytes = valueBytes * ring.holders(partition).size();
-        if (isRefused(waiter.callback(), replica.writeObstacle(null))
-                || isRefused(
-                        waiter.callback(),
-                        bytes > 0 && !context.memory().admitsValue(bytes) ? LeaderRefusal.OVERLOADED : null)
-                || isRefused(
-                        waiter.callback(),
-                        promotion.canFinishWith(context.peers()::isUp) ? null : LeaderRefusal.TOO_FEW_REPLICAS)) {
+        if (waiter.callback().refuseIf(replica.writeObstacle(null))
+                || waiter.callback()
+                        .refuseIf(bytes > 0 && !context.memory().admitsValue(bytes) ? LeaderRefusal.OVERLOADED : null)
+                || waiter.callback()
+                        .refuseIf(
+                                promotion.canFinishWith(context.peers()::isUp)
+                                        ? null
+                                        : LeaderRefusal.TOO_FEW_REPLICAS)) {
             return;
         }
         // A replica may be reconnecting, or about to be marked down.

@@ -2,11 +2,9 @@ package io.kvcluster.node.consensus;
 
 import com.google.protobuf.ByteString;
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.coordinator.GroupLeaders.Callback;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
-import io.kvcluster.node.coordinator.GroupLeaders.TxnCallback;
 import io.kvcluster.node.coordinator.GroupLeaders.Write;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.replica.RaftStateMachine;
@@ -17,8 +15,6 @@ import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.proto.raft.GroupHeartbeats;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Mode;
-import io.kvcluster.proto.txn.TxnStep;
-import io.kvcluster.proto.txn.TxnStepResult;
 import io.kvcluster.raft.Event;
 import io.kvcluster.raft.RaftMembers;
 import io.kvcluster.ring.Ring;
@@ -174,7 +170,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
             }
             oldestLockMillis = oldest;
             if (loopIndex == 0 && raftSupport.haveTransactionsStarted()) {
-                context.quota().measure();
+                setup.callbacks().measureReceipts().run();
             }
             memoryUsed = context.memory().used();
             health = new RaftGroups.Health(
@@ -193,9 +189,9 @@ final class LoopRaftGroups implements GroupRecovery.Host {
                 returned.forEach(hosted.replica()::linkLost);
             }
             hosted.replica().tick(tick);
-            LeaderTerm term = hosted.operations().term();
-            if (term != null) {
-                term.tick(marking ? setup.markerMillis() : 0);
+            KeyGate gate = hosted.operations().gate();
+            if (gate != null) {
+                gate.tick(marking ? setup.markerMillis() : 0);
             }
         }
     }
@@ -205,8 +201,8 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     }
 
     private static long oldestLockMillis(Hosted hosted) {
-        LeaderTerm term = hosted.operations().term();
-        long timestamp = term == null ? Long.MAX_VALUE : term.participant.oldestTimestamp();
+        KeyGate gate = hosted.operations().gate();
+        long timestamp = gate == null ? Long.MAX_VALUE : gate.oldestLockTimestamp();
         return timestamp == Long.MAX_VALUE
                 ? 0
                 : Math.max(0, Hlc.millis(hosted.replica().stateMachine().now()) - Hlc.millis(timestamp));
@@ -602,26 +598,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         withLeader(partition, callback, hosted -> hosted.operations().write(write, callback));
     }
 
-    void transact(int partition, Transaction txn, TxnCallback callback) {
-        inTerm(partition, callback, term -> LeaderTransaction.start(term, txn, callback));
-    }
-
-    /** See {@link TxnRouter.LocalGroups}. */
-    void serve(
-            int partition, TxnStep step, String from, long deadlineNanos, Consumer<TxnStepResult.Builder> responder) {
-        StepRequest request = new StepRequest(context, step, from, deadlineNanos, result -> {
-            String leader = result.getStatus() == TxnStepResult.Status.NOT_THE_LEADER ? leader(partition) : null;
-            responder.accept(leader == null ? result : result.setLeader(leader));
-        });
-        try {
-            inTerm(partition, request, request.decode(setup.replicas().size()));
-        } catch (MalformedMessageException bad) {
-            context.peers().reportMalformed(from, bad);
-            request.refused(LeaderRefusal.CANNOT_SAY);
-        }
-    }
-
-    private void inTerm(int partition, Requester requester, Consumer<LeaderTerm> task) {
+    void inTerm(int partition, Requester requester, Consumer<KeyGate> task) {
         withLeader(partition, requester, hosted -> hosted.operations().inTerm(requester, task));
     }
 

@@ -1,7 +1,7 @@
 package io.kvcluster.node.consensus;
 
 /** Receives the outcome of a proposal. At most one outcome is reported. */
-interface Proposal {
+public interface Proposal {
     default void committed() {}
 
     /** The entry was replaced and will never commit. */

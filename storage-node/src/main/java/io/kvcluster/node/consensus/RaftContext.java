@@ -1,16 +1,13 @@
 package io.kvcluster.node.consensus;
 
-import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.peer.Peers;
-import io.kvcluster.node.redis.ScriptThreads;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.raft.RaftLog;
-import java.util.function.LongSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The services that all groups of one core loop share.
@@ -38,8 +35,4 @@ record RaftContext(
         HeartbeatBatches heartbeats,
         FollowedLeaders followed,
         RaftSupport support,
-        TxnRouter router,
-        ReceiptQuota quota,
-        LongSupplier historyStartMillis,
-        ScriptThreads scripts,
-        Supplier<Outcome.@Nullable NotApplied> typesObstacle) {}
+        Function<TermLog, KeyGate> gates) {}

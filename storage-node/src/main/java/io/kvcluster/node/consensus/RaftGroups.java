@@ -2,23 +2,18 @@ package io.kvcluster.node.consensus;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.coordinator.GroupLeaders;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.PeerRequest;
 import io.kvcluster.node.peer.RequestTable;
-import io.kvcluster.node.redis.ScriptThreads;
 import io.kvcluster.node.replica.PartitionReplica;
-import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
 import io.kvcluster.proto.raft.GroupHeartbeats;
-import io.kvcluster.proto.txn.TxnStep;
-import io.kvcluster.proto.txn.TxnStepResult;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -53,8 +48,7 @@ public final class RaftGroups implements GroupLeaders {
             Callbacks callbacks,
             Supplier<RandomGenerator> randoms,
             GroupSettings settings,
-            long markerMillis,
-            ScriptThreads scripts) {
+            long markerMillis) {
         public Setup {
             replicas = List.copyOf(replicas);
         }
@@ -65,27 +59,23 @@ public final class RaftGroups implements GroupLeaders {
 
     /** The state of the volume. The components are the methods of {@code storage.log.Log} with these names. Thread-safe. */
     public record Disk(
-            Supplier<LogSpace> space,
-            LongSupplier headroomBytes,
-            LongSupplier spareBytes,
-            LongSupplier volumeBytes,
-            Runnable reclaimUrgently) {}
+            Supplier<LogSpace> space, LongSupplier headroomBytes, LongSupplier spareBytes, Runnable reclaimUrgently) {}
 
     /**
      * Work that the groups delegate to the rest of the node.
      *
      * @param requireProtocol refuses peers below this protocol version from then on; runs on any thread
      * @param reportedProtocol a store's newest protocol version according to the operator; 0 if unknown
-     * @param typesObstacle why the linked cluster could not store a hash or a set; runs on any thread
-     * @param historyStartMillis requests from before this time may have been applied without a receipt in this cluster
+     * @param gates called on the partition's loop when this store becomes its leader
+     * @param measureReceipts called periodically on the first loop, once this store has an internal record
      */
     public record Callbacks(
             StateTransfers stateTransfers,
             FencedKeys fenced,
             IntConsumer requireProtocol,
             ToIntFunction<String> reportedProtocol,
-            Supplier<Outcome.@Nullable NotApplied> typesObstacle,
-            LongSupplier historyStartMillis) {}
+            Function<TermLog, KeyGate> gates,
+            Runnable measureReceipts) {}
 
     /** Starts state transfers. Called on the partition's loop. */
     public interface StateTransfers {
@@ -139,8 +129,6 @@ public final class RaftGroups implements GroupLeaders {
     private final RaftSupport raftSupport;
     private final GroupStats stats;
     private final FollowedLeaders followed;
-    private final TxnRouter router;
-    private final ReceiptQuota quota;
     private final List<LoopRaftGroups> loops = new ArrayList<>();
 
     public RaftGroups(Setup setup, GroupEvents events) {
@@ -153,14 +141,7 @@ public final class RaftGroups implements GroupLeaders {
                 setup.callbacks().requireProtocol());
         this.stats = new GroupStats(setup.node().storeId(), setup.replicas().size(), events);
         this.followed = new FollowedLeaders(setup.replicas().size());
-        this.router = new TxnRouter(
-                setup.node(),
-                setup.replicas().size(),
-                stats,
-                (partition, step, from, deadline, responder) ->
-                        loopOf(partition).serve(partition, step, from, deadline, responder));
         Disk disk = setup.storage().disk();
-        this.quota = new ReceiptQuota(setup.replicas(), disk.volumeBytes());
         PromotionBudget.Granted granted = new PromotionBudget.Granted(new AtomicLong(), new AtomicLong());
         for (int i = 0; i < setup.node().loops().size(); i++) {
             RandomGenerator random = setup.randoms().get();
@@ -191,11 +172,7 @@ public final class RaftGroups implements GroupLeaders {
                     new HeartbeatBatches(setup.node().peers()),
                     followed,
                     raftSupport,
-                    router,
-                    quota,
-                    setup.callbacks().historyStartMillis(),
-                    setup.scripts(),
-                    setup.callbacks().typesObstacle());
+                    setup.callbacks().gates());
             loops.add(new LoopRaftGroups(i, setup, context));
         }
     }
@@ -248,7 +225,6 @@ public final class RaftGroups implements GroupLeaders {
                                 request.storeId(),
                                 request.message().getGroupMessage()));
         table.registerPartitionService(BodyCase.GROUP_HEARTBEATS, this::receiveHeartbeats);
-        table.registerPartitionService(BodyCase.TXN_STEP, router::serve);
         table.registerNodeService(BodyCase.CONFIRM_REQUEST, followed::serve);
         table.registerPartitionService(
                 BodyCase.FENCE_REQUEST,
@@ -346,14 +322,19 @@ public final class RaftGroups implements GroupLeaders {
                 .sum();
     }
 
-    /** The disk space of the receipts and claims. Thread-safe. */
-    public long receiptBytes() {
-        return quota.usedBytes();
+    /** Whether this store has an internal record, or an entry with several records. Thread-safe. */
+    public boolean haveTransactionsStarted() {
+        return raftSupport.haveTransactionsStarted();
     }
 
-    /** Above this, receipts with large results are refused. Thread-safe. */
-    public long receiptQuotaBytes() {
-        return quota.largeLimitBytes();
+    /** See {@link RaftSupport#mayHaveReceipts}. Thread-safe. */
+    public boolean mayHaveReceipts() {
+        return raftSupport.mayHaveReceipts();
+    }
+
+    /** Thread-safe. */
+    public boolean allSupportClaims() {
+        return raftSupport.allSupportClaims();
     }
 
     /** Whether every member can store the receipts of a linked cluster. Thread-safe. */
@@ -447,6 +428,14 @@ public final class RaftGroups implements GroupLeaders {
         return stats.majorityLeader();
     }
 
+    /**
+     * Runs the task in a task of the group, with the gate of the current term, once this store leads the partition and knows
+     * its locks. Otherwise refuses the requester. Call on the partition's loop.
+     */
+    public void inTerm(int partition, Requester requester, Consumer<KeyGate> task) {
+        loopOf(partition).inTerm(partition, requester, task);
+    }
+
     private LoopRaftGroups loopOf(int partition) {
         return loops.get(partition % loops.size());
     }
@@ -476,21 +465,6 @@ public final class RaftGroups implements GroupLeaders {
     @Override
     public void write(int partition, Write write, Callback response) {
         loopOf(partition).write(partition, write, response);
-    }
-
-    @Override
-    public void transact(int partition, Transaction txn, TxnCallback response) {
-        loopOf(partition).transact(partition, txn, response);
-    }
-
-    @Override
-    public boolean mayHaveReceipts() {
-        return raftSupport.mayHaveReceipts();
-    }
-
-    @Override
-    public void send(int partition, TxnStep step, Loop caller, long deadlineNanos, Consumer<TxnStepResult> done) {
-        router.send(partition, step, caller, deadlineNanos, done);
     }
 
     @Override

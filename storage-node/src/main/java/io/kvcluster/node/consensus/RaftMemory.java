@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  * The rest is for entries from other leaders and for applying committed
  * entries, so that two leaders never wait for each other's memory.
  */
-final class RaftMemory {
+public final class RaftMemory {
     private final long limit;
     private final MemoryAccount account;
     private final LongSupplier headroom;
@@ -33,14 +33,14 @@ final class RaftMemory {
     }
 
     /** Negative amounts release memory. */
-    void charge(long payloadBytes, long metadataBytes) {
+    public void charge(long payloadBytes, long metadataBytes) {
         used += payloadBytes + metadataBytes;
         metadata += metadataBytes;
         account.charge(payloadBytes + metadataBytes);
     }
 
     /** Counts entries with values whose records are not written yet, evicted or not. */
-    void chargeUnstored(long bytes) {
+    public void chargeUnstored(long bytes) {
         unstored += bytes;
     }
 
@@ -50,7 +50,7 @@ final class RaftMemory {
     }
 
     /** As {@link #admitsValue}, for values that are only read. */
-    boolean admitsLoad(long bytes) {
+    public boolean admitsLoad(long bytes) {
         return bytes <= Priority.SMALL_BYTES
                 ? used < limit / 6 * 5
                 : used < limit / 3 * 2 && (used <= limit / 8 || account.hasRoom());

@@ -8,6 +8,8 @@
  * <li>{@link io.kvcluster.node.consensus.LeaderExecutor} serves reads and writes on the leader.
  * <li>{@link io.kvcluster.node.consensus.KeyPromotion} moves a key from leaderless quorums to the group before its first
  * strong write.
+ * <li>{@link io.kvcluster.node.consensus.TermLog} and {@link io.kvcluster.node.consensus.KeyGate} connect a leader to package
+ * {@code transaction}.
  * </ul>
  *
  * <p>An entry contains a key's complete new record. An entry is <em>applied</em> when it is committed and visible to

@@ -47,6 +47,7 @@ public final class Coordination {
             @Nullable Custom custom,
             MissedWrites missed,
             GroupLeaders groups,
+            TxnLeaders transactions,
             SynchronousLink link) {
         public Setup {
             replicas = List.copyOf(replicas);
@@ -67,6 +68,7 @@ public final class Coordination {
                 setup.settings(),
                 setup.missed(),
                 new CurrentRing(setup.node().rings()),
+                setup.transactions(),
                 setup.node().memory());
         ListingBarrier barrier = new ListingBarrier(setup);
         PartitionListing listing = new PartitionListing(node, setup, barrier);

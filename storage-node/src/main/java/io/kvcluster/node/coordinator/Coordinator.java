@@ -160,7 +160,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
     }
 
     boolean mayHaveReceipts() {
-        return groups.mayHaveReceipts();
+        return node.transactions().mayHaveReceipts();
     }
 
     void transactOnLeader(Command.Txn txn, Consumer<Outcome> done) {

@@ -7,9 +7,7 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext.Condition;
 import io.kvcluster.node.command.Transaction;
-import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.KeyRecord;
-import io.kvcluster.proto.txn.TxnStep;
 import io.kvcluster.proto.txn.TxnStepResult;
 import java.util.List;
 import java.util.function.Consumer;
@@ -49,19 +47,6 @@ public interface GroupLeaders {
     /** Only the leader serves it. */
     void write(int partition, Write write, Callback callback);
 
-    /** Only the leader serves it. */
-    void transact(int partition, Transaction txn, TxnCallback callback);
-
-    /** Whether any member is known to have stored an internal record, without which there is no receipt. Thread-safe. */
-    boolean mayHaveReceipts();
-
-    /**
-     * Delivers a step to the partition's leader, on any node. Thread-safe.
-     *
-     * @param done runs once on the calling loop, after this method has returned
-     */
-    void send(int partition, TxnStep step, Loop caller, long deadlineNanos, Consumer<TxnStepResult> done);
-
     /** @param value null for a delete */
     record Write(
             Key key,
@@ -79,6 +64,14 @@ public interface GroupLeaders {
 
         /** The operation had no effect and never will. */
         void refused(LeaderRefusal why);
+
+        /** Refuses the operation if there is an obstacle, and returns whether it did. */
+        default boolean refuseIf(@Nullable LeaderRefusal obstacle) {
+            if (obstacle != null) {
+                refused(obstacle);
+            }
+            return obstacle != null;
+        }
     }
 
     /**
@@ -200,16 +193,6 @@ public interface GroupLeaders {
         }
 
         @Override
-        public boolean mayHaveReceipts() {
-            return false;
-        }
-
-        @Override
-        public void send(int partition, TxnStep step, Loop caller, long deadlineNanos, Consumer<TxnStepResult> done) {
-            caller.post(() -> done.accept(TxnStepResult.getDefaultInstance()));
-        }
-
-        @Override
         public void confirmLeadership(int partition, Consumer<Boolean> then) {
             then.accept(false);
         }
@@ -221,11 +204,6 @@ public interface GroupLeaders {
 
         @Override
         public void write(int partition, Write write, Callback answer) {
-            answer.refused(LeaderRefusal.NOT_THE_LEADER);
-        }
-
-        @Override
-        public void transact(int partition, Transaction txn, TxnCallback answer) {
             answer.refused(LeaderRefusal.NOT_THE_LEADER);
         }
     };

@@ -86,7 +86,7 @@ final class KeyedRequest {
         Outcome.NotApplied obstacle = groups.transactionsObstacle();
         if (obstacle != null) {
             done.accept(obstacle.reason() == Reason.NOT_BUILT ? obstacle : obstacle.unsettled());
-        } else if (!groups.mayHaveReceipts()
+        } else if (!coordinator.node.transactions().mayHaveReceipts()
                 && (ring.isReadOnly() || ring.link().isSecondary())) {
             // It is refused, and must not start Raft in this cluster.
             run(command.transaction(), outcome -> done.accept(settle(outcome, true)));
@@ -118,7 +118,7 @@ final class KeyedRequest {
         }
 
         void send() {
-            groups.send(partition, step, loop, deadlineNanos, this::onResult);
+            coordinator.node.transactions().send(partition, step, loop, deadlineNanos, this::onResult);
         }
 
         private void onResult(TxnStepResult result) {

@@ -155,7 +155,7 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
             case Command.Get get -> groups.read(execution.partition(), get.key(), this);
             case Command.Put put -> write(put.value(), put.expiry());
             case Command.Delete _ -> write(null, Expiry.NEVER);
-            case Command.Txn txn -> groups.transact(execution.partition(), txn.transaction(), this);
+            case Command.Txn txn -> node.transactions().transact(execution.partition(), txn.transaction(), this);
         }
     }
 

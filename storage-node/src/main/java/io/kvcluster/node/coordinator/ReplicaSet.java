@@ -50,6 +50,7 @@ record ReplicaSet(
 
             MissedWrites missed,
             CurrentRing rings,
+            TxnLeaders transactions,
             MemoryBudget memory) {
         /** Counts a read that got no memory, and returns its outcome. */
         Outcome.NotApplied outOfMemory() {

@@ -1,8 +1,8 @@
 package io.kvcluster.node.link;
 
-import io.kvcluster.node.coordinator.GroupLeaders;
 import io.kvcluster.node.coordinator.MissedWrites;
 import io.kvcluster.node.coordinator.NodeHlc;
+import io.kvcluster.node.coordinator.TxnLeaders;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.repair.NodeRepair;
 import io.kvcluster.node.replica.PartitionReplica;
@@ -40,7 +40,7 @@ public record LinkServices(
         IntPredicate hasWholeRaftLog,
         BooleanSupplier supportsTypes,
         BooleanSupplier hasTypes,
-        GroupLeaders groups,
+        TxnLeaders transactions,
         BooleanSupplier canImportReceipts) {
     public LinkServices {
         replicas = List.copyOf(replicas);

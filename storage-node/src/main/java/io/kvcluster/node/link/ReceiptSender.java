@@ -72,7 +72,8 @@ final class ReceiptSender {
                 TxnStep list = TxnStep.newBuilder().setListReceipts(copy.after).build();
                 long deadline =
                         services.nanos() + services.settings().importTimeout().toNanos();
-                services.groups().send(partition, list, services.loop(), deadline, result -> onListed(copy, result));
+                services.transactions()
+                        .send(partition, list, services.loop(), deadline, result -> onListed(copy, result));
             }
         }
     }

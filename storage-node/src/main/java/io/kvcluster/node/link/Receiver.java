@@ -99,7 +99,7 @@ final class Receiver {
         Loop loop = services.loopOf(page.getPartition());
         TxnStep store = TxnStep.newBuilder().setStoreReceipts(page).build();
         long deadline = services.nanos() + services.settings().requestTimeout().toNanos();
-        loop.post(() -> services.groups().send(page.getPartition(), store, loop, deadline, result -> {
+        loop.post(() -> services.transactions().send(page.getPartition(), store, loop, deadline, result -> {
             running.release(bytes);
             done.accept(
                     result.getStatus() == TxnStepResult.Status.DONE

@@ -92,7 +92,7 @@ final class Sender {
 
     private boolean needsReceipts(Ring ring) {
         return link.isPrimary()
-                && services.groups().mayHaveReceipts()
+                && services.transactions().mayHaveReceipts()
                 && connection.state(ring).remote().getImportsReceipts();
     }
 

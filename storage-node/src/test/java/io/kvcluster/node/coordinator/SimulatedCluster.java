@@ -248,6 +248,7 @@ final class SimulatedCluster {
                             custom,
                             MissedWrites.NONE,
                             GroupLeaders.NONE,
+                            TxnLeaders.NONE,
                             new NoLink()),
                     new CountingEvents("node-" + number));
             coordination = made;

@@ -44,10 +44,16 @@ class ArchiveFaultsTest {
 
     @Test
     void theLeaderArchivesForAReplicaThatCannotReachIt() {
-        SimMachine first = script.east.machines(script.east.ring().replicas(0)).getFirst();
+        List<SimMachine> replicas = script.east.machines(script.east.ring().replicas(0));
+        SimMachine first = replicas.getFirst();
+        SimMachine leader = replicas.getLast();
+        // The second replica misses entries, and loses the election. It sees the first, so it does not archive.
+        replicas.get(1).takeOffline();
+        script.link.runForMillis(3_000);
         first.takeOffline();
-        script.link.runForMillis(2_000);
-        SimMachine leader = script.east.leader(0);
+        replicas.get(1).bringOnline();
+        script.link.runForMillis(3_000);
+        assertThat(script.east.leader(0)).isSameAs(leader);
         script.east.cut(first, List.of(leader));
         first.bringOnline();
         script.breakLink(first, leader);

@@ -31,18 +31,32 @@ class FullDiskPromotionTest {
         disks.empty(way);
     }
 
+    /** The copies of the first keys are garbage in the active segment, which nothing else fills. */
+    @Test
+    void aRepeatedTransactionSucceedsEvenIfTheReserveIsGone() {
+        List<Key> keys = storeAndFillDisks(8, 4_000);
+
+        assertThat(deleteInOneTransaction(keys, 10)).as(OUTCOME).isInstanceOf(Outcome.Committed.class);
+    }
+
+    /** Each replica declines the entries of some groups, and would otherwise keep those of others for its peers. */
+    @Test
+    @Tag("tier2")
+    @Tag("transaction")
+    void replicasDoNotWaitForEachOthersSpace() {
+        List<Key> keys = storeAndFillDisks(32, 2_000);
+
+        assertThat(deleteInOneTransaction(keys, 10)).as(OUTCOME).isInstanceOf(Outcome.Committed.class);
+    }
+
     @Test
     void aTransactionThatDoesNotFitLeavesReadsAndPlainDeletesWorking() {
-        SimMachine node = LinkScript.first(script);
-        List<Key> keys = IntStream.range(0, 128).mapToObj(i -> Key.of("v" + i)).toList();
-        keys.forEach(key -> applied(script.put(node, key, "x".repeat(2_000), ConsistencyLevel.ALL)));
-        script.cluster.machines.forEach(machine -> machine.setDiskFull(true));
-        script.cluster.world.runForMillis(2_000);
+        List<Key> keys = storeAndFillDisks(128, 2_000);
 
-        Transaction deletes = txn(keys.stream().map(Transaction.Delete::new).toArray(Transaction.Operation[]::new));
-        script.outcome(node, command(node, deletes, 5_000));
+        deleteInOneTransaction(keys, 1);
         script.cluster.world.runForMillis(5_000);
 
+        SimMachine node = LinkScript.first(script);
         for (Key key : keys) {
             assertThat(script.read(node, key, ConsistencyLevel.QUORUM))
                     .as(OUTCOME)
@@ -51,5 +65,27 @@ class FullDiskPromotionTest {
                     .as(OUTCOME)
                     .isInstanceOf(Outcome.Applied.class);
         }
+    }
+
+    /** Another program takes the free space, including most of the reserve. */
+    private List<Key> storeAndFillDisks(int count, int valueBytes) {
+        List<Key> keys =
+                IntStream.range(0, count).mapToObj(i -> Key.of("v" + i)).toList();
+        keys.forEach(key ->
+                applied(script.put(LinkScript.first(script), key, "x".repeat(valueBytes), ConsistencyLevel.ALL)));
+        script.cluster.machines.forEach(machine -> machine.setDiskFull(true));
+        script.cluster.world.runForMillis(2_000);
+        return keys;
+    }
+
+    /** Returns the outcome of the last attempt. */
+    private Outcome deleteInOneTransaction(List<Key> keys, int maxAttempts) {
+        SimMachine node = LinkScript.first(script);
+        Transaction deletes = txn(keys.stream().map(Transaction.Delete::new).toArray(Transaction.Operation[]::new));
+        Outcome outcome = script.outcome(node, command(node, deletes, 5_000));
+        for (int attempt = 1; attempt < maxAttempts && !(outcome instanceof Outcome.Committed); attempt++) {
+            outcome = script.outcome(node, command(node, deletes, 5_000));
+        }
+        return outcome;
     }
 }

@@ -234,7 +234,7 @@ class IdempotencyRulesTest {
         two.runForMillis(4 * PERIOD_MILLIS);
         two.gate.hold(_ -> false);
         two.gate.release();
-        two.runForMillis(PERIOD_MILLIS / 4);
+        two.runForMillis(PERIOD_MILLIS * 3 / 4);
 
         assertReplayed(two.run(transfer));
     }
@@ -246,7 +246,7 @@ class IdempotencyRulesTest {
         Transaction transfer = keyed(two.transfer());
         committed(two.run(transfer));
         two.runForMillis(PERIOD_MILLIS - 100);
-        assertThat(core(two.home.leader()).groups().receiptBytes()).isPositive();
+        assertThat(core(two.home.leader()).transactions().receiptBytes()).isPositive();
         assertReplayed(two.run(transfer));
 
         two.runForMillis(2 * PERIOD_MILLIS);
@@ -259,7 +259,7 @@ class IdempotencyRulesTest {
         assertThat(replicas.internalRecords())
                 .as(STORED)
                 .noneMatch(record -> InternalKeys.ALL_RECEIPTS.contains(record.getKey()));
-        assertThat(core(two.home.leader()).groups().receiptBytes()).isZero();
+        assertThat(core(two.home.leader()).transactions().receiptBytes()).isZero();
         assertThat(counter(two.run(transfer))).isEqualTo(8);
     }
 

@@ -270,8 +270,7 @@ class TxnFaultsTest {
                         OUTCOME),
                 fault(
                         PlantedFault.NEVER_SEAL_EARLY,
-                        () -> new FullDiskPromotionTest()
-                                .everyKindOfDeleteRestoresWrites(FullDisks.Deletes.TRANSACTIONS),
+                        () -> new FullDiskPromotionTest().aRepeatedTransactionSucceedsEvenIfTheReserveIsGone(),
                         OUTCOME),
                 fault(
                         PlantedFault.STEPS_ARE_NOT_RELAYED,

@@ -1,4 +1,4 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
@@ -36,7 +36,7 @@ final class FinishWithoutLock extends KeyedStep {
     void run() {
         Map<Key, Boolean> older = new LinkedHashMap<>();
         for (Key key : writes.keySet()) {
-            RecordMeta meta = term.latestMeta(key);
+            RecordMeta meta = term.log.latestMeta(key);
             if (meta == null) {
                 refused(LeaderRefusal.CANNOT_SAY);
                 return;
@@ -44,7 +44,7 @@ final class FinishWithoutLock extends KeyedStep {
             // Below the watermark, an absent key may have been written, deleted and collected.
             boolean isAbsent = meta.siblings().isEmpty();
             if (meta.greatestHlc() < version
-                    && (!isAbsent || version > term.replica.stateMachine().repairedUpTo())) {
+                    && (!isAbsent || version > term.log.stateMachine().repairedUpTo())) {
                 older.put(key, false);
                 if (isAbsent) {
                     absent.add(key);
@@ -61,7 +61,8 @@ final class FinishWithoutLock extends KeyedStep {
 
     /** The writes get a new version, because markers and repair may have passed the old one. */
     private void write(Set<Key> keys, KeyLoad load) {
-        term.nextDot(Math.max(version, load.greatestHlc()), () -> write(keys, load))
+        term.log
+                .nextDot(Math.max(version, load.greatestHlc()), () -> write(keys, load))
                 .ifPresent(dot -> {
                     Map<Key, KeyRecord> records = new LinkedHashMap<>();
                     writes.forEach((key, write) -> {

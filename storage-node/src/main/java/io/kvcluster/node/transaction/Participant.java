@@ -1,6 +1,7 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.consensus.Proposal;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
 import io.kvcluster.node.version.Dot;
@@ -137,20 +138,21 @@ final class Participant {
                     ? wanted.getPutBytes() + Math.min(load.valueBytes(), wanted.getMaxValueBytes())
                     : 0;
             int slot = term.slots.findFree();
-            RecordMeta current = slot < 0 ? null : term.latestMeta(term.slots.key(slot));
+            RecordMeta current = slot < 0 ? null : term.log.latestMeta(term.slots.key(slot));
             if (current == null) {
                 refused(slot < 0 ? LeaderRefusal.OVERLOADED : LeaderRefusal.CANNOT_SAY);
-            } else if (!LeaderExecutor.isRefused(this, obstacle(diskBytes))) {
-                term.nextDot(Math.max(load.greatestHlc(), current.greatestHlc()), this::propose)
+            } else if (!refuseIf(obstacle(diskBytes))) {
+                term.log
+                        .nextDot(Math.max(load.greatestHlc(), current.greatestHlc()), this::propose)
                         .ifPresent(dot -> propose(slot, current, dot, diskBytes));
             }
         }
 
         /** <b>Must</b>: a node that has drained its writes for a switchover takes no lock that leads to another. */
         private @Nullable LeaderRefusal obstacle(long diskBytes) {
-            return wanted.getWrites() && term.ring().isReadOnly()
+            return wanted.getWrites() && term.log.ring().isReadOnly()
                     ? LeaderRefusal.READ_ONLY
-                    : term.replica.writeObstacle(wanted.getStoresValues(), diskBytes);
+                    : term.log.writeObstacle(wanted.getStoresValues(), diskBytes);
         }
 
         private void propose(int slot, RecordMeta current, Dot dot, long diskBytes) {
@@ -172,14 +174,14 @@ final class Participant {
                     .setStatus(Status.DONE)
                     .setTimestamp(dot.hlc())
                     .addAllKeys(load.states());
-            LeaderRefusal why = term.propose(records, 0, true, new Proposal() {
+            LeaderRefusal why = term.log.propose(records, 0, true, new Proposal() {
                 @Override
                 public void committed() {
                     load.close();
                     request.respond(locked);
                 }
             });
-            if (!LeaderExecutor.isRefused(this, why)) {
+            if (!refuseIf(why)) {
                 term.slots.take(slot);
                 Objects.requireNonNull(lock).enterLog(slot, dot.hlc(), diskBytes);
             }
@@ -228,11 +230,11 @@ final class Participant {
         }
         if (version == 0) {
             request.respond(Status.DONE);
-        } else if (term.ring().recoveryEpoch() != 0 && !writes.isEmpty()) {
+        } else if (term.log.ring().recoveryEpoch() != 0 && !writes.isEmpty()) {
             new FinishWithoutLock(term, request, writes).start();
         } else {
             // Must: a deposed leader may not know of the lock.
-            term.executor.afterReadIndex(request, () -> request.respond(Status.DONE));
+            term.log.afterReadIndex(request, () -> request.respond(Status.DONE));
         }
     }
 
@@ -276,7 +278,7 @@ final class Participant {
             timestamp = hlc;
             diskBytes = bytes;
             askNanos = term.context.clock().nanos() + ASK_AFTER_NANOS;
-            term.context.memory().chargeUnstored(bytes);
+            term.log.memory().chargeUnstored(bytes);
         }
 
         void tick() {
@@ -290,7 +292,7 @@ final class Participant {
         }
 
         private void askHome() {
-            if (!warned && Hlc.millis(term.replica.stateMachine().now()) - Hlc.millis(timestamp) > WARN_AFTER_MILLIS) {
+            if (!warned && Hlc.millis(term.log.stateMachine().now()) - Hlc.millis(timestamp) > WARN_AFTER_MILLIS) {
                 warned = true;
                 LOG.warn(
                         "Partition {}: keys have been locked for {} s by a transaction that the leader of partition {} has not finished",
@@ -305,8 +307,8 @@ final class Participant {
                     .send(
                             attempt.getHome(),
                             ask,
-                            term.context.loop(),
-                            result -> term.run(() -> {
+                            term.log.loop(),
+                            result -> term.log.run(() -> {
                                 asking = false;
                                 askNanos = term.context.clock().nanos() + ASK_EVERY_NANOS;
                                 if (reserved && result.getStatus() != Status.PENDING) {
@@ -322,16 +324,17 @@ final class Participant {
             if (finishing) {
                 return;
             }
-            RecordMeta current = term.latestMeta(term.slots.key(slot));
+            RecordMeta current = term.log.latestMeta(term.slots.key(slot));
             if (current == null) {
                 refuseWaiting(LeaderRefusal.CANNOT_SAY);
                 return;
             }
-            term.nextDot(Math.max(version, current.greatestHlc()), () -> finish(version, writes))
+            term.log
+                    .nextDot(Math.max(version, current.greatestHlc()), () -> finish(version, writes))
                     .ifPresent(dot -> {
                         Map<Key, KeyRecord> records = new LinkedHashMap<>();
                         for (Map.Entry<Key, TxnWrite> write : writes.entrySet()) {
-                            RecordMeta meta = term.latestMeta(write.getKey());
+                            RecordMeta meta = term.log.latestMeta(write.getKey());
                             if (meta == null) {
                                 refuseWaiting(LeaderRefusal.CANNOT_SAY);
                                 return;
@@ -349,8 +352,8 @@ final class Participant {
         }
 
         private void propose(Map<Key, KeyRecord> records, long version) {
-            term.replica.stateMachine().advanceClockPast(version);
-            LeaderRefusal why = term.propose(records, version, true, new Proposal() {
+            term.log.stateMachine().advanceClockPast(version);
+            LeaderRefusal why = term.log.propose(records, version, true, new Proposal() {
                 @Override
                 public void committed() {
                     term.slots.free(slot);
@@ -379,7 +382,7 @@ final class Participant {
             if (term.end(this)) {
                 locks.remove(attempt);
                 ticket.release();
-                term.context.memory().chargeUnstored(-diskBytes);
+                term.log.memory().chargeUnstored(-diskBytes);
             }
         }
 

@@ -1,4 +1,4 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -66,7 +66,7 @@ final class Receipt {
             return List.of(own);
         }
         Key shared = InternalKeys.receipt(term.partition, request.as(request.key(), ""));
-        return term.context.support().allSupportClaims() ? List.of(shared, own) : List.of(own, shared);
+        return term.context.groups().allSupportClaims() ? List.of(shared, own) : List.of(own, shared);
     }
 
     private static boolean isUuid(String key) {
@@ -84,7 +84,7 @@ final class Receipt {
         Key latest = key;
         RecordMeta meta = RecordMeta.EMPTY;
         for (Key each : keys) {
-            RecordMeta found = term.latestMeta(each);
+            RecordMeta found = term.log.latestMeta(each);
             if (found == null) {
                 requester.refused(LeaderRefusal.CANNOT_SAY);
                 return;
@@ -100,7 +100,7 @@ final class Receipt {
         if (meta.valueBytes() == 0) {
             onAbsent(requester, then);
         } else if (mayLoad.test(meta.valueBytes())) {
-            term.readLatest(latest, requester, record -> {
+            term.log.readLatest(latest, requester, record -> {
                 TxnReceipt earlier = decode(record);
                 if (earlier == null) {
                     requester.refused(LeaderRefusal.CANNOT_SAY);

@@ -1,5 +1,6 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
+import io.kvcluster.node.consensus.RaftGroups;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.PeerFailure;
 import io.kvcluster.node.peer.PeerRequest;
@@ -35,15 +36,15 @@ final class TxnRouter {
     }
 
     private final NodeContext node;
-    private final GroupStats stats;
+    private final RaftGroups groups;
     private final LocalGroups local;
 
     /** By partition: the store that last served a step, or that another named as the leader. */
     private final AtomicReferenceArray<@Nullable String> hints;
 
-    TxnRouter(NodeContext node, int partitions, GroupStats stats, LocalGroups local) {
+    TxnRouter(NodeContext node, int partitions, RaftGroups groups, LocalGroups local) {
         this.node = node;
-        this.stats = stats;
+        this.groups = groups;
         this.local = local;
         this.hints = new AtomicReferenceArray<>(partitions);
     }
@@ -54,7 +55,7 @@ final class TxnRouter {
         long deadlineNanos = node.clock().nanos() + request.timeoutNanos();
         Consumer<TxnStepResult.Builder> responder =
                 result -> request.respond(PeerMessage.newBuilder().setTxnStepResponse(result));
-        String leader = stats.leader(partition);
+        String leader = groups.knownLeader(partition);
         if (step.getRelay() && leader != null && !leader.equals(node.storeId()) && !leader.equals(request.storeId())) {
             TxnStep relayed = step.toBuilder().clearRelay().build();
             new Call(
@@ -70,7 +71,7 @@ final class TxnRouter {
         }
     }
 
-    private Loop loopOf(int partition) {
+    Loop loopOf(int partition) {
         return node.loops().get(partition % node.loops().size());
     }
 
@@ -85,7 +86,7 @@ final class TxnRouter {
      * @param done runs once on the calling loop, after this method has returned
      */
     void send(int partition, TxnStep step, Loop caller, long deadlineNanos, Consumer<TxnStepResult> done) {
-        new Call(partition, step, caller, deadlineNanos, false, done).tryNext(stats.leader(partition));
+        new Call(partition, step, caller, deadlineNanos, false, done).tryNext(groups.knownLeader(partition));
     }
 
     private final class Call implements PeerResponseListener {

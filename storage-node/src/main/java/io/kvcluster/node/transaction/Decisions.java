@@ -1,4 +1,4 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
@@ -45,7 +45,7 @@ final class Decisions {
     TxnAttempt begin() {
         TxnAttempt attempt = TxnAttempt.newBuilder()
                 .setHome(term.partition)
-                .setTerm(RaftCodec.encode(term.id()))
+                .setTerm(term.log.encodedTerm())
                 .setCounter(++attempts)
                 .build();
         pending.add(attempt);
@@ -59,12 +59,12 @@ final class Decisions {
                 .setAttempt(attempt)
                 .setFinish(TxnFinish.getDefaultInstance())
                 .build();
-        participants.forEach(partition -> term.context.router().send(partition, abort, term.context.loop(), _ -> {}));
+        participants.forEach(partition -> term.context.router().send(partition, abort, term.log.loop(), _ -> {}));
     }
 
     /** <b>Must</b>: only a confirmed leader knows that an attempt which it lacks can never commit. */
     void ask(StepRequest request) {
-        term.executor.afterReadIndex(
+        term.log.afterReadIndex(
                 request,
                 () -> request.respond(pending.contains(request.step.getAttempt()) ? Status.PENDING : Status.ABORTED));
     }
@@ -118,10 +118,10 @@ final class Decisions {
         }
 
         void resume() {
-            if (inheritedInMemory == 0 || term.context.memory().admitsLoad(bytes)) {
+            if (inheritedInMemory == 0 || term.log.memory().admitsLoad(bytes)) {
                 deferred.remove(this);
                 inheritedInMemory++;
-                term.readLatest(term.slots.key(slot), this, record -> {
+                term.log.readLatest(term.slots.key(slot), this, record -> {
                     TxnSlot value = term.slots.decode(record);
                     if (value == null) {
                         refused(LeaderRefusal.CANNOT_SAY);
@@ -143,22 +143,22 @@ final class Decisions {
                         .setAttempt(attempt)
                         .setFinish(participant.getFinish())
                         .build();
-                term.context.memory().charge(step.getSerializedSize(), 0);
+                term.log.memory().charge(step.getSerializedSize(), 0);
                 send(participant.getPartition(), step, false);
             }
         }
 
         private void send(int partition, TxnStep step, boolean again) {
-            term.context.router().send(partition, step, term.context.loop(), result -> {
+            term.context.router().send(partition, step, term.log.loop(), result -> {
                 client = client == null || client.requester().isAbandoned() ? null : client;
                 boolean finished = result.getStatus() == Status.DONE;
-                if (!finished && (term.isOpen() || client != null)) {
+                if (!finished && (term.log.isOpen() || client != null)) {
                     retrying += again ? 0 : 1;
-                    term.context.loop().schedule(RETRY_NANOS, () -> send(partition, step, true));
+                    term.log.loop().schedule(RETRY_NANOS, () -> send(partition, step, true));
                     return;
                 }
                 retrying -= again ? 1 : 0;
-                term.context.memory().charge(-step.getSerializedSize(), 0);
+                term.log.memory().charge(-step.getSerializedSize(), 0);
                 if (finished && --unfinished == 0) {
                     onAllFinished();
                 }
@@ -170,7 +170,7 @@ final class Decisions {
             if (client != null) {
                 client.respond().run();
             }
-            term.run(this::drop);
+            term.log.run(this::drop);
         }
 
         private void drop() {
@@ -183,7 +183,7 @@ final class Decisions {
 
         @Override
         public boolean isAbandoned() {
-            return !term.isOpen();
+            return !term.log.isOpen();
         }
 
         @Override

@@ -1,4 +1,4 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.replica.PartitionReplica;

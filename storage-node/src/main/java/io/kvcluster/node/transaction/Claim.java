@@ -1,4 +1,4 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvcluster.node.command.Key;
@@ -32,13 +32,13 @@ final class Claim extends KeyedStep {
     @Override
     void run() {
         term.expiry.load(this, () -> {
-            RecordMeta current = term.latestMeta(key);
+            RecordMeta current = term.log.latestMeta(key);
             if (current == null) {
                 refused(LeaderRefusal.CANNOT_SAY);
             } else if (current.valueBytes() == 0) {
                 decide(current, List.of());
             } else {
-                term.readLatest(key, this, this::decode);
+                term.log.readLatest(key, this, this::decode);
             }
         });
     }
@@ -91,7 +91,7 @@ final class Claim extends KeyedStep {
     }
 
     private @Nullable LeaderRefusal obstacle(boolean isNew) {
-        Ring ring = term.ring();
+        Ring ring = term.log.ring();
         if (ring.isReadOnly() || ring.link().isSecondary()) {
             return LeaderRefusal.READ_ONLY;
         }
@@ -102,12 +102,13 @@ final class Claim extends KeyedStep {
             return LeaderRefusal.RECEIPTS_FULL;
         }
         // A leader with a full disk is about to be replaced, and the home decides whether the request fits.
-        return term.replica.writeObstacle(wanted.getStoresValues() && !term.replica.mayFindSpace(), 0);
+        return term.log.writeObstacle(wanted.getStoresValues() && !term.log.mayFindSpace(), 0);
     }
 
     /** Each attempt renews the claim, so that it lasts as long as a receipt that this attempt may get. */
     private void store(RecordMeta current, List<TxnClaim> claims, TxnClaim claim, TxnStepResult.Builder result) {
-        term.nextDot(current.greatestHlc(), () -> store(current, claims, claim, result))
+        term.log
+                .nextDot(current.greatestHlc(), () -> store(current, claims, claim, result))
                 .ifPresent(dot -> {
                     TxnClaims.Builder all =
                             TxnClaims.newBuilder().addClaims(claim.toBuilder().setRenewed(dot.hlc()));

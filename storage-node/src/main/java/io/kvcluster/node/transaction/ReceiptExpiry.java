@@ -1,8 +1,10 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.consensus.GroupSettings;
+import io.kvcluster.node.consensus.Proposal;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
 import io.kvcluster.node.version.Dot;
@@ -54,17 +56,17 @@ final class ReceiptExpiry {
     ReceiptExpiry(LeaderTerm term) {
         this.term = term;
         this.key = InternalKeys.receiptClock(term.partition);
-        this.periodMillis = term.context.settings().receiptMillis();
+        this.periodMillis = term.context.receiptMillis();
     }
 
     /** Runs the task once the clock is loaded, unless the requester is refused. */
     void load(Requester requester, Runnable then) {
         if (clock != null) {
             then.run();
-        } else if (term.latestMeta(key) == null) {
+        } else if (term.log.latestMeta(key) == null) {
             requester.refused(LeaderRefusal.CANNOT_SAY);
         } else {
-            term.readLatest(key, requester, record -> {
+            term.log.readLatest(key, requester, record -> {
                 clock = clock == null ? decode(record) : clock;
                 then.run();
             });
@@ -100,7 +102,7 @@ final class ReceiptExpiry {
     }
 
     void tick() {
-        if (term.replica.stateMachine().receiptBytes() == 0) {
+        if (term.log.stateMachine().receiptBytes() == 0) {
             return;
         }
         if (++ticks % TICKS_PER_CHECK == 0 && canServe()) {
@@ -109,16 +111,16 @@ final class ReceiptExpiry {
                 load(term.background(), this::advance);
             }
         }
-        if (horizon() > sweptHorizon && term.replica.writeObstacle(null) == null) {
+        if (horizon() > sweptHorizon && term.log.writeObstacle(false, 0) == null) {
             sweepNextPage();
         }
     }
 
     /** A replay may need the partition of its claim, and those of its keys. */
     private boolean canServe() {
-        Ring ring = term.ring();
-        return term.replica.writeObstacle(null) == null
-                && !term.replica.isStalled()
+        Ring ring = term.log.ring();
+        return term.log.writeObstacle(false, 0) == null
+                && !term.log.isStalled()
                 && !term.decisions.isWaiting()
                 && (ring.members().stream()
                                 .allMatch(member -> term.context.peers().isUp(member.getStoreId()))
@@ -134,10 +136,10 @@ final class ReceiptExpiry {
     }
 
     private void advance() {
-        RecordMeta current = term.latestMeta(key);
+        RecordMeta current = term.log.latestMeta(key);
         Dot dot = current == null
                 ? null
-                : term.replica.stateMachine().nextDot(current.greatestHlc()).orElse(null);
+                : term.log.stateMachine().nextDot(current.greatestHlc()).orElse(null);
         if (clock == null || current == null || dot == null) {
             return;
         }
@@ -153,7 +155,7 @@ final class ReceiptExpiry {
         }
         KeyRecord record =
                 LeaderTerm.record(current, Sibling.value(dot, next.build().toByteArray()));
-        if (term.propose(Map.of(key, record), 0, true, new Proposal() {}) == null) {
+        if (term.log.propose(Map.of(key, record), 0, true, new Proposal() {}) == null) {
             clock = next.build();
             unsavedMillis = 0;
         }
@@ -162,7 +164,7 @@ final class ReceiptExpiry {
     /** The entry of the horizon precedes those of the sweep in the log. */
     private void sweepNextPage() {
         sweepingHorizon = sweptUpTo.isEmpty() ? horizon() : sweepingHorizon;
-        SortedMap<Key, RecordMeta> page = term.replica.stateMachine().receipts(sweptUpTo, SWEEP_ROWS);
+        SortedMap<Key, RecordMeta> page = term.log.stateMachine().receipts(sweptUpTo, SWEEP_ROWS);
         if (page == null) {
             return;
         }
@@ -171,16 +173,16 @@ final class ReceiptExpiry {
             RecordMeta meta = row.getValue();
             if (meta.valueBytes() > 0
                     && meta.greatestHlc() <= horizon()
-                    && term.replica.newest(row.getKey()) == null
+                    && !term.log.contains(row.getKey())
                     && term.locks.isFree(row.getKey())) {
-                Optional<Dot> dot = term.nextDot(meta.greatestHlc(), () -> {});
+                Optional<Dot> dot = term.log.nextDot(meta.greatestHlc(), () -> {});
                 if (dot.isEmpty()) {
                     return;
                 }
                 tombstones.put(row.getKey(), Receipt.record(meta, Sibling.tombstone(dot.get())));
             }
         }
-        if (tombstones.isEmpty() || term.propose(tombstones, 0, true, new Proposal() {}) == null) {
+        if (tombstones.isEmpty() || term.log.propose(tombstones, 0, true, new Proposal() {}) == null) {
             sweptUpTo = page.size() < SWEEP_ROWS ? Optional.empty() : Optional.of(page.lastKey());
             sweptHorizon = sweptUpTo.isEmpty() ? sweepingHorizon : sweptHorizon;
         }

@@ -1,4 +1,4 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;

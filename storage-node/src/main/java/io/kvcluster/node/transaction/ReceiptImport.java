@@ -1,4 +1,4 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
@@ -25,20 +25,20 @@ final class ReceiptImport extends KeyedStep {
     /** <b>Must</b>: a delayed page replaces nothing after the promotion. */
     @Override
     void run() {
-        LeaderRefusal obstacle = term.ring().link().isSecondary()
-                ? term.replica.writeObstacle(true, request.step.getSerializedSize())
+        LeaderRefusal obstacle = term.log.ring().link().isSecondary()
+                ? term.log.writeObstacle(true, request.step.getSerializedSize())
                 : LeaderRefusal.READ_ONLY;
-        if (LeaderExecutor.isRefused(this, obstacle)) {
+        if (refuseIf(obstacle)) {
             return;
         }
         Map<Key, KeyRecord> records = new LinkedHashMap<>();
         for (Map.Entry<Key, TxnWrite> receipt : receipts.entrySet()) {
-            RecordMeta current = term.latestMeta(receipt.getKey());
+            RecordMeta current = term.log.latestMeta(receipt.getKey());
             if (current == null) {
                 refused(LeaderRefusal.CANNOT_SAY);
                 return;
             }
-            Optional<Dot> dot = term.nextDot(current.greatestHlc(), this::run);
+            Optional<Dot> dot = term.log.nextDot(current.greatestHlc(), this::run);
             if (dot.isEmpty()) {
                 return;
             }

@@ -1,8 +1,9 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.consensus.Proposal;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
 import io.kvcluster.node.version.Dot;
@@ -63,14 +64,14 @@ final class Slots {
     /** Returns true if the slots are loaded. Otherwise starts loading them, unless the index is unavailable. */
     boolean load() {
         if (!loaded && load == null) {
-            Set<Key> inUse = term.replica.stateMachine().slotsInUse();
+            Set<Key> inUse = term.log.stateMachine().slotsInUse();
             loaded = inUse != null && inUse.isEmpty();
             if (inUse != null && !loaded) {
                 Load started = new Load(inUse);
                 load = started;
                 term.begin(started);
                 // Must: no lock, decision or finish of an earlier leader is acted on before it is committed.
-                term.replica.whenCommitted(term.replica.lastIndex(), () -> false, () -> term.run(started::readNext));
+                term.log.whenCommitted(term.log.lastIndex(), () -> false, () -> term.log.run(started::readNext));
             }
         }
         return loaded;
@@ -78,7 +79,7 @@ final class Slots {
 
     /** Why an operation should not wait for the load; null if it should. */
     @Nullable LeaderRefusal obstacle() {
-        return load == null || load.failing ? LeaderRefusal.CANNOT_SAY : term.replica.readObstacle();
+        return load == null || load.failing ? LeaderRefusal.CANNOT_SAY : term.log.readObstacle();
     }
 
     /** Call only if there is no {@link #obstacle}. */
@@ -104,10 +105,10 @@ final class Slots {
                 loaded = true;
                 load = null;
                 term.end(this);
-                waiting.forEach(waiter -> term.replica.run(waiter.retry()));
+                waiting.forEach(waiter -> term.log.runInAnyTerm(waiter.retry()));
                 return;
             }
-            term.readLatest(key, this, record -> {
+            term.log.readLatest(key, this, record -> {
                 TxnSlot slot = decode(record);
                 if (slot == null) {
                     refused(LeaderRefusal.CANNOT_SAY);
@@ -115,13 +116,13 @@ final class Slots {
                 }
                 failing = false;
                 inherit(InternalKeys.slotNumber(remaining.remove()), slot, record);
-                term.run(this::readNext);
+                term.log.run(this::readNext);
             });
         }
 
         @Override
         public boolean isAbandoned() {
-            return !term.isOpen();
+            return !term.log.isOpen();
         }
 
         @Override
@@ -133,7 +134,7 @@ final class Slots {
         public void refused(LeaderRefusal why) {
             failing = true;
             refuseWaiting(why);
-            term.context.loop().schedule(RETRY_NANOS, () -> term.run(this::readNext));
+            term.log.loop().schedule(RETRY_NANOS, () -> term.log.run(this::readNext));
         }
 
         @Override
@@ -201,16 +202,16 @@ final class Slots {
 
     /** <b>Must</b>: it is never refused for lack of disk space. */
     private boolean tryEmpty(int number) {
-        RecordMeta current = term.latestMeta(key(number));
+        RecordMeta current = term.log.latestMeta(key(number));
         if (current == null) {
             return false;
         }
-        Optional<Dot> dot = term.replica.stateMachine().nextDot(current.greatestHlc());
+        Optional<Dot> dot = term.log.stateMachine().nextDot(current.greatestHlc());
         if (dot.isEmpty()) {
             return false;
         }
         KeyRecord empty = record(current, dot.get(), TxnSlot.getDefaultInstance());
-        if (term.propose(Map.of(key(number), empty), 0, true, new Proposal() {}) != null) {
+        if (term.log.propose(Map.of(key(number), empty), 0, true, new Proposal() {}) != null) {
             return false;
         }
         free(number);

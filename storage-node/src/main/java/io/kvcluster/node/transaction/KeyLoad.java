@@ -1,4 +1,4 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -45,12 +45,12 @@ final class KeyLoad {
     }
 
     private void promote(Key key, Runnable then) {
-        if (!term.isOpen() || requester.isAbandoned()) {
+        if (!term.log.isOpen() || requester.isAbandoned()) {
             return;
         }
-        RecordMeta meta = term.executor.ownedMetaOrPromote(key, requester, () -> promote(key, then));
+        RecordMeta meta = term.log.ownedMetaOrPromote(key, requester, () -> promote(key, then));
         if (meta != null && metas.put(key, meta) == null && metas.size() == keys.size()) {
-            nowMillis = Hlc.millis(term.replica.stateMachine().now());
+            nowMillis = Hlc.millis(term.log.stateMachine().now());
             then.run();
         }
     }
@@ -86,17 +86,16 @@ final class KeyLoad {
             then.run();
             return;
         }
-        if (LeaderExecutor.isRefused(
-                requester, term.context.memory().admitsLoad(bytes) ? null : LeaderRefusal.OVERLOADED)) {
+        if (requester.refuseIf(term.log.memory().admitsLoad(bytes) ? null : LeaderRefusal.OVERLOADED)) {
             return;
         }
         chargedBytes = bytes;
-        term.context.memory().charge(bytes, 0);
+        term.log.memory().charge(bytes, 0);
         List<Key> wanted =
                 keys.keySet().stream().filter(key -> valueBytes(key) > 0).toList();
         pending = wanted.size();
         for (Key key : wanted) {
-            term.readLatest(key, requester, record -> {
+            term.log.readLatest(key, requester, record -> {
                 if (!requester.isAbandoned() && accept(key, record) && --pending == 0) {
                     then.run();
                 }
@@ -149,7 +148,7 @@ final class KeyLoad {
 
     /** Idempotent. */
     void close() {
-        term.context.memory().charge(-chargedBytes, 0);
+        term.log.memory().charge(-chargedBytes, 0);
         chargedBytes = 0;
         values.clear();
     }

@@ -1,4 +1,4 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
@@ -6,6 +6,7 @@ import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerValueDecoder;
+import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.txn.TxnLockKey;
 import io.kvcluster.proto.txn.TxnStep;
@@ -32,7 +33,8 @@ final class StepRequest implements Requester {
     private boolean responded;
 
     StepRequest(
-            RaftContext context,
+            Loop loop,
+            Clock clock,
             TxnStep step,
             String from,
             long deadlineNanos,
@@ -41,10 +43,8 @@ final class StepRequest implements Requester {
         this.from = from;
         this.deadlineNanos = deadlineNanos;
         this.responder = responder;
-        this.timeout = context.loop()
-                .schedule(
-                        Math.max(0, deadlineNanos - context.clock().nanos()),
-                        () -> refused(LeaderRefusal.LOCK_TIMEOUT));
+        this.timeout =
+                loop.schedule(Math.max(0, deadlineNanos - clock.nanos()), () -> refused(LeaderRefusal.LOCK_TIMEOUT));
     }
 
     /** Returns the task that serves the step. */

@@ -1,10 +1,11 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Transaction;
+import io.kvcluster.node.consensus.Proposal;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
 import io.kvcluster.node.coordinator.GroupLeaders.TxnCallback;
@@ -106,7 +107,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         this.term = term;
         this.txn = txn;
         this.callback = callback;
-        Ring ring = term.ring();
+        Ring ring = term.log.ring();
         txn.keys()
                 .forEach((key, needsValue) -> keys.computeIfAbsent(
                                 ring.partitionOf(key.bytes()), _ -> new LinkedHashMap<>())
@@ -158,7 +159,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     private boolean mayLoadReceipt(long bytes) {
         if (bytes > Limits.TXN_SMALL_RESPONSE_BYTES
-                && isRefused(term.context.memory().admitsLoad(bytes) ? null : LeaderRefusal.OVERLOADED)) {
+                && refuseIf(term.log.memory().admitsLoad(bytes) ? null : LeaderRefusal.OVERLOADED)) {
             return false;
         }
         charge(bytes);
@@ -198,7 +199,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         boolean homeIsFirst = keys.firstKey() == term.partition;
         if (!ordered && contended && !homeIsFirst) {
             restartInOrder();
-        } else if (!isRefused(term.replica.writeObstacle(!txn.onlyDeletes() && !txn.hasScripts(), 0))) {
+        } else if (!refuseIf(term.log.writeObstacle(!txn.onlyDeletes() && !txn.hasScripts(), 0))) {
             ordered |= homeIsFirst && (contended || keys.size() <= 2);
             home.promote(() -> home.readValues(remainingBytes(), this::onHomeLoaded));
         }
@@ -253,9 +254,9 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
                 .setAttempt(Objects.requireNonNull(attempt))
                 .setLock(lock)
                 .build();
-        term.context.router().send(partition, step, term.context.loop(), callback.deadlineNanos(), result -> {
+        term.context.router().send(partition, step, term.log.loop(), callback.deadlineNanos(), result -> {
             if (!ended) {
-                term.run(() -> onLockResult(partition, result));
+                term.log.run(() -> onLockResult(partition, result));
             } else if (result.getStatus() == Status.DONE || result.getStatus() == Status.RESERVED) {
                 term.decisions.abort(
                         step.getAttempt(), List.of(partition)); // The first abort may have overtaken the request.
@@ -321,16 +322,16 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         }
         int slot = attempt == null ? 0 : term.slots.findFree();
         RecordMeta slotMeta =
-                attempt == null ? RecordMeta.EMPTY : slot < 0 ? null : term.latestMeta(term.slots.key(slot));
+                attempt == null ? RecordMeta.EMPTY : slot < 0 ? null : term.log.latestMeta(term.slots.key(slot));
         if (slotMeta == null) {
             refused(slot < 0 ? LeaderRefusal.OVERLOADED : LeaderRefusal.CANNOT_SAY);
             return;
         }
         long above = Math.max(Math.max(floor, slotMeta.greatestHlc()), receipt == null ? 0 : receipt.greatestHlc());
-        term.nextDot(above, this::decide).ifPresent(dot -> {
+        term.log.nextDot(above, this::decide).ifPresent(dot -> {
             // It is not before the dot, so a kept expiry is after the dot.
             long nowMillis =
-                    Hlc.millis(Math.max(dot.hlc(), term.replica.stateMachine().now()));
+                    Hlc.millis(Math.max(dot.hlc(), term.log.stateMachine().now()));
             TxnEffects effects = evaluated == null
                     ? TxnEffects.of(txn, states, dot.hlc(), nowMillis, () -> false)
                     : evaluated.at(dot.hlc(), nowMillis);
@@ -354,16 +355,16 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     /** <b>Must</b>: the dot is issued afterwards. Markers and repair assume that an issued timestamp is proposed at once. */
     private void runScripts() {
-        long now = Math.max(floor, term.replica.stateMachine().now());
+        long now = Math.max(floor, term.log.stateMachine().now());
         Map<Key, TxnKeyState> found = new LinkedHashMap<>(states);
         Transaction evaluating = txn;
         scripts = term.context
                 .scripts()
                 .offer(
                         cancelled -> TxnEffects.of(evaluating, found, now, Hlc.millis(now), cancelled),
-                        effects -> term.context
+                        effects -> term.log
                                 .loop()
-                                .post(() -> term.run(() -> {
+                                .post(() -> term.log.run(() -> {
                                     evaluated = effects;
                                     decide();
                                 })));
@@ -379,7 +380,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         boolean onlyDeletes =
                 txn.hasScripts() ? effects.writes().values().stream().noneMatch(TxnWrite::hasValue) : txn.onlyDeletes();
         boolean storesValues = !onlyDeletes || receiptBytes > Limits.TXN_SMALL_RESPONSE_BYTES;
-        if (isRefused(term.replica.writeObstacle(storesValues, effects.writtenBytes() + receiptBytes))) {
+        if (refuseIf(term.log.writeObstacle(storesValues, effects.writtenBytes() + receiptBytes))) {
             return;
         }
         if (receipt != null && !term.context.quota().admits(receiptBytes, onlyDeletes || receipt.isReusable())) {
@@ -399,7 +400,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             records.put(term.slots.key(slot), Slots.record(slotMeta, dot, decision));
         }
         callback.proposed();
-        if (isRefused(term.propose(records, 0, !storesValues, new Commit(effects, slot, decision)))) {
+        if (refuseIf(term.log.propose(records, 0, !storesValues, new Commit(effects, slot, decision)))) {
             return;
         }
         if (decision != null) {
@@ -440,7 +441,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
         @Override
         public boolean isAbandoned() {
-            return callback.isAbandoned() && (decision == null || !term.isOpen());
+            return callback.isAbandoned() && (decision == null || !term.log.isOpen());
         }
 
         /** <b>Must</b>: the response follows the last finish, so that listings, feeds and links then have all writes. */
@@ -471,11 +472,11 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
      * committed in the same term. Otherwise it could reveal a stale state, or one that never takes effect.
      */
     private void confirm(Runnable respond) {
-        long index = term.replica.lastIndex();
+        long index = term.log.lastIndex();
         releaseHome(true);
-        term.executor.afterReadIndex(
+        term.log.afterReadIndex(
                 this,
-                () -> term.replica.whenCommitted(index, this::isAbandoned, () -> {
+                () -> term.log.whenCommitted(index, this::isAbandoned, () -> {
                     if (abort()) {
                         respond.run();
                     }
@@ -483,7 +484,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     }
 
     private boolean tryHold(TxnEffects effects) {
-        return !isRefused(
+        return !refuseIf(
                 callback.tryHold(Outcome.Committed.bytes(effects.results())) ? null : LeaderRefusal.OVERLOADED);
     }
 
@@ -491,7 +492,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     private void charge(long bytes) {
         chargedBytes += bytes;
-        term.context.memory().charge(bytes, 0);
+        term.log.memory().charge(bytes, 0);
     }
 
     private void dropValues() {
@@ -536,10 +537,6 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         }
     }
 
-    private boolean isRefused(@Nullable LeaderRefusal obstacle) {
-        return LeaderExecutor.isRefused(this, obstacle);
-    }
-
     @Override
     public boolean isAbandoned() {
         return ended;
@@ -558,7 +555,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     private void refusedBy(int partition, LeaderRefusal why) {
         if (abort()) {
             // A deposed leader may lack the receipt.
-            if (foundNoReceipt && term.isOpen() && (partition != term.partition || knowsItLeads(why))) {
+            if (foundNoReceipt && term.log.isOpen() && (partition != term.partition || knowsItLeads(why))) {
                 callback.foundNoReceipt();
             }
             callback.refusedBy(partition, why);

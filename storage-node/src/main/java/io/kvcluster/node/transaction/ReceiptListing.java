@@ -1,4 +1,4 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -31,13 +31,12 @@ final class ReceiptListing {
 
     /** <b>Must</b>: the index has all entries of the log first. */
     void start(Optional<Key> after) {
-        term.executor.afterReadIndex(
-                request, () -> term.replica.whenStored(stored -> term.run(() -> scan(stored, after))));
+        term.log.afterReadIndex(request, () -> term.log.whenStored(stored -> term.log.run(() -> scan(stored, after))));
     }
 
     private void scan(boolean stored, Optional<Key> after) {
-        SortedMap<Key, RecordMeta> rows = stored ? term.replica.stateMachine().receipts(after, ROWS) : null;
-        if (rows == null || !term.context.memory().admitsLoad(BYTES)) {
+        SortedMap<Key, RecordMeta> rows = stored ? term.log.stateMachine().receipts(after, ROWS) : null;
+        if (rows == null || !term.log.memory().admitsLoad(BYTES)) {
             request.refused(rows == null ? LeaderRefusal.CANNOT_SAY : LeaderRefusal.OVERLOADED);
             return;
         }
@@ -63,13 +62,13 @@ final class ReceiptListing {
                     .setStatus(TxnStepResult.Status.DONE)
                     .setReceipts(page.setPartition(term.partition)));
         } else if (!request.isAbandoned()) {
-            term.readLatest(key, request, record -> {
+            term.log.readLatest(key, request, record -> {
                 if (record.valueBytes() > 0) {
                     page.addRecords(TxnWrite.newBuilder()
                             .setKey(wrap(key.bytes()))
                             .setValue(wrap(record.siblings().getFirst().value())));
                 }
-                term.run(this::readNext);
+                term.log.run(this::readNext);
             });
         }
     }

@@ -1,6 +1,7 @@
-package io.kvcluster.node.consensus;
+package io.kvcluster.node.transaction;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.consensus.Proposal;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
 import io.kvcluster.node.seams.Loop;
@@ -38,7 +39,7 @@ abstract class KeyedStep implements LeaderTerm.Work, Requester {
     /** Responds once the records are committed. Like a finish, they are never declined for lack of space. */
     final void propose(Map<Key, KeyRecord> records, TxnStepResult.Builder result) {
         if (end()) {
-            LeaderExecutor.isRefused(request, term.propose(records, 0, true, new Proposal() {
+            request.refuseIf(term.log.propose(records, 0, true, new Proposal() {
                 @Override
                 public boolean isAbandoned() {
                     return request.isAbandoned();
@@ -65,11 +66,11 @@ abstract class KeyedStep implements LeaderTerm.Work, Requester {
     /** Responds once leadership is confirmed, and the entries that the step has read are committed in this term. */
     final void confirm(TxnStepResult.Builder result) {
         if (end()) {
-            long index = term.replica.lastIndex();
-            term.executor.afterReadIndex(
+            long index = term.log.lastIndex();
+            term.log.afterReadIndex(
                     request,
-                    () -> term.replica.whenCommitted(index, request::isAbandoned, () -> {
-                        if (term.isOpen()) {
+                    () -> term.log.whenCommitted(index, request::isAbandoned, () -> {
+                        if (term.log.isOpen()) {
                             request.respond(result);
                         } else {
                             request.refused(LeaderRefusal.NOT_THE_LEADER);
