@@ -214,6 +214,7 @@ public enum PlantedFault {
     RESTRICTION_HIDES_RECEIPT(patch("coordinator.Execution", "!coordinator.mayHaveReceipts() ||", "ring != null ||")),
     DRAIN_OMITS_RECEIPTS(patch("link.Sender", "return link.isPrimary()", "return ring == null")),
     PROMOTION_IGNORES_BUDGET(patch("consensus.PromotionBudget", "spare >= AMPLE_BYTES ||", "key != null ||")),
+    FULL_DISK_RETAINS_ENTRIES(patch("consensus.RaftReplica", "compact(Event.LeftBehind.ANY);", "")),
     NEVER_SEAL_EARLY(
             patch("storage.log.Compactor", "if (isWorthSealing(segments, referencedBytes)) {", "if (limit < 0) {")),
     STEPS_ARE_NOT_RELAYED(patch("transaction.TxnRouter", "step.getRelay() &&", "step == null &&")),

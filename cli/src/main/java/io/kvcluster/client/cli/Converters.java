@@ -8,6 +8,9 @@ import io.kvcluster.client.records.DurationParser;
 import io.kvcluster.client.records.InputFormat;
 import java.nio.charset.Charset;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -23,6 +26,7 @@ final class Converters {
         kv.registerConverter(Address.class, text -> checked(() -> Address.parse(text, KvClientConfig.DEFAULT_PORT)));
         kv.registerConverter(Level.class, text -> checked(() -> Level.parse(text)));
         kv.registerConverter(Replication.class, text -> checked(() -> Replication.parse(text)));
+        kv.registerConverter(Instant.class, Converters::time);
         kv.registerConverter(Charset.class, Converters::charset);
         kv.registerConverter(InputFormat.class, Converters::format);
     }
@@ -55,6 +59,15 @@ final class Converters {
             return parse.get();
         } catch (IllegalArgumentException e) {
             throw new TypeConversionException(e.getMessage());
+        }
+    }
+
+    private static Instant time(String text) {
+        try {
+            return OffsetDateTime.parse(text).toInstant();
+        } catch (DateTimeParseException invalid) {
+            throw new TypeConversionException(
+                    "'" + text + "' is not a time in RFC 3339 format, such as 2026-05-01T12:00:00Z");
         }
     }
 }

@@ -85,6 +85,9 @@ record TxnOutput(
         if (reason.equals(Reason.IDEMPOTENCY_KEY_EXPIRED.name())) {
             return "Check with: kv get -c quorum " + KeyText.of(key);
         }
+        if (reason.equals(Reason.INVALID_PARAMETER.name())) {
+            return "Correct --first-attempt or this machine's clock, and repeat the command";
+        }
         return "To apply it exactly once, repeat the command with "
                 + idempotency
                         .firstAttempt()

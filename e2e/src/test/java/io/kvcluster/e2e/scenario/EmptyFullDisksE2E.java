@@ -73,7 +73,7 @@ final class EmptyFullDisksE2E {
                         .singleElement()
                         .asString()
                         .endsWith("OK")));
-        fillAndEmpty("prefix", _ -> kv.runSuccessfully("delete", "--prefix", "prefix/", "--yes"));
+        fillAndEmpty("prefix", _ -> kv.runSuccessfully("delete", "--prefix", "prefix/"));
 
         assertThat(containers()).isEqualTo(containers);
         cluster.delete();

@@ -174,6 +174,17 @@ final class TransactionsE2E {
         assertThat(node.sendOnce(key + "k", "POST", "/txn", request).text()).contains("255");
         assertThat(node.post("/txn", request, Map.of("Idempotence-Key", key)).text())
                 .contains("Idempotency-Key");
+        assertThat(List.of("Idempotancy-Key", "Indempotency-Key", "Idempotecy-Key"))
+                .allMatch(name -> node.post("/txn", request, Map.of(name, key)).status() == 400);
+        assertThat(node.post("/txn", request, Map.of("Idempotency-Key", key, "First-Attempt", "2020-01-01T00:00:00Z"))
+                        .text())
+                .contains("name Idempotency-First-Attempt");
+        assertThat(node.post(
+                                "/txn",
+                                request,
+                                Map.of("Idempotency-Key", key, "Idempotency-First-Attempt", "2999-01-01T00:00:00Z"))
+                        .status())
+                .isEqualTo(504);
         assertThat(node.post("/txn?consistency=quorum", request).status()).isEqualTo(400);
         assertThat(node.post(
                                 "/txn",

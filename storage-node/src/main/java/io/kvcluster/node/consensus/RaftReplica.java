@@ -245,10 +245,17 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         declined = false;
     }
 
-    /** Lets compaction reclaim the entries that are no longer needed, without waiting for the next maintenance. */
+    /**
+     * Lets compaction reclaim the stored entries, without waiting for the next maintenance.
+     *
+     * <p><b>Must</b>: none is retained for a lagging replica, which may itself wait for space that it holds for this one.
+     */
     void releaseLogSpace() {
         storeNow();
-        run(this::discardStoredEntries);
+        run(() -> {
+            compact(Event.LeftBehind.ANY);
+            discardStoredEntries();
+        });
     }
 
     private void discardStoredEntries() {

@@ -64,10 +64,12 @@ final class KeyedRequest {
         long nowMillis = Hlc.millis(node.hlc().current());
         if (Long.compareUnsigned(request.firstAttemptMillis(), nowMillis + MAX_AHEAD_MILLIS) > 0) {
             done.accept(new Outcome.NotApplied(
-                    Reason.INVALID_PARAMETER,
-                    false,
-                    "the time of the first attempt is " + Instant.ofEpochMilli(request.firstAttemptMillis())
-                            + ", but must not be after the cluster's time, " + Instant.ofEpochMilli(nowMillis)));
+                            Reason.INVALID_PARAMETER,
+                            false,
+                            "the time of the first attempt is " + Instant.ofEpochMilli(request.firstAttemptMillis())
+                                    + ", but must be at most a minute after the cluster's time, "
+                                    + Instant.ofEpochMilli(nowMillis))
+                    .unsettled());
         } else if (!command.transaction().hasCallersKey()) {
             coordinator.transactOnLeader(command, outcome -> done.accept(unlessExpired(outcome)));
         } else if (!loop.offer(this::claimAndRun)) {
@@ -148,12 +150,11 @@ final class KeyedRequest {
             if (form.isSameRequest(earlier)) {
                 runAs(earlier, false);
             } else {
-                done.accept(
-                        new Outcome.NotApplied(
-                                Reason.IDEMPOTENCY_KEY_REUSED,
-                                false,
-                                "the idempotency key '" + request.name()
-                                        + "' belongs to a different request, which may have been applied; use a new key for each request"));
+                done.accept(new Outcome.NotApplied(
+                        Reason.IDEMPOTENCY_KEY_REUSED,
+                        false,
+                        "the idempotency key '" + request.name()
+                                + "' belongs to an earlier, different request; use a new key for each request"));
             }
         }
 

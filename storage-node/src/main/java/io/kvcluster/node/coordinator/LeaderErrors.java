@@ -54,13 +54,13 @@ final class LeaderErrors {
                 new Outcome.NotApplied(
                         Reason.IDEMPOTENCY_KEY_EXPIRED,
                         false,
-                        "the first attempt was before spec.idempotencyPeriod began, or before a failover, restore or recovery, so its receipt may be gone; check the data before you send the request with a new key");
+                        "the first attempt was before spec.idempotencyPeriod began, before the member joined, or before a failover, restore or recovery, so its receipt may be gone; check the data before you send the request with a new key");
             case LOCK_TIMEOUT ->
                 new Outcome.NotApplied(
                         Reason.TIMEOUT,
                         true,
                         lacksSpace(node, partition)
-                                ? "the keys did not become available before the deadline: on a full disk, Raft takes over only a few values at a time; repeat the request, or use fewer keys"
+                                ? "the keys did not become available before the deadline: on a full disk, Raft takes over only a few values at a time; repeat the request, because each attempt continues the last, or use a longer timeout or fewer keys"
                                 : "the keys did not become available before the deadline: other transactions hold them, or a partition is slow");
         };
     }

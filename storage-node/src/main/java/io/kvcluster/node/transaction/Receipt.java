@@ -153,7 +153,7 @@ final class Receipt {
                 false,
                 earlier.getSequence() == sequence
                         ? "the idempotency key '" + name
-                                + "' belongs to a different request, which may have been applied; use a new key for each request"
+                                + "' belongs to an earlier, different request; use a new key for each request"
                         : "sequence is " + Long.toUnsignedString(sequence) + ", but must be at least "
                                 + Long.toUnsignedString(earlier.getSequence())
                                 + ", the last one of this idempotency key");

@@ -269,6 +269,10 @@ class TxnFaultsTest {
                         () -> new FullDiskPromotionTest().aTransactionThatDoesNotFitLeavesReadsAndPlainDeletesWorking(),
                         OUTCOME),
                 fault(
+                        PlantedFault.FULL_DISK_RETAINS_ENTRIES,
+                        () -> new FullDiskPromotionTest().replicasDoNotWaitForEachOthersSpace(),
+                        OUTCOME),
+                fault(
                         PlantedFault.NEVER_SEAL_EARLY,
                         () -> new FullDiskPromotionTest().aRepeatedTransactionSucceedsEvenIfTheReserveIsGone(),
                         OUTCOME),

@@ -23,7 +23,8 @@ final class HttpIdempotency {
     static final String HEADER = "Idempotency-Key";
     private static final String ALIAS = "X-Idempotency-Key";
     private static final String FIRST_ATTEMPT = "Idempotency-First-Attempt";
-    private static final Pattern RELATED = Pattern.compile("idempoten", Pattern.CASE_INSENSITIVE);
+    private static final Pattern LIKE_KEY = Pattern.compile("d[ei][mn]?p[oe]t|dempo", Pattern.CASE_INSENSITIVE);
+    private static final Pattern LIKE_FIRST_ATTEMPT = Pattern.compile("first.?att?e", Pattern.CASE_INSENSITIVE);
 
     private HttpIdempotency() {}
 
@@ -47,12 +48,14 @@ final class HttpIdempotency {
         }
         for (Map.Entry<String, String> header : request.headers()) {
             String name = header.getKey();
-            if (RELATED.matcher(name).find() && !isKeyHeader(name) && !name.equalsIgnoreCase(FIRST_ATTEMPT)) {
+            boolean likeFirstAttempt = LIKE_FIRST_ATTEMPT.matcher(name).find();
+            boolean related = LIKE_KEY.matcher(name).find() || (likeFirstAttempt && isKeyed(request));
+            if (related && !isKeyHeader(name) && !name.equalsIgnoreCase(FIRST_ATTEMPT)) {
                 throw HttpParameters.refusal(
                         Reason.INVALID_PARAMETER,
                         InvalidRequest.shorten(name),
                         header.getValue(),
-                        "sent under the name " + HEADER);
+                        "sent under the name " + (likeFirstAttempt ? FIRST_ATTEMPT : HEADER));
             }
         }
     }
@@ -82,8 +85,11 @@ final class HttpIdempotency {
     /** Null without the header. */
     static Transaction.@Nullable Idempotency of(HttpCall call) {
         Optional<String> firstAttempt = call.header(FIRST_ATTEMPT);
+        if (firstAttempt.isPresent() && key(call).isEmpty()) {
+            throw HttpParameters.refusal(
+                    Reason.INVALID_PARAMETER, FIRST_ATTEMPT, firstAttempt.get(), "sent together with " + HEADER);
+        }
         return key(call)
-                .or(() -> firstAttempt.map(_ -> ""))
                 .map(key -> TxnRules.idempotency(HEADER, key, 0)
                         .firstSentAt(firstAttempt
                                 .map(HttpIdempotency::firstAttemptMillis)
