@@ -215,6 +215,8 @@ public enum PlantedFault {
     DRAIN_OMITS_RECEIPTS(patch("link.Sender", "return link.isPrimary()", "return ring == null")),
     PROMOTION_IGNORES_BUDGET(patch("consensus.PromotionBudget", "spare >= AMPLE_BYTES ||", "key != null ||")),
     FULL_DISK_RETAINS_ENTRIES(patch("consensus.RaftReplica", "compact(Event.LeftBehind.ANY);", "")),
+    STATE_TRANSFER_NEEDS_SPACE(patch("replica.RepairWrites", "? SpacePriority.READ_REPAIR", "? SpacePriority.NORMAL")),
+    STAMP_ABANDONED_WRITE(patch("replica.KeyChanges", "write.isAbandoned()", "key == null")),
     NEVER_SEAL_EARLY(
             patch("storage.log.Compactor", "if (isWorthSealing(segments, referencedBytes)) {", "if (limit < 0) {")),
     STEPS_ARE_NOT_RELAYED(patch("transaction.TxnRouter", "step.getRelay() &&", "step == null &&")),

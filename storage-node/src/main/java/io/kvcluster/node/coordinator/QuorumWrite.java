@@ -98,6 +98,11 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
     }
 
     @Override
+    public boolean isAbandoned() {
+        return isFinished();
+    }
+
+    @Override
     public void versionAssigned(KeyRecord record, byte[] bytes) {
         versioned = record;
         encoded = UnsafeByteOperations.unsafeWrap(bytes);

@@ -75,6 +75,11 @@ class EpochCheckedWrite implements WriteListener {
         return coordinator != null;
     }
 
+    /** See {@link CoordinatedWriteListener#isAbandoned}. */
+    boolean isAbandoned() {
+        return coordinator != null && coordinator.isAbandoned();
+    }
+
     void versionAssigned(KeyRecord record, byte[] encoded) {
         if (coordinator != null) {
             coordinator.versionAssigned(record, encoded);

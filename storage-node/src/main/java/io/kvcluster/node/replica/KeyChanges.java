@@ -87,6 +87,10 @@ final class KeyChanges {
 
     /** The caller has just checked the epoch. */
     void change(Key key, Change change, EpochCheckedWrite write) {
+        if (write.isAbandoned()) {
+            write.refused(Refusal.CANNOT_SAY);
+            return;
+        }
         PendingKey before = pending.get(key);
         if (before != null && before.loading) {
             before.whenLoaded(() -> change(key, change, write));

@@ -56,7 +56,18 @@ final class RepairWrites {
                 ? WriteListener.of(() -> stateMachine.storeFence(key, epoch, listener), listener::refused)
                 : listener;
         changes.checkEpochAndChange(
-                key, OwnershipRules.releaseIfFencedSince(record, change), new EpochCheckedWrite(gate, epoch, merged));
+                key,
+                OwnershipRules.releaseIfFencedSince(record, change),
+                new EpochCheckedWrite(gate, epoch, merged).with(priority(key, incoming)));
+    }
+
+    /** A state transfer must finish on a full disk, if the replica has only missed the promotions of its keys. */
+    private SpacePriority priority(Key key, KeyRecord incoming) {
+        RecordView held = incoming.ownership() == KeyOwnership.OWNED ? stateMachine.lookup(key) : null;
+        RecordMeta replaced = held == null ? null : held.meta();
+        return replaced != null && replaced.valueBytes() >= incoming.valueBytes()
+                ? SpacePriority.READ_REPAIR
+                : SpacePriority.NORMAL;
     }
 
     /**

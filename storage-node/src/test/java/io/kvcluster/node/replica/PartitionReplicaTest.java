@@ -47,6 +47,12 @@ class PartitionReplicaTest {
     private static final class RecordingListener implements ReadListener, CoordinatedWriteListener {
         final List<String> events = new ArrayList<>();
         KeyRecord assigned = KeyRecord.EMPTY;
+        boolean abandoned;
+
+        @Override
+        public boolean isAbandoned() {
+            return abandoned;
+        }
 
         @Override
         public void onRecord(RecordView held) {
@@ -802,6 +808,27 @@ class PartitionReplicaTest {
         loop.runAll();
         assertThat(told.events).containsExactly("WRONG_EPOCH");
         assertThat(replica.repair().isEmpty()).as("nothing was appended").isTrue();
+    }
+
+    @Test
+    void dropsWriteThatTimesOutWhileWaitingForReservation() {
+        timestampsLeft = 0;
+        RecordingListener told = put("a", Context.EMPTY);
+        told.abandoned = true;
+        timestampsLeft = 1;
+        timestampWaiters.forEach(Runnable::run);
+        loop.runAll();
+        assertThat(told.events).containsExactly("CANNOT_SAY");
+        assertThat(replica.repair().isEmpty()).as("nothing was appended").isTrue();
+    }
+
+    @Test
+    @Tag("tier2")
+    void stampingAnAbandonedWriteIsDetected() {
+        Throwable failure = PlantedFault.STAMP_ABANDONED_WRITE.apply(
+                () -> catchThrowable(this::dropsWriteThatTimesOutWhileWaitingForReservation));
+
+        assertThat(failure).isInstanceOf(AssertionError.class).hasMessageContaining("stamped");
     }
 
     @Test

@@ -149,7 +149,8 @@ final class DisasterScript {
         long limit = status.millis() + 60_000;
         do {
             assertThat(status.millis())
-                    .as(() -> "in time: " + what + "; " + link.eastLink.describe() + "; " + link.westLink.describe())
+                    .as(() -> "in time: " + what + "; " + link.eastLink.describe() + "; " + link.westLink.describe()
+                            + "; archive " + StatusCheck.reports(east).toList())
                     .isLessThan(limit);
             link.runForMillis(100 + random.nextInt(600));
             status.checkAll();
@@ -226,7 +227,21 @@ final class DisasterScript {
     private void assertArchivingContinues() {
         write();
         observe(2 * BackupScript.RPO.toMillis());
-        observeUntil("the primary is " + StatusCheck.RECOVERABLE, () -> StatusCheck.isRecoverable(east));
+        observeUntil(
+                "the primary is " + StatusCheck.RECOVERABLE, () -> StatusCheck.isRecoverable(east) || onlyImportsLag());
+    }
+
+    /** With multi-writer prefixes, a member that misses its peers' checkpoints reports new points as waiting for the link. */
+    private boolean onlyImportsLag() {
+        return east.ring().link().imports()
+                && StatusCheck.reports(east)
+                        .allMatch(report -> report.getBehindCount() == 0 || report.getWaitsForLink())
+                && StatusCheck.reports(east)
+                                .flatMap(report -> Stream.concat(
+                                        report.getCurrentList().stream(), report.getBehindList().stream()))
+                                .distinct()
+                                .count()
+                        == SimCluster.PARTITIONS;
     }
 
     void fillAndEmptyDisks(FullDisks.Deletes way) {

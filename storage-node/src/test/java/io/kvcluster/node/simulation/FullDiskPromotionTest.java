@@ -50,6 +50,15 @@ class FullDiskPromotionTest {
     }
 
     @Test
+    @Tag("tier2")
+    @Tag("transaction")
+    void aReplicaThatWasLeftBehindCatchesUpOnItsFullDisk() {
+        List<Key> keys = storeAndFillDisks(128, 600);
+
+        assertThat(deleteInOneTransaction(keys, 8)).as(OUTCOME).isInstanceOf(Outcome.Committed.class);
+    }
+
+    @Test
     void aTransactionThatDoesNotFitLeavesReadsAndPlainDeletesWorking() {
         List<Key> keys = storeAndFillDisks(128, 2_000);
 

@@ -273,6 +273,10 @@ class TxnFaultsTest {
                         () -> new FullDiskPromotionTest().replicasDoNotWaitForEachOthersSpace(),
                         OUTCOME),
                 fault(
+                        PlantedFault.STATE_TRANSFER_NEEDS_SPACE,
+                        () -> new FullDiskPromotionTest().aReplicaThatWasLeftBehindCatchesUpOnItsFullDisk(),
+                        OUTCOME),
+                fault(
                         PlantedFault.NEVER_SEAL_EARLY,
                         () -> new FullDiskPromotionTest().aRepeatedTransactionSucceedsEvenIfTheReserveIsGone(),
                         OUTCOME),
