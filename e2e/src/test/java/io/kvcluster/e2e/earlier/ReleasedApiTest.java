@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Java client and the protobuf definitions only add to those of the newest release. */
 final class ReleasedApiTest {
-    static final String RELEASE = "1c97c0a";
+    static final String RELEASE = "fe2e5f7";
 
     private static Release released;
     private static File jar;

@@ -231,7 +231,7 @@ final class DisasterScript {
                 "the primary is " + StatusCheck.RECOVERABLE, () -> StatusCheck.isRecoverable(east) || onlyImportsLag());
     }
 
-    /** With multi-writer prefixes, a member that misses its peers' checkpoints reports new points as waiting for the link. */
+    /** With multi-writer prefixes, the delayed checkpoints of the link can turn current points into LinkBehind. */
     private boolean onlyImportsLag() {
         return east.ring().link().imports()
                 && StatusCheck.reports(east)

@@ -10,6 +10,7 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Transaction;
+import io.kvcluster.node.consensus.GroupSettings;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Deletes that promote their keys, on three full disks. {@link TxnFaultsTest} removes each rule. */
 class FullDiskPromotionTest {
-    private final MoveScript script = StrongScript.of(3, 0, NodeSetup.DEFAULT).script;
+    private MoveScript script = StrongScript.of(3, 0, NodeSetup.DEFAULT).script;
 
     @ParameterizedTest
     @EnumSource(FullDisks.Deletes.class)
@@ -44,7 +45,11 @@ class FullDiskPromotionTest {
     @Tag("tier2")
     @Tag("transaction")
     void replicasDoNotWaitForEachOthersSpace() {
-        List<Key> keys = storeAndFillDisks(32, 2_000);
+        // As in production, a group may retain more than a segment.
+        script = StrongScript.of(
+                        3, 0, NodeSetup.DEFAULT.with(GroupSettings.DEFAULT.withRetention(200, 1 << 20, 1 << 20)))
+                .script;
+        List<Key> keys = storeAndFillDisks(64, 2_000);
 
         assertThat(deleteInOneTransaction(keys, 10)).as(OUTCOME).isInstanceOf(Outcome.Committed.class);
     }

@@ -67,7 +67,8 @@ class RaftMemoryTest {
         }
         assertThat(core(leader).groups().health().stalled()).isNotEmpty();
         slow.timed.forceNanos(200_000);
-        strong.runForMillis(60_000); // the slow fsync is still under way
+        // A segment rotation may still be under way, with three fsyncs of up to 1.5 times the mean.
+        strong.runForMillis(3 * 75_000);
         strong.script.await(
                 "the groups commit again", () -> core(leader).groups().report().lag() == 0);
 
