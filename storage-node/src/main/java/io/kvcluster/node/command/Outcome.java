@@ -103,6 +103,14 @@ public sealed interface Outcome {
                     this);
         }
 
+        public static NotApplied reusedKey(String idempotencyKey) {
+            return new NotApplied(
+                    Reason.IDEMPOTENCY_KEY_REUSED,
+                    false,
+                    "the idempotency key '" + idempotencyKey
+                            + "' belongs to an earlier, different request; use a new key for each request");
+        }
+
         /** Rejects a write on a follower in single-leader mode. */
         public static NotApplied notLeader(String node, Leader leader) {
             return new NotApplied(

@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.replica.RaftStateMachine;
 import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.node.seams.Clock;
+import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
 import java.util.LinkedHashMap;
@@ -20,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PromotionBudget {
     private static final int COPIES = 3;
-
-    /** Such a value takes no more space than the key and the metadata of a delete. */
-    private static final int SMALL_VALUE_BYTES = 256;
 
     /** The memory budget keeps the promotions in flight far below this. */
     private static final long AMPLE_BYTES = 512L << 20;
@@ -63,7 +61,9 @@ final class PromotionBudget {
     private boolean tryGrant(RaftStateMachine replica, Key key, AtomicLong share, int quarters) {
         long spare = disk.spareBytes().getAsLong();
         RecordMeta meta = spare >= AMPLE_BYTES || grants.containsKey(key) ? null : storedMeta(replica, key);
-        if (meta == null || meta.ownership() == KeyOwnership.OWNED || meta.valueBytes() <= SMALL_VALUE_BYTES) {
+        if (meta == null
+                || meta.ownership() == KeyOwnership.OWNED
+                || meta.valueBytes() <= SpacePriority.SMALL_VALUE_BYTES) {
             return true;
         }
         long bytes = (long) COPIES * meta.valueBytes();

@@ -150,11 +150,7 @@ final class KeyedRequest {
             if (form.isSameRequest(earlier)) {
                 runAs(earlier, false);
             } else {
-                done.accept(new Outcome.NotApplied(
-                        Reason.IDEMPOTENCY_KEY_REUSED,
-                        false,
-                        "the idempotency key '" + request.name()
-                                + "' belongs to an earlier, different request; use a new key for each request"));
+                done.accept(Outcome.NotApplied.reusedKey(request.name()));
             }
         }
 

@@ -131,7 +131,8 @@ final class RecordPayload {
         @Override
         protected SpacePriority priority() {
             try {
-                return RecordCodec.decodeMeta(meta).valueBytes() == 0 ? SpacePriority.REPLACEMENT : priority;
+                int maxBytes = priority == SpacePriority.REPLACEMENT ? SpacePriority.SMALL_VALUE_BYTES : 0;
+                return RecordCodec.decodeMeta(meta).valueBytes() <= maxBytes ? SpacePriority.DELETE : priority;
             } catch (MalformedRecordException unreadable) {
                 return priority;
             }

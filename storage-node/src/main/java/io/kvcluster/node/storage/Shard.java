@@ -372,7 +372,7 @@ final class Shard {
 
         @Override
         protected SpacePriority priority() {
-            return SpacePriority.REPLACEMENT;
+            return SpacePriority.DELETE;
         }
     }
 }

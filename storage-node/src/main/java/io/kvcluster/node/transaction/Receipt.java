@@ -148,15 +148,15 @@ final class Receipt {
         if (earlier.getSequence() == sequence && earlier.getRequestHash().equals(requestHash)) {
             return null;
         }
+        if (earlier.getSequence() == sequence) {
+            return Outcome.NotApplied.reusedKey(name);
+        }
         return new Outcome.NotApplied(
                 Reason.IDEMPOTENCY_KEY_REUSED,
                 false,
-                earlier.getSequence() == sequence
-                        ? "the idempotency key '" + name
-                                + "' belongs to an earlier, different request; use a new key for each request"
-                        : "sequence is " + Long.toUnsignedString(sequence) + ", but must be at least "
-                                + Long.toUnsignedString(earlier.getSequence())
-                                + ", the last one of this idempotency key");
+                "sequence is " + Long.toUnsignedString(sequence) + ", but must be at least "
+                        + Long.toUnsignedString(earlier.getSequence())
+                        + ", the last one of this idempotency key");
     }
 
     long greatestHlc() {

@@ -15,6 +15,7 @@ import io.kvcluster.node.storage.log.CompactionBounds;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.LogFiles;
+import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.storage.log.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -184,7 +185,11 @@ final class SimulatedStore {
     }
 
     AppendResult append(int partition, Key key, byte[] meta, byte[] record, long hlc) {
-        return await(partition, done -> store.append(partition, key, meta, record, hlc, done));
+        return append(partition, key, meta, record, hlc, SpacePriority.NORMAL);
+    }
+
+    AppendResult append(int partition, Key key, byte[] meta, byte[] record, long hlc, SpacePriority priority) {
+        return await(partition, done -> store.append(partition, key, meta, record, hlc, priority, done));
     }
 
     AppendResult append(int partition, String key, String value) {

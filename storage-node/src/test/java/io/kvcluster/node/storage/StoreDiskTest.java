@@ -11,6 +11,7 @@ import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.LogFiles;
+import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.Context;
@@ -26,6 +27,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The store on a full, slow or failing disk. */
 @Tag("slow")
@@ -179,11 +182,51 @@ class StoreDiskTest {
 
     private static AppendResult put(
             SimulatedStore node, int partition, String key, byte @Nullable [] value, long stamp) {
+        return put(node, partition, key, value, stamp, SpacePriority.NORMAL);
+    }
+
+    private static AppendResult put(
+            SimulatedStore node,
+            int partition,
+            String key,
+            byte @Nullable [] value,
+            long stamp,
+            SpacePriority priority) {
         Dot dot = new Dot(stamp, new Actor(1, 1));
         Sibling sibling = value == null ? Sibling.tombstone(dot) : Sibling.value(dot, value);
         KeyRecord record = new KeyRecord(KeyOwnership.LEADERLESS, List.of(sibling), Context.of(dot));
         return node.append(
-                partition, Key.of(key), RecordCodec.encode(record.meta()), RecordCodec.encode(record), stamp);
+                partition, Key.of(key), RecordCodec.encode(record.meta()), RecordCodec.encode(record), stamp, priority);
+    }
+
+    /** A lagging replica stores the records of many committed entries at once. They leave every segment mostly live. */
+    @ParameterizedTest
+    @EnumSource(names = {"READ_REPAIR", "REPLACEMENT"})
+    void largeValuesLeaveTheLastSegmentToCompaction(SpacePriority priority) throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
+        int keys = 600;
+        for (int key = 0; key < keys; key++) {
+            put(node, key % 4, "key-" + key, new byte[900], 1 + key);
+        }
+        runForSeconds(node, 2);
+        disk.capacity(used() + 8_000);
+        runForSeconds(node, 2);
+
+        for (int key = 0; key < keys; key += 7) {
+            put(node, key % 4, "key-" + key, new byte[900], 1_000 + key, priority);
+        }
+
+        for (int key = 0; key < keys; key++) {
+            if (put(node, key % 4, "key-" + key, null, 10_000 + key).equals(FULL)) {
+                runForSeconds(node, 5);
+                assertThat(put(node, key % 4, "key-" + key, null, 10_000 + key))
+                        .as("delete " + key)
+                        .isInstanceOf(AppendResult.Durable.class);
+            }
+            node.environment.runFor(TimeUnit.MILLISECONDS.toNanos(100));
+        }
+        runForSeconds(node, 60);
+        assertThat(put(node, 0, "more", new byte[900], 1)).isInstanceOf(AppendResult.Durable.class);
     }
 
     @Test

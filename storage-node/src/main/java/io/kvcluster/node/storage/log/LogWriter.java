@@ -145,8 +145,21 @@ final class LogWriter {
         return switch (space) {
             case AVAILABLE -> true;
             case FULL -> entry.priority() != SpacePriority.NORMAL;
-            case EXHAUSTED -> entry.priority() == SpacePriority.REPLACEMENT;
+            case EXHAUSTED -> mayUseReserve(entry);
         };
+    }
+
+    /** <b>Must</b>: large values leave the last segment to compaction, which could otherwise never free space again. */
+    private boolean mayUseReserve(LogEntry entry) {
+        return switch (entry.priority()) {
+            case NORMAL, READ_REPAIR -> false;
+            case REPLACEMENT -> hasFreeSegment();
+            case DELETE -> true;
+        };
+    }
+
+    private boolean hasFreeSegment() {
+        return allocator.freeBytes() >= config.segmentBytes();
     }
 
     LogSpace space() {
@@ -441,8 +454,7 @@ final class LogWriter {
     }
 
     private boolean isRefusedNow(LogEntry entry) {
-        return (entry.type().isRejectable()
-                        && !(allocator.canDeletesWait() && entry.priority() == SpacePriority.REPLACEMENT))
+        return (entry.type().isRejectable() && !(allocator.canDeletesWait() && mayUseReserve(entry)))
                 || onClosed != null
                 || (relocationsCancelled && entry.isRelocation());
     }
@@ -530,7 +542,8 @@ final class LogWriter {
         }
         long segment = config.segmentBytes();
         long allocated = allocatedBytes();
-        if (allocated < segment / EXHAUSTED_SEGMENT_DIVISOR) {
+        long forCompaction = hasFreeSegment() ? 0 : segment;
+        if (allocated - forCompaction < segment / EXHAUSTED_SEGMENT_DIVISOR) {
             return LogSpace.EXHAUSTED;
         }
         return allocator.isFull() || allocated < segment / FULL_SEGMENT_DIVISOR ? LogSpace.FULL : LogSpace.AVAILABLE;
