@@ -7,7 +7,7 @@ work=$here/target
 REDIS_HOST=${1%:*} REDIS_PORT=${1##*:}
 export REDIS_HOST REDIS_PORT REDIS_URL="redis://$1"
 shift
-[ $# -gt 0 ] || set -- python node php ruby go java
+[ $# -gt 0 ] || set -- python node php ruby go java exporter
 mkdir -p "$work"
 
 needs() { # command, Debian packages
@@ -26,6 +26,7 @@ for language in "$@"; do
             [ -x "$work/python/bin/python" ] || python3 -m venv "$work/python"
             "$work/python/bin/pip" install --quiet --disable-pip-version-check -r requirements.txt
             "$work/python/bin/python" -B check.py
+            "$work/python/bin/python" -B query_cache.py
             ;;
         node)
             needs npm npm
@@ -34,8 +35,10 @@ for language in "$@"; do
             node check.mjs
             ;;
         php)
-            needs php "php-cli php-redis"
+            needs php "php-cli php-redis php-laravel-framework php-symfony-cache"
             php -d session.save_handler=redis -d "session.save_path='tcp://$REDIS_HOST:$REDIS_PORT?database=6'" -d redis.session.locking_enabled=1 check.php
+            php laravel.php
+            php symfony.php
             ;;
         ruby)
             needs ruby "ruby ruby-activesupport ruby-redis"
@@ -48,6 +51,11 @@ for language in "$@"; do
         java)
             "$here/../../mvnw" -B -q compile dependency:build-classpath -Dmdep.outputFile=target/classpath
             "${JAVA_HOME:+$JAVA_HOME/bin/}java" -cp "target/classes:$(cat target/classpath)" Check
+            ;;
+        exporter)
+            needs prometheus-redis-exporter prometheus-redis-exporter
+            needs redis-cli redis-tools
+            python3 -B check.py
             ;;
     esac
 done

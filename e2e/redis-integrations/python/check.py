@@ -1,4 +1,4 @@
-"""Django's cache and sessions, Flask-Session, Flask-Limiter and the lock of redis-py."""
+"""Django's cache and sessions, Flask-Session, Flask-Limiter, fastapi-cache2 and the lock of redis-py."""
 import os
 import unittest
 import uuid
@@ -8,9 +8,13 @@ import flask
 import flask_limiter
 import flask_session
 import redis
+import redis.asyncio
 import redis.backoff
 import redis.retry
 from django.conf import settings
+from fastapi_cache import FastAPICache
+from fastapi_cache.backends.redis import RedisBackend
+from fastapi_cache.decorator import cache as cached
 
 URL = os.environ["REDIS_URL"]
 
@@ -87,6 +91,33 @@ class Integrations(unittest.TestCase):
         key = uuid.uuid4().hex
         self.assertRaises(redis.ConnectionError, lossy(0).incrby, key, 1_000_000)
         self.assertEqual(redis.from_url(URL).get(key), b"1000000")
+
+
+class FastApi(unittest.IsolatedAsyncioTestCase):
+    async def test_cache(self) -> None:
+        client = redis.asyncio.from_url(URL + "/11")
+        self.addAsyncCleanup(client.aclose)
+        prefix = uuid.uuid4().hex
+        FastAPICache.init(RedisBackend(client), prefix=prefix)
+        calls: list[int] = []
+
+        async def square(n: int) -> int:
+            calls.append(n)
+            return n * n
+
+        async def misses(namespace: str, keys: int) -> int:
+            calls.clear()
+            function = cached(expire=600, namespace=namespace)(square)
+            self.assertEqual([await function(n) for n in range(keys)], [n * n for n in range(keys)])
+            return len(calls)
+
+        self.assertEqual(await misses("kept", 3), 3)
+        for keys in [5, 300]:
+            self.assertEqual([await misses("cleared", keys), await misses("cleared", keys)], [keys, 0])
+            await FastAPICache.clear(namespace="cleared")
+            self.assertEqual(await client.keys(f"{prefix}:cleared:*"), [])
+            self.assertEqual([await misses("kept", 3), await misses("cleared", 1)], [0, 1])
+            await FastAPICache.clear(namespace="cleared")
 
 
 unittest.main()
