@@ -9,6 +9,8 @@ import io.kvcluster.node.seams.PowerCut;
 import io.kvcluster.node.seams.ProcessHalted;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
+import io.kvcluster.node.storage.index.IndexFactory;
+import io.kvcluster.node.storage.log.CompactionBounds;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.LogFiles;
 import io.kvcluster.node.storage.log.SpacePriority;
@@ -227,6 +229,68 @@ class StoreDiskTest {
         }
         runForSeconds(node, 60);
         assertThat(put(node, 0, "more", new byte[900], 1)).isInstanceOf(AppendResult.Durable.class);
+    }
+
+    /** A segment of several slices is relocated over time, while small writes keep arriving. */
+    @Test
+    void deletesLeaveTheLastSegmentToARunningCompaction() throws StoreException {
+        int segmentBytes = 16 << 20;
+        SimulatedStore node = SimulatedStore.open(
+                1,
+                disk,
+                "boot",
+                SimulatedStore.config(new Durability.Fsync(), new CompactionBounds(50, 64 << 10), segmentBytes),
+                IndexFactory.of(8 << 20, 64 << 20));
+        node.awaitReady();
+        for (int key = 0; key < 4_000; key++) {
+            put(node, key % 4, "key-" + key, new byte[7_000], 1 + key);
+        }
+        for (int key = 0; key < 4_000; key += 6) {
+            put(node, key % 4, "key-" + key, null, 10_000 + key);
+        }
+        runForSeconds(node, 2);
+        disk.capacity(used() + segmentBytes / 4);
+        runForSeconds(node, 3);
+        assertThat(node.store.report().compaction().rewrittenBytes())
+                .as("a round has begun")
+                .isPositive();
+        assertThat(node.store.report().compaction().rounds()).isZero();
+
+        for (int i = 0; i < 4_000; i++) {
+            Dot dot = new Dot(20_000 + i, new Actor(1, 1));
+            KeyRecord gone = new KeyRecord(KeyOwnership.LEADERLESS, List.of(Sibling.tombstone(dot)), Context.of(dot));
+            Key key = Key.of("x".repeat(3_000) + i % 8);
+            node.runOnLoop(
+                    0,
+                    () -> node.store.append(
+                            0, key, RecordCodec.encode(gone.meta()), RecordCodec.encode(gone), dot.hlc(), _ -> {}));
+            node.environment.runFor(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+        runForSeconds(node, 30);
+
+        assertThat(node.store.report().compaction().rounds()).isPositive();
+    }
+
+    @Test
+    void aRefusedDeleteStartsTheCompactionOfSegmentsThatAreMostlyLive() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk, IndexFactory.of(8 << 20, 64 << 20));
+        for (int key = 0; key < 600; key++) {
+            put(node, key % 4, "key-" + key, new byte[900], 1 + key);
+        }
+        runForSeconds(node, 2);
+        disk.capacity(used() + SimulatedStore.config(new Durability.Fsync()).segmentBytes() * 2L);
+        runForSeconds(node, 2);
+        for (int key = 0; key < 600; key += 50) {
+            put(node, key % 4, "key-" + key, null, 1_000 + key);
+        }
+        for (int key = 0;
+                !put(node, key % 4, "absent-".repeat(500) + key, null, 2_000 + key)
+                        .equals(FULL);
+                key++) {}
+
+        runForSeconds(node, 5);
+
+        assertThat(put(node, 1, "absent-".repeat(501), null, 10_000)).isInstanceOf(AppendResult.Durable.class);
     }
 
     @Test

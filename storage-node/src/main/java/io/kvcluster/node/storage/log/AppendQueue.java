@@ -1,9 +1,14 @@
 package io.kvcluster.node.storage.log;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The queue of entries for the log loop: many producers, one consumer, bounded by count and by bytes. */
@@ -14,6 +19,10 @@ final class AppendQueue {
     private final AtomicInteger entries = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean wakeupPending = new AtomicBoolean();
+
+    // Owned by the consumer.
+    private final ArrayDeque<LogEntry> ahead = new ArrayDeque<>();
+    private boolean othersWait;
 
     AppendQueue(int maxEntries, long maxBytes) {
         this.maxEntries = maxEntries;
@@ -46,19 +55,56 @@ final class AppendQueue {
     }
 
     @Nullable LogEntry peek() {
-        return waiting.peek();
+        return ahead.isEmpty() && !othersWait ? waiting.peek() : ahead.peek();
+    }
+
+    /** If true, only the relocated entries that are queued now can be taken. They are older than any entry that they pass. */
+    void offerOnlyRelocations(boolean only) {
+        othersWait = only;
+        if (only) {
+            ahead.addAll(extract(waiting, LogEntry::isRelocation));
+        }
+    }
+
+    /** Removes the matching entries. <b>Must</b>: the others keep their place, because producers add entries meanwhile. */
+    List<LogEntry> remove(Predicate<LogEntry> test) {
+        List<LogEntry> removed = extract(ahead, test);
+        removed.addAll(extract(waiting, test));
+        removed.forEach(this::onRemoved);
+        return removed;
+    }
+
+    private static List<LogEntry> extract(Iterable<LogEntry> from, Predicate<LogEntry> test) {
+        List<LogEntry> found = new ArrayList<>();
+        for (Iterator<LogEntry> each = from.iterator(); each.hasNext(); ) {
+            LogEntry entry = each.next();
+            if (test.test(entry)) {
+                each.remove();
+                found.add(entry);
+            }
+        }
+        return found;
+    }
+
+    boolean hasRelocation() {
+        return !ahead.isEmpty() || waiting.stream().anyMatch(LogEntry::isRelocation);
     }
 
     /** Removes and returns the first entry. The queue must not be empty. */
     LogEntry take() {
-        LogEntry head = waiting.remove();
-        entries.decrementAndGet();
-        bytes.addAndGet(-head.payloadBytes());
+        LogEntry head = ahead.isEmpty() ? waiting.remove() : ahead.remove();
+        onRemoved(head);
         return head;
     }
 
+    private void onRemoved(LogEntry entry) {
+        entries.decrementAndGet();
+        bytes.addAndGet(-entry.payloadBytes());
+    }
+
+    /** Whether no entry can be taken. */
     boolean isEmpty() {
-        return waiting.isEmpty();
+        return peek() == null;
     }
 
     int depth() {

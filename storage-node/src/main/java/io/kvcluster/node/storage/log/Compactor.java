@@ -167,6 +167,10 @@ final class Compactor implements CompactionRound.Host {
         if (!pendingRemovals.isEmpty() && !saving) {
             saveRemovals();
         }
+        // Must: no further garbage arises while deletes are refused, and the entries that wait need space too.
+        if (setup.log.wasBlocked()) {
+            urgentUntilNanos = setup.clock.nanos() + URGENT_NANOS;
+        }
         checkNow();
         setup.loop.schedule(CHECK_INTERVAL_NANOS, this::checkPeriodically);
     }
@@ -206,6 +210,7 @@ final class Compactor implements CompactionRound.Host {
         liveBytes = 0;
         double least = 1;
         SealedSegment emptiest = null;
+        long emptiestBytes = 0;
         for (SealedSegment segment : segments) {
             int number = segment.number();
             long live = referencedBytes.getOrDefault(number, 0L) + retainedBytes.getOrDefault(number, 0L);
@@ -220,6 +225,7 @@ final class Compactor implements CompactionRound.Host {
             if (ratio < least && setup.clock.nanos() >= retryAtNanos.getOrDefault(number, Long.MIN_VALUE)) {
                 least = ratio;
                 emptiest = segment;
+                emptiestBytes = live;
             }
         }
         boolean shortOfSpace = setup.log.isLowOnSpace();
@@ -235,14 +241,31 @@ final class Compactor implements CompactionRound.Host {
         }
         if (100 * least >= limit && isSpaceAwaited()) {
             if (isWorthSealing(segments, referencedBytes)) {
-                setup.log.sealEarly();
+                seal();
                 return;
             }
             limit = LAST_RESORT_LIVE_PERCENT;
         }
-        if (emptiest != null && 100 * least < limit && view().sealed().contains(emptiest)) {
+        // A round that cannot finish would take the space of deletes, or that of recording an earlier round's removal.
+        long keptBytes = undeleted > 0 ? setup.log.segments().length() : 0;
+        boolean fits = emptiestBytes + keptBytes <= setup.log.relocationBytes();
+        if (emptiest != null && 100 * least < limit && fits && view().sealed().contains(emptiest)) {
             startRound(emptiest);
         }
+        updateLog();
+    }
+
+    private void seal() {
+        setup.log.setCompacting(
+                setup.log.relocationBytes() >= setup.log.segments().length());
+        if (setup.log.sealEarly()) {
+            checkNow();
+        }
+    }
+
+    /** The deletion of a segment can depend on other entries, and returns a segment. */
+    private void updateLog() {
+        setup.log.setCompacting(round != null && undeleted == 0);
     }
 
     /** False while the space of a compacted segment is about to return. */
@@ -303,6 +326,7 @@ final class Compactor implements CompactionRound.Host {
         } else {
             remove(victim);
         }
+        updateLog();
         notifyIfStopped();
     }
 
@@ -382,8 +406,12 @@ final class Compactor implements CompactionRound.Host {
 
     private void onFilesDeleted(int segments) {
         undeleted -= segments;
+        updateLog();
         saving = false;
         setup.log.checkDiskSpace();
+        if (setup.log.isLowOnSpace()) {
+            setup.files.offer(() -> setup.loop.post(this::checkNow)); // It follows the space check.
+        }
         if (!stopped && !pendingRemovals.isEmpty()) {
             saveRemovals();
         }

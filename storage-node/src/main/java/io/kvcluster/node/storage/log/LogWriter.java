@@ -60,6 +60,8 @@ final class LogWriter {
     private boolean idleTimerArmed;
     private boolean stopped;
     private boolean relocationsCancelled;
+    private boolean blocked;
+    private boolean compacting;
     /** Consecutive rollbacks of the current batch. */
     private int rollbacks;
 
@@ -267,16 +269,47 @@ final class LogWriter {
         return now;
     }
 
-    /** Seals the active segment, so that it can be compacted. If the next one is not ready, only requests that. */
-    void sealEarly() {
+    /** Seals the active segment, so that it can be compacted. If the next one is not ready, requests that and returns false. */
+    boolean sealEarly() {
+        if (closing || batchWriter.isRolledBack()) {
+            return false;
+        }
         try {
-            if (!closing && !batchWriter.isRolledBack() && !rotate(segments.version())) {
+            boolean sealed = rotate(segments.version());
+            if (!sealed) {
                 allocator.setPurpose(SegmentAllocator.Purpose.RELOCATION);
             }
             report = makeReport();
+            return sealed;
         } catch (IOException error) {
             fail(error);
+            return false;
         }
+    }
+
+    /**
+     * Sets whether compaction needs space before it frees any.
+     *
+     * <p><b>Must</b>: other entries then wait if only its segment is left. Even small ones could otherwise use it up.
+     */
+    void setCompacting(boolean now) {
+        boolean ended = compacting && !now;
+        compacting = now;
+        if (ended && queue.depth() > 0) {
+            wake();
+        }
+    }
+
+    /** The space that relocated entries may use. */
+    long relocationBytes() {
+        return allocatedBytes() + allocator.freeBytes() / config.segmentBytes() * config.segmentBytes();
+    }
+
+    /** Whether a delete has found no space since the last call. */
+    boolean wasBlocked() {
+        boolean was = blocked;
+        blocked = false;
+        return was;
     }
 
     /** Rechecks the free space after files were deleted. */
@@ -316,6 +349,7 @@ final class LogWriter {
             return;
         }
         try {
+            queue.offerOnlyRelocations(compacting && space == LogSpace.EXHAUSTED && !hasFreeSegment() && !closing);
             LogEntry first = queue.peek();
             if (batchWriter.isRolledBack()) {
                 retryRolledBackBatch();
@@ -433,19 +467,15 @@ final class LogWriter {
         if (!isLowOnSpace() && onClosed == null) {
             return;
         }
+        blocked |= !allocator.canDeletesWait();
         Refusal why = isLowOnSpace() ? Refusal.DISK_FULL : Refusal.FAILED;
-        SegmentAllocator.Purpose purpose = SegmentAllocator.Purpose.WRITES;
-        for (int waiting = queue.depth(); waiting > 0 && !queue.isEmpty(); waiting--) {
-            LogEntry entry = queue.take();
-            if (isRefusedNow(entry)) {
-                batchWriter.refuse(entry, why);
-                discardedWrites |= !entry.isRelocation();
-            } else {
-                purpose = purpose.max(
-                        entry.isRelocation() ? SegmentAllocator.Purpose.RELOCATION : SegmentAllocator.Purpose.DELETES);
-                queue.offer(entry, true);
-            }
+        for (LogEntry entry : queue.remove(this::isRefusedNow)) {
+            batchWriter.refuse(entry, why);
+            discardedWrites |= !entry.isRelocation();
         }
+        SegmentAllocator.Purpose purpose = queue.hasRelocation()
+                ? SegmentAllocator.Purpose.RELOCATION
+                : queue.isEmpty() ? SegmentAllocator.Purpose.WRITES : SegmentAllocator.Purpose.DELETES;
         allocator.setPurpose(purpose);
         batchWriter.postCallbacks();
         if (queue.isEmpty()) {
