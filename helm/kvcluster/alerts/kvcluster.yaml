@@ -83,6 +83,13 @@ groups:
           summary: "A Lua script occupies a thread of node {{ $labels.namespace }}/{{ $labels.pod }} beyond its deadline"
           description: "A node has two script threads. When both are occupied, its scripts time out until the pod restarts."
           runbook_url: "docs/guides/troubleshooting.md#kvscriptstuck"
+      - alert: KvRedisCommandsRefused
+        expr: increase(kvstore_resp_refusals_total[15m]) > 0 or (kvstore_resp_refusals_total unless kvstore_resp_refusals_total offset 15m)
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} has refused the Redis command {{ $labels.command }} (cause: {{ $labels.cause }})"
+          description: "Redis would have run it. Libraries often hide the error, so a cache may keep stale entries."
+          runbook_url: "docs/guides/troubleshooting.md#kvrediscommandsrefused"
       - alert: KvOverloaded
         expr: sum by (namespace, cluster, pod) (rate(kvstore_overload_rejections_total[5m])) > 1
         for: 5m

@@ -49,7 +49,8 @@ final class Messages {
         long millis = Math.max(1, expiresAt.toEpochMilli());
         return put.toBuilder()
                 .setExpiresAtMillis(millis)
-                .setTtlMillis(Math.max(1, millis - System.currentTimeMillis()))
+                .setTtlMillis(
+                        Math.min(Math.max(1, millis - System.currentTimeMillis()), RequestOptions.MAX_TTL.toMillis()))
                 .build();
     }
 

@@ -21,7 +21,7 @@ public record RequestOptions(
         Level level, Duration timeout, ByteString context, Duration ttl, Replication replication, Resend resend) {
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
     private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
-    private static final Duration MAX_TTL = Duration.ofDays(3650);
+    static final Duration MAX_TTL = Duration.ofDays(3650);
 
     /** The cluster's default level and replication, a timeout of 5 s, no context and no TTL. */
     public static final RequestOptions DEFAULT =

@@ -49,7 +49,10 @@ public final class PeerProtocol {
     /** Claims, requests that only replay a receipt, and the import of receipts. */
     public static final int CLAIMS = 16;
 
-    public static final int NEWEST = 16;
+    /** Receipts of forwarded puts and deletes, conditions on tombstones, and expiry times in listings. */
+    public static final int REPEATED_PUTS = 17;
+
+    public static final int NEWEST = 17;
 
     private PeerProtocol() {}
 }

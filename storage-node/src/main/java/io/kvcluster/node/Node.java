@@ -262,7 +262,7 @@ final class Node {
                                 redis.settings(),
                                 scripts,
                                 core.lookups(),
-                                core::nowMillis,
+                                core.clusterState(),
                                 environment.newRandom("resp"))));
         resp.ifPresent(server -> metrics.registerRedis(server.stats(), scripts));
 
@@ -297,7 +297,8 @@ final class Node {
                         core.moves(),
                         core.backups(),
                         core.links(),
-                        () -> security.status(transport)));
+                        () -> security.status(transport),
+                        () -> resp.map(RespServer::recentRefusals).orElse(List.of())));
         transport.start(
                 List.of(
                         new NodeAdminService(

@@ -5,6 +5,7 @@ import io.kvcluster.node.admin.MoveReport;
 import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.backup.BackupServices;
 import io.kvcluster.node.backup.Backups;
+import io.kvcluster.node.command.ClusterState;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
@@ -580,6 +581,10 @@ public final class NodeCore {
 
     public Lookups lookups() {
         return lookups;
+    }
+
+    public ClusterState clusterState() {
+        return coordination.state();
     }
 
     /** The cluster's time, by which values expire. Thread-safe. */

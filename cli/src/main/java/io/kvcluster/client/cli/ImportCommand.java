@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.DoubleSupplier;
@@ -166,7 +167,7 @@ final class ImportCommand implements Callable<Integer> {
             refuseToOverwrite();
         }
         try (RedisServer server = RedisServer.connect(file, System.getenv("REDISCLI_AUTH"), redisCa)) {
-            Map<String, Long> calls = dryRun ? RedisUsage.calls(server) : Map.of();
+            Optional<Map<String, Long>> calls = dryRun ? RedisUsage.calls(server) : Optional.empty();
             RedisSurvey first = new RedisSurvey();
             RedisRecords records = new RedisRecords(server, first);
             InputScan scan = newScan();
@@ -176,7 +177,7 @@ final class ImportCommand implements Callable<Integer> {
                 scan.read(records, first::count);
             }
             if (dryRun) {
-                return first.print(output, server.name(), calls) ? ExitCode.OK : ExitCode.FAILED;
+                return first.print(output, server, calls) ? ExitCode.OK : ExitCode.FAILED;
             }
             requireSupported(first, "Nothing was stored. To import the other keys, add --skip-unsupported.");
             RedisSurvey second = new RedisSurvey();

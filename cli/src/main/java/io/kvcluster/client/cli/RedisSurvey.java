@@ -9,16 +9,23 @@ import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.client.records.Entry;
 import io.kvcluster.client.redis.RedisRecords;
+import io.kvcluster.client.redis.RedisServer;
 import io.kvcluster.client.redis.RedisUsage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The first pass over a Redis database: what an import would store, and what it cannot. */
 final class RedisSurvey implements RedisRecords.Unsupported {
     private static final int EXAMPLES = 3;
+    private static final List<String> NEVER_CHECKED = List.of(
+            "commands that the server has not received since its statistics were reset",
+            "the options and sizes of commands, and what transactions contain",
+            "the contents of scripts, such as their Lua libraries and the number of their keys",
+            "whether the application relies on eviction");
 
     private final Map<ValueType, Long> keysByType = new TreeMap<>();
     private final Map<String, Long> keysByCause = new TreeMap<>();
@@ -48,14 +55,20 @@ final class RedisSurvey implements RedisRecords.Unsupported {
     }
 
     /**
-     * Prints the result of {@code --dry-run}, and returns whether the application fits.
+     * Prints the result of {@code --dry-run}, and returns whether it shows no obstacle.
      *
-     * @param calls by command
+     * @param statistics the calls by command; empty if they are unknown
      */
-    boolean print(Output output, String source, Map<String, Long> calls) {
+    boolean print(Output output, RedisServer server, Optional<Map<String, Long>> statistics) {
+        String source = server.name();
+        Map<String, Long> calls = statistics.orElse(Map.of());
+        Map<String, String> settings = RedisUsage.settings(calls.keySet(), server.database());
+        List<String> unchecked = statistics.isEmpty()
+                ? List.of("the commands of the application, because this user may not send INFO")
+                : NEVER_CHECKED;
         Map<String, Long> missing = Maps.filterKeys(calls, RedisUsage::isMissing);
         boolean fits = missing.isEmpty() && keysByCause.isEmpty();
-        boolean scripts = calls.keySet().stream().anyMatch(command -> command.startsWith("eval"));
+        boolean scripts = RedisUsage.usesScripts(calls.keySet());
         ObjectNode json = Output.object()
                 .put("form", source)
                 .put("fits", fits)
@@ -64,6 +77,8 @@ final class RedisSurvey implements RedisRecords.Unsupported {
         keysByType.forEach((type, count) -> json.withObjectProperty("keys").put(type.text(), count));
         keysByCause.forEach(json.putObject("unsupportedKeys")::put);
         missing.forEach(json.putObject("unsupportedCommands")::put);
+        settings.forEach(json.putObject("settings")::put);
+        unchecked.forEach(json.putArray("notChecked")::add);
         output.result(json, out -> {
             out.println(source + " has " + Units.bytes(bytes) + " that kvcluster can store.");
             keysByType.forEach((type, count) -> out.println("  " + type.text() + ": " + Units.count(count)));
@@ -71,12 +86,11 @@ final class RedisSurvey implements RedisRecords.Unsupported {
             missing.forEach((command, count) -> out.println("Unsupported: the command "
                     + command.toUpperCase(Locale.ROOT).replace('|', ' ') + " (calls in any database: "
                     + Units.count(count) + ")"));
-            if (scripts) {
-                out.println("The application uses scripts, so set spec.resp.scripts.");
-            }
+            settings.forEach((field, reason) -> out.println("Set spec.resp." + field + ": " + reason + "."));
+            unchecked.forEach(each -> out.println("Not checked: " + each + "."));
             out.println(
                     fits
-                            ? "The application fits, as far as its keys and INFO commandstats show. Nothing was stored."
+                            ? "These checks found no obstacle. Test the application, and watch the cluster's Warning condition for refused commands. Nothing was stored."
                             : "The application does not fit unchanged. Nothing was stored.");
         });
         return fits;

@@ -109,6 +109,7 @@ enum RecordSchema {
     private static final Set<String> ETCD_COUNTERS = Set.of("create_revision", "mod_revision", "version");
     private static final Set<String> REDIS_METADATA = Set.of("db", "size");
     private static final Duration MAX_TTL = Duration.ofDays(3650);
+    private static final Instant LATEST_EXPIRY = Instant.parse("9999-12-31T23:59:59Z");
 
     private final String displayName;
 
@@ -172,10 +173,10 @@ enum RecordSchema {
     private static Optional<Instant> expiresAt(RecordFields members) throws IOException {
         Optional<String> text = members.optionalText("expiresAt");
         String rule = "\"expiresAt\" is \"" + text.orElse("")
-                + "\", but must be a time such as 2030-01-31T12:00:00Z, at most ten years from now";
+                + "\", but must be a time such as 2030-01-31T12:00:00Z, before the year 10000";
         try {
             Optional<Instant> time = text.map(Instant::parse);
-            if (time.filter(Instant.now().plus(MAX_TTL)::isBefore).isPresent()) {
+            if (time.filter(LATEST_EXPIRY::isBefore).isPresent()) {
                 throw members.error(rule);
             }
             return time;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.common.base.Utf8;
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
@@ -11,7 +12,6 @@ import io.kvcluster.client.ValueType;
 import io.kvcluster.client.records.Entry;
 import io.kvcluster.client.records.RecordSource;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Protocol.Command;
 
@@ -37,8 +38,12 @@ public final class RedisRecords implements RecordSource {
 
     private static final int KEY_BYTES = 4096;
     private static final int VALUE_BYTES = 1 << 20;
-    private static final Duration MAX_TTL = Duration.ofDays(3650);
-    private static final Pattern RESERVED = Pattern.compile("kvcluster\\.db\\.([1-9]|1[0-5])/");
+
+    /** A node stores no later time. */
+    private static final Instant LATEST_EXPIRY = Instant.ofEpochMilli((1L << 47) - 1);
+
+    private static final ByteString EMPTY_NAME = ByteString.copyFromUtf8("kvcluster.db.0/");
+    private static final Pattern RESERVED = Pattern.compile("kvcluster\\.db\\.(([1-9]|1[0-5])/|0/\\z)");
     private static final String TOO_LARGE = "a value of more than 1 MiB";
 
     /** Redis's memory for the values of one pipeline. No value that fits takes more, so a larger one is not fetched. */
@@ -54,6 +59,8 @@ public final class RedisRecords implements RecordSource {
     private final long totalKeys;
     private @Nullable String cursor = "0";
     private volatile double fraction;
+    private boolean fieldsCanExpire = true;
+    private boolean usesTransactions = true;
     private long scanned;
     private long returned;
 
@@ -114,23 +121,76 @@ public final class RedisRecords implements RecordSource {
     }
 
     private Optional<String> keyProblem(byte[] key) {
-        if (key.length == 0 || prefix.size() + key.length > KEY_BYTES) {
-            return Optional.of("a name that is empty or longer than " + (KEY_BYTES - prefix.size()) + " bytes");
+        if (prefix.size() + key.length > KEY_BYTES) {
+            return Optional.of("a name of more than " + (KEY_BYTES - prefix.size()) + " bytes");
         }
         return prefix.isEmpty() && RESERVED.matcher(new String(key, UTF_8)).lookingAt()
                 ? Optional.of("a name with the reserved prefix of another database")
                 : Optional.empty();
     }
 
-    /** <b>Must</b>: a value and its TTL are read in one transaction. */
     private void fetch() throws IOException {
         List<Candidate> batch = new ArrayList<>();
         for (long bytes = 0;
                 bytes < FETCHED_BYTES && !candidates.isEmpty();
                 bytes += batch.getLast().memoryBytes()) {
-            Candidate next = candidates.removeFirst();
-            batch.add(next);
-            server.send(Command.MULTI);
+            batch.add(candidates.removeFirst());
+        }
+        removeExpiringFields(batch);
+        // Before the request, so that no key lives longer than in Redis.
+        Instant now = Instant.now();
+        List<Object> results = readValuesAndTtls(batch);
+        for (int i = 0; i < batch.size(); i++) {
+            long ttlMillis = server.expect(results.get(2 * i + 1), Long.class);
+            if (ttlMillis >= -1 && results.get(2 * i) != null) {
+                add(
+                        batch.get(i),
+                        server.expect(results.get(2 * i), Object.class),
+                        ttlMillis < 0
+                                ? Optional.empty()
+                                : Optional.of(Comparators.min(now.plusMillis(ttlMillis), LATEST_EXPIRY)));
+            }
+        }
+    }
+
+    /** <b>Must</b> precede the read of the values. A field that expires in between would otherwise be copied without its TTL. */
+    private void removeExpiringFields(List<Candidate> batch) throws IOException {
+        List<Candidate> hashes = batch.stream()
+                .filter(each -> fieldsCanExpire && each.type() == ValueType.HASH)
+                .toList();
+        for (Candidate hash : hashes) {
+            server.send(Command.HKEYS, hash.key());
+        }
+        Iterator<Object> names = server.replies().iterator();
+        for (Candidate hash : hashes) {
+            // The empty name keeps the command valid for a hash that is gone.
+            List<byte[]> fields = Lists.asList(
+                    new byte[0],
+                    strings(server.expect(names.next(), List.class)).toArray(byte[][]::new));
+            Stream<byte[]> head = Stream.of(
+                    hash.key(),
+                    "FIELDS".getBytes(UTF_8),
+                    Integer.toString(fields.size()).getBytes(UTF_8));
+            server.send(Command.HPTTL, Stream.concat(head, fields.stream()).toArray(byte[][]::new));
+        }
+        Iterator<Object> replies = server.replies().iterator();
+        for (Candidate hash : hashes) {
+            Object reply = replies.next();
+            fieldsCanExpire &= !RedisServer.isError(reply, "ERR unknown command");
+            List<?> ttls = fieldsCanExpire ? server.expect(reply, List.class) : List.of();
+            if (ttls.stream().anyMatch(ttl -> (Long) ttl >= 0)) {
+                unsupported.add(ByteString.copyFrom(hash.key()), "hash fields with their own TTL");
+                batch.remove(hash);
+            }
+        }
+    }
+
+    /** Reads each value with its TTL in a transaction, unless the server is out of memory or the user may only read. */
+    private List<Object> readValuesAndTtls(List<Candidate> batch) throws IOException {
+        for (Candidate next : batch) {
+            if (usesTransactions) {
+                server.send(Command.MULTI);
+            }
             server.send(
                     switch (next.type()) {
                         case STRING -> Command.GET;
@@ -139,24 +199,23 @@ public final class RedisRecords implements RecordSource {
                     },
                     next.key());
             server.send(Command.PTTL, next.key());
-            server.send(Command.EXEC);
-        }
-        // Before the request, so that no key lives longer than in Redis.
-        Instant now = Instant.now();
-        List<Object> replies = server.replies();
-        for (Object reply : replies) {
-            server.expect(reply, Object.class);
-        }
-        for (int i = 0; i < batch.size(); i++) {
-            List<?> results = (List<?>) replies.get(4 * i + 3);
-            long ttlMillis = server.expect(results.getLast(), Long.class);
-            if (ttlMillis >= -1 && results.getFirst() != null) {
-                add(
-                        batch.get(i),
-                        server.expect(results.getFirst(), Object.class),
-                        ttlMillis < 0 ? Optional.empty() : Optional.of(now.plusMillis(ttlMillis)));
+            if (usesTransactions) {
+                server.send(Command.EXEC);
             }
         }
+        List<Object> replies = server.replies();
+        if (!usesTransactions) {
+            return replies;
+        }
+        List<Object> results = new ArrayList<>();
+        for (int i = 0; i < batch.size(); i++) {
+            if (!(replies.get(4 * i + 3) instanceof List<?> pair)) {
+                usesTransactions = false;
+                return readValuesAndTtls(batch);
+            }
+            results.addAll(pair);
+        }
+        return results;
     }
 
     private void add(Candidate candidate, Object value, Optional<Instant> expiresAt) {
@@ -168,13 +227,16 @@ public final class RedisRecords implements RecordSource {
                         .sum();
         if (storedBytes > VALUE_BYTES) {
             unsupported.add(key, TOO_LARGE);
-        } else if (expiresAt.filter(Instant.now().plus(MAX_TTL)::isBefore).isPresent()) {
-            unsupported.add(key, "a TTL of more than 3650 days");
         } else {
             ByteString text = value instanceof byte[] string
                     ? ByteString.copyFrom(string)
                     : json(strings(value), candidate.type());
-            fetched.add(new Entry(prefix.concat(key), text, expiresAt, List.of()).as(candidate.type()));
+            fetched.add(new Entry(
+                            prefix.isEmpty() && key.isEmpty() ? EMPTY_NAME : prefix.concat(key),
+                            text,
+                            expiresAt,
+                            List.of())
+                    .as(candidate.type()));
         }
     }
 

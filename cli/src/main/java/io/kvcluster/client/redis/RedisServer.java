@@ -7,13 +7,15 @@ import io.kvcluster.security.Pem;
 import io.kvcluster.security.TlsManagers;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
+import java.net.URLDecoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -30,6 +32,10 @@ import redis.clients.jedis.exceptions.JedisException;
 public final class RedisServer implements Closeable {
     private static final int DEFAULT_PORT = 6379;
     private static final int TIMEOUT_MILLIS = 10_000;
+
+    /** {@code URI} would reject the underscore that container names often have. */
+    private static final Pattern URL = Pattern.compile(
+            "rediss?://(?:(?<login>(?:[^/%@]|%\\p{XDigit}{2})*+)@)?(?<host>[\\w.-]+|\\[[\\w:.%]+])(?::(?<port>\\d{1,5})?)?(?:/(?<database>[0-9]|1[0-5])?)?");
 
     private final Connection connection;
     private final String name;
@@ -52,60 +58,73 @@ public final class RedisServer implements Closeable {
      * @throws IOException if the URL is invalid, or the server is unreachable or part of a Redis Cluster
      */
     public static RedisServer connect(String url, @Nullable String password, @Nullable Path ca) throws IOException {
-        URI uri = parse(url);
-        int database =
-                uri.getPath().length() <= 1 ? 0 : Integer.parseInt(uri.getPath().substring(1));
-        HostAndPort address = new HostAndPort(uri.getHost(), uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort());
-        String name = uri.getScheme() + "://" + address + "/" + database;
-        String[] login = Objects.requireNonNullElse(uri.getUserInfo(), "").split(":", 2);
+        Matcher parts = parse(url);
+        boolean tls = url.startsWith("rediss:");
+        int database = parts.group("database") == null ? 0 : Integer.parseInt(parts.group("database"));
+        HostAndPort address = new HostAndPort(parts.group("host"), port(parts));
+        String name = (tls ? "rediss://" : "redis://") + address + "/" + database;
+        List<String> login = Stream.of(
+                        Objects.requireNonNullElse(parts.group("login"), "").split(":", 2))
+                .map(part -> URLDecoder.decode(part.replace("+", "%2B"), UTF_8))
+                .toList();
+        // As in redis-cli, a single word is the password, unless there is another one.
+        boolean hasUser = !login.getFirst().isEmpty() && (login.size() == 2 || password != null);
+        boolean hasPassword =
+                login.size() == 2 || (!hasUser && !login.getFirst().isEmpty());
         DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder()
                 .serverDefaultProtocol()
                 .clientSetInfoConfig(ClientSetInfoConfig.DISABLED)
                 .timeoutMillis(TIMEOUT_MILLIS)
-                .user(login[0].isEmpty() ? null : login[0])
-                .password(login.length == 2 ? login[1] : password)
+                .user(hasUser ? login.getFirst() : null)
+                .password(hasPassword ? login.getLast() : password)
                 .database(database);
-        if (uri.getScheme().equals("rediss")) {
+        if (tls) {
             useTls(config, ca);
         }
         try {
             RedisServer server = new RedisServer(new Connection(address, config.build()), name, database);
             // Must: SCAN covers only one shard.
-            if (server.info("cluster").contains("cluster_enabled:1")) {
+            if (server.isClusterNode()) {
                 server.close();
                 throw new IOException(
                         name + " is part of a Redis Cluster, but kv import reads only a standalone server");
             }
             return server;
         } catch (JedisException failed) {
-            throw new IOException(failure(name, failed).getMessage() + advice(uri, failed), failed);
+            throw new IOException(failure(name, failed).getMessage() + advice(tls, failed), failed);
         }
     }
 
-    private static String advice(URI uri, JedisException failed) {
+    private static String advice(boolean tls, JedisException failed) {
         if (String.valueOf(failed.getMessage()).matches("(?s).*(AUTH|WRONGPASS).*")) {
             return "\nThe password comes from the URL, or from REDISCLI_AUTH.";
         }
-        return uri.getScheme().equals("rediss")
-                ? "\nIf the server does not use TLS, change rediss:// to redis://."
-                : "";
+        return tls ? "\nIf the server does not use TLS, change rediss:// to redis://." : "";
     }
 
     /** The message omits the URL, which can contain a password. */
-    private static URI parse(String url) throws IOException {
-        try {
-            URI uri = new URI(url);
-            if (uri.getHost() != null
-                    && uri.getPort() <= 65_535
-                    && uri.getQuery() == null
-                    && uri.getPath().matches("/?|/([0-9]|1[0-5])")) {
-                return uri;
-            }
-        } catch (URISyntaxException malformed) {
-            // Reported like any other invalid URL.
+    private static Matcher parse(String url) throws IOException {
+        Matcher parts = URL.matcher(url);
+        if (parts.matches() && port(parts) <= 65_535) {
+            return parts;
         }
         throw new IOException(
-                "the Redis URL is invalid; it must be redis://[USER:PASSWORD@]HOST[:PORT][/N] or the same with rediss://, with a database N from 0 to 15");
+                "the Redis URL is invalid; it must be redis://[[USER:]PASSWORD@]HOST[:PORT][/N] or the same with rediss://, with a database N from 0 to 15");
+    }
+
+    private static int port(Matcher url) {
+        return url.group("port") == null ? DEFAULT_PORT : Integer.parseInt(url.group("port"));
+    }
+
+    /** A user that may only read cannot send INFO, but its server has HELLO. */
+    private boolean isClusterNode() throws IOException {
+        Optional<String> info = info("cluster");
+        if (info.isPresent()) {
+            return info.get().contains("cluster_enabled:1");
+        }
+        List<?> hello = call(List.class, Protocol.Command.HELLO, "2");
+        return hello.stream()
+                .anyMatch(each -> each instanceof byte[] word && new String(word, UTF_8).equals("cluster"));
     }
 
     @SuppressWarnings("deprecation") // The replacement accepts only key stores, and no PEM files.
@@ -138,7 +157,7 @@ public final class RedisServer implements Closeable {
         return name;
     }
 
-    int database() {
+    public int database() {
         return database;
     }
 
@@ -178,8 +197,18 @@ public final class RedisServer implements Closeable {
         return expect(replies().getFirst(), type);
     }
 
-    String info(String section) throws IOException {
-        return new String(call(byte[].class, Protocol.Command.INFO, section), UTF_8);
+    /** Empty if the user lacks the permission. */
+    Optional<String> info(String section) throws IOException {
+        send(Protocol.Command.INFO, section.getBytes(UTF_8));
+        Object reply = replies().getFirst();
+        return isError(reply, "NOPERM")
+                ? Optional.empty()
+                : Optional.of(new String(expect(reply, byte[].class), UTF_8));
+    }
+
+    static boolean isError(Object reply, String prefix) {
+        return reply instanceof JedisException error
+                && String.valueOf(error.getMessage()).startsWith(prefix);
     }
 
     @Override

@@ -1,8 +1,9 @@
 package io.kvcluster.client.redis;
 
 import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -19,13 +20,14 @@ public final class RedisUsage {
             scard spop sscan multi exec discard watch unwatch eval eval_ro evalsha evalsha_ro hello
             auth select ping echo quit reset time info command script|load script|exists
             script|flush client|id client|getname client|setname client|setinfo config|get
-            command|count command|info command|list
+            command|count command|info command|list memory|usage
+            sunion sunionstore sinter sinterstore sdiff sdiffstore
             """);
 
     /** Sent by replicas, monitoring, redis-cli and this import. Redis before 7 reports no subcommands. */
     private static final Set<String> NOT_OF_APPLICATIONS = words("""
-            acl bgrewriteaof bgsave client cluster command config debug failover lastsave latency memory module monitor psync
-            replconf replicaof role save script shutdown slaveof slowlog sync
+            acl bgrewriteaof bgsave client cluster command config debug failover hpttl lastsave latency memory module monitor psync
+            readonly readwrite replconf replicaof role save script shutdown slaveof slowlog sync
             """);
 
     private static final Pattern STATISTIC = Pattern.compile("^cmdstat_([^:]+):calls=([1-9]\\d*)", Pattern.MULTILINE);
@@ -36,13 +38,42 @@ public final class RedisUsage {
         return Set.of(text.strip().split("\\s+"));
     }
 
-    /** Returns the number of calls of each command since the server's statistics were reset. */
-    public static SortedMap<String, Long> calls(RedisServer server) throws IOException {
-        return STATISTIC
-                .matcher(server.info("commandstats"))
-                .results()
-                .collect(Collectors.toMap(
-                        found -> found.group(1), found -> Long.parseLong(found.group(2)), Long::sum, TreeMap::new));
+    /** Returns the number of calls of each command since the server's statistics were reset; empty if the user may not read them. */
+    public static Optional<Map<String, Long>> calls(RedisServer server) throws IOException {
+        return server.info("commandstats")
+                .map(text -> STATISTIC
+                        .matcher(text)
+                        .results()
+                        .collect(Collectors.toMap(
+                                found -> found.group(1),
+                                found -> Long.parseLong(found.group(2)),
+                                Long::sum,
+                                TreeMap::new)));
+    }
+
+    /** Maps each field of {@code spec.resp} that these commands may need to the reason. */
+    public static Map<String, String> settings(Set<String> commands, int database) {
+        Map<String, String> fields = new TreeMap<>();
+        boolean scripts = usesScripts(commands);
+        if (scripts) {
+            fields.put("scripts", "the server has run scripts");
+        }
+        if (commands.contains("flushall") || (commands.contains("flushdb") && database == 0)) {
+            fields.put(
+                    "allowFlushAll",
+                    "the server has received "
+                            + (commands.contains("flushall") ? "FLUSHALL" : "FLUSHDB, which needs it in database 0"));
+        }
+        if (scripts || commands.contains("exec") || commands.contains("mset")) {
+            fields.put(
+                    "splitLargeTransactions",
+                    "it is needed if an EXEC or MSET has more than 128 keys, or a script deletes that many");
+        }
+        return fields;
+    }
+
+    public static boolean usesScripts(Set<String> commands) {
+        return commands.stream().anyMatch(command -> command.startsWith("eval"));
     }
 
     public static boolean isMissing(String command) {

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Generates commands on a few keys, mostly valid ones. No reply depends on the time or on chance. */
+/** Generates commands on a few keys, mostly valid ones. No reply depends on the time or on random numbers. */
 final class RandomCommands {
     /** Capitals are placeholders. Expiry times are far in the future or in the past. */
     private static final List<String> TEMPLATES = List.of("""
@@ -19,34 +20,49 @@ final class RandomCommands {
         expire K T;expire K I00000 nx;pexpire K T000 xx;expireat K A;expireat K 5;pexpireat K A000 nx;pexpiretime K;expire K T nx gt
         hset K F V;hset K F N F D;hmset K F V;hsetnx K F V;hget K F;hmget K F F;hgetall K;hdel K F F;hlen K;hexists K F;hkeys K;hvals K
         hstrlen K F;hincrby K F N;hincrbyfloat K F D;hscan K 0 match P;sadd K F F;srem K F;smembers K;sismember K F;smismember K F F
-        scard K;spop K 99;spop K 0;sscan K 0 match P count 99;echo V;ping;S""".split("[;\n]"));
+        scard K;spop K 99;spop K 0;sscan K 0 match P count 99;echo V;ping
+        sunion K K K;sinter K K;sdiff K K K;sunionstore K K K;sinterstore K K K;sdiffstore K K K;get L;mget K L;exists L K;del K L;ttl L;hget L F
+        set K V ex X;set K V pxat X;expire K X;pexpireat K X;getex K px X;setex K X V;sadd K M;hset K M;S;S;S;S;S""".split("[;\n]"));
 
     /** Their replies are in no particular order. */
-    static final Set<String> UNORDERED =
-            Set.of("hgetall", "hkeys", "hvals", "hscan", "smembers", "spop", "sscan", "keys");
+    static final Set<String> UNORDERED = Set.of(
+            "hgetall", "hkeys", "hvals", "hscan", "smembers", "spop", "sscan", "keys", "sunion", "sinter", "sdiff");
 
     private static final List<String> SCRIPTS = List.of(
             // Redis's result for a returned number beyond 64 bits depends on the CPU.
             "return math.min(redis.call('incrby', KEYS[1], ARGV[1]), 2 ^ 62)",
             "local v = redis.pcall('get', KEYS[1]) if v == ARGV[1] then return redis.call('del', KEYS[1]) end return {v, type(v), 0.5}",
             "redis.call('set', KEYS[1], (tonumber(ARGV[1]) or 0) % 1000 / 8) return redis.call('hlen', ARGV[2])",
-            "return cjson.encode({redis.call('mget', KEYS[1], ARGV[2]), ARGV[1]})");
+            "return cjson.encode({redis.call('mget', KEYS[1], ARGV[2]), ARGV[1]})",
+            "redis.call('set', KEYS[1] .. ':n', ARGV[1]) return redis.call('exists', KEYS[1])",
+            "local n = 0 for _, m in ipairs(redis.call('smembers', KEYS[1])) do if #m == 1 then n = n + redis.call('del', ARGV[2] .. ':n', ARGV[2] .. m) end end return n",
+            "local all = redis.call('keys', ARGV[3] .. '*:n') for _, k in ipairs(all) do redis.call('del', k) end return #all",
+            "local n = (tonumber(ARGV[1]) or 0) % 2 ^ 40 - 99 return {bit.tohex(bit.bxor(n, bit.rol(n, 7))), struct.pack('>i3dsI2', n, n, KEYS[1], n), cmsgpack.pack(n, n / 7, {n, KEYS[1]})}",
+            "math.randomseed(#ARGV[1]) return {math.random(100), struct.unpack('<hc0', struct.pack('<hc0', #ARGV[1], ARGV[1]))}");
 
     private final Random random;
     private final String prefix;
+    private final boolean hasEmptyName;
     private final long laterSeconds = Instant.now().plus(Duration.ofDays(30)).getEpochSecond();
 
-    RandomCommands(Random random, String prefix) {
+    /** @param hasEmptyName no other session of the database uses the empty key name */
+    RandomCommands(Random random, String prefix, boolean hasEmptyName) {
+        this.hasEmptyName = hasEmptyName;
         this.random = random;
         this.prefix = prefix;
     }
 
-    static boolean hasUndeclaredKey(List<String> command) {
-        return command.size() > 1 && command.get(1).contains("ARGV[2]");
+    /** A transaction that lists keys may not store a value. */
+    static boolean listsKeys(List<String> command) {
+        return command.size() > 1 && command.get(1).contains("'keys'");
     }
 
     String key() {
-        return prefix + random.nextInt(6);
+        int choice = random.nextInt(40);
+        if (choice == 0 && hasEmptyName) {
+            return "";
+        }
+        return choice == 1 ? prefix + "k".repeat(4_000) : prefix + random.nextInt(6) + (choice < 8 ? ":n" : "");
     }
 
     List<String> next() {
@@ -58,7 +74,8 @@ final class RandomCommands {
                     "1",
                     key(),
                     expand("N").getFirst(),
-                    key());
+                    prefix + random.nextInt(6),
+                    prefix);
         }
         List<String> command = Stream.of(template.split(" "))
                 .flatMap(word -> expand(word).stream())
@@ -78,7 +95,35 @@ final class RandomCommands {
         String rest = word.substring(1);
         return switch (word.charAt(0)) {
             case 'K' -> List.of(key());
-            case 'V' -> List.of(oneOf("", "a", "value", "7", "-3", "007", " 1", "1.5", "\377\0\r\n", "x".repeat(300)));
+            case 'L' -> List.of(prefix + "k".repeat(5_000));
+            case 'M' ->
+                IntStream.range(0, random.nextInt(20) == 0 ? 20_000 : 2)
+                        .mapToObj(i -> "m" + i)
+                        .toList();
+            case 'X' ->
+                List.of(oneOf(
+                        "315576000",
+                        "2147483647",
+                        "4102444800000",
+                        "9007199254740993",
+                        "9223372036854775",
+                        "9223372036854775807",
+                        "-9223372036854775808"));
+            case 'V' ->
+                List.of(
+                        random.nextInt(100) == 0
+                                ? "y".repeat(70_000)
+                                : oneOf(
+                                        "",
+                                        "a",
+                                        "value",
+                                        "7",
+                                        "-3",
+                                        "007",
+                                        " 1",
+                                        "1.5",
+                                        "\377\0\r\n",
+                                        "x".repeat(300)));
             case 'N' ->
                 List.of(oneOf("0", "1", "-1", "12", "9223372036854775807", "-9223372036854775808", "+1", "1e2"));
             case 'D' -> List.of(oneOf("0.1", "-0.25", "3", "1e3", "5.0e-3", "123456789.987654321", "-1e17", "abc"));

@@ -3,6 +3,7 @@ package io.kvcluster.e2e.redis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import io.kvcluster.client.cli.KvMain;
 import io.kvcluster.e2e.cluster.Cluster;
@@ -84,7 +85,7 @@ final class RedisClientsCheck {
     /** Each session has its own keys, and one connection to each node. Returns its first difference. */
     private List<String> compare(ReferenceServer reference, int session) throws IOException {
         Random random = new Random(Settings.number("redis.seed", 1) * SESSIONS + session);
-        RandomCommands commands = new RandomCommands(random, "random" + session + "/");
+        RandomCommands commands = new RandomCommands(random, "random" + session + "/", session % (SESSIONS / 2) == 0);
         try (RespClient real = new RespClient(reference.address);
                 RespClient a = new RespClient(node(0));
                 RespClient b = new RespClient(node(1));
@@ -98,9 +99,7 @@ final class RedisClientsCheck {
                         .limit(random.nextBoolean() ? 1 : 1 + random.nextInt(20))
                         .collect(Collectors.toCollection(ArrayList::new));
                 sent += batch.size();
-                // A pipeline does not order undeclared keys.
-                if (random.nextInt(4) == 0
-                        || (batch.size() > 1 && batch.stream().anyMatch(RandomCommands::hasUndeclaredKey))) {
+                if (random.nextInt(4) == 0 && batch.stream().noneMatch(RandomCommands::listsKeys)) {
                     batch.addFirst(List.of("multi"));
                     batch.add(List.of(random.nextInt(20) == 0 ? "discard" : "exec"));
                     if (random.nextBoolean()) {
@@ -119,8 +118,11 @@ final class RedisClientsCheck {
                         normalize(batch, List.of(a, b, c).get(random.nextInt(3)).pipeline(batch));
                 for (int i = 0; i < batch.size(); i++) {
                     if (!expected.get(i).equals(actual.get(i))) {
-                        return List.of(batch.get(i) + " gave " + actual.get(i) + " instead of " + expected.get(i)
-                                + " in " + batch);
+                        return List.of(Stream.of(
+                                        batch.get(i), "gave", actual.get(i), "instead of", expected.get(i), "in", batch)
+                                .map(part -> Ascii.truncate(
+                                        part.toString().replaceAll("(.)\\1{99,}+", "$1..."), 2_000, "..."))
+                                .collect(Collectors.joining(" ")));
                     }
                 }
             }
@@ -187,6 +189,7 @@ final class RedisClientsCheck {
                     List.of("HSET", "h", "\377", "\0", "f", "\360\237\230\200\""),
                     List.of("SADD", "s", "b", "a"),
                     List.of("PEXPIRE", "h", "9000000"),
+                    List.of("SET", "", "empty", "EX", "2147483647"),
                     List.of("SET", "large", "x".repeat((1 << 20) + 1)),
                     List.of("RPUSH", "queue", "job")));
             real.pipeline(IntStream.range(0, 500)
@@ -220,9 +223,13 @@ final class RedisClientsCheck {
             ours.call("FLUSHDB");
             assertSucceeds(kv("import", export));
             assertThat(ours.call("PEXPIRETIME", "h")).isEqualTo(expiry);
-            assertThat(ours.call("DBSIZE").text()).isEqualTo("502");
-            for (List<String> read :
-                    List.of(List.of("hgetall", "h"), List.of("smembers", "s"), List.of("get", "k499"))) {
+            assertThat(ours.call("DBSIZE").text()).isEqualTo("503");
+            for (List<String> read : List.of(
+                    List.of("hgetall", "h"),
+                    List.of("smembers", "s"),
+                    List.of("get", "k499"),
+                    List.of("get", ""),
+                    List.of("persist", ""))) {
                 assertThat(normalize(List.of(read), ours.pipeline(List.of(read))))
                         .isEqualTo(normalize(List.of(read), real.pipeline(List.of(read))));
             }
@@ -231,6 +238,54 @@ final class RedisClientsCheck {
 
     private static void assertSucceeds(Run run) {
         assertThat(run.exitCode()).as(run.output()).isZero();
+    }
+
+    @Test
+    void aDryRunNamesTheSettingsAndWhatItHasNotChecked(@TempDir Path directory) throws Exception {
+        try (ReferenceServer source = new ReferenceServer(directory);
+                RespClient real = new RespClient(source.address)) {
+            real.pipeline(List.of(
+                    List.of("FLUSHDB"),
+                    List.of("MULTI"),
+                    List.of("SET", "a", "1"),
+                    List.of("EXEC"),
+                    List.of("EVAL", "return 1", "0")));
+            String url = "redis://127.0.0.1:" + source.address.getPort();
+
+            assertThat(kv("import", url, "--dry-run").output())
+                    .contains(
+                            "spec.resp.allowFlushAll",
+                            "spec.resp.splitLargeTransactions",
+                            "spec.resp.scripts",
+                            "Not checked: the contents of scripts")
+                    .doesNotContain("The application fits");
+            assertThat(kv("import", url + "/1", "--dry-run").output())
+                    .contains("no obstacle")
+                    .doesNotContain("allowFlushAll");
+        }
+    }
+
+    @Test
+    void anImportReadsAFullServerAsAUserThatMayOnlyRead(@TempDir Path directory) throws Exception {
+        try (ReferenceServer source = new ReferenceServer(directory, "--requirepass", "s@cret");
+                RespClient real = new RespClient(source.address);
+                RespClient ours = new RespClient(node(1))) {
+            real.pipeline(List.of(
+                    List.of("AUTH", "s@cret"),
+                    List.of("SELECT", "9"),
+                    List.of("HSET", "imported", "f", "v"),
+                    List.of("ACL", "SETUSER", "reader", "on", ">word", "~*", "+@read", "+@connection"),
+                    List.of("CONFIG", "SET", "maxmemory", "1")));
+            ours.call("SELECT", "9");
+            String host = "@127.0.0.1:" + source.address.getPort() + "/9";
+
+            for (String login : List.of("s%40cret", "reader:word")) {
+                assertSucceeds(kv("import", "redis://" + login + host));
+                assertThat(ours.call("HDEL", "imported", "f").text()).isEqualTo("1");
+            }
+            assertThat(kv("import", "redis://reader:word" + host, "--dry-run").output())
+                    .contains("Not checked: the commands of the application");
+        }
     }
 
     @Test

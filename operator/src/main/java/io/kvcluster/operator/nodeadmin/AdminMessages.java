@@ -73,7 +73,8 @@ final class AdminMessages {
                 new LinkReport(
                         status.getProtocolMax() >= PeerProtocol.LINKS,
                         status.hasLink() ? Optional.of(status.getLink()) : Optional.empty()),
-                new SecurityReport(status.getSecurity(), overTls));
+                new SecurityReport(status.getSecurity(), overTls),
+                status.getRefusedRedisCommandsList());
     }
 
     private static Optional<PartitionHealth> health(NodeStatus status) {

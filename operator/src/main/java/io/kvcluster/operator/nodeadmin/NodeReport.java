@@ -1,5 +1,6 @@
 package io.kvcluster.operator.nodeadmin;
 
+import io.kvcluster.proto.admin.RefusedRedisCommand;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.RestoreStatus;
 import io.kvcluster.proto.ring.Member;
@@ -31,6 +32,7 @@ import java.util.Set;
  * @param health the partitions that cannot serve; empty before the first ring and for releases that do not report it
  * @param archive the partitions that the node archives; empty without an archive, without a ring and during a restore
  * @param restore the node's share of a restore; empty until it has an assignment
+ * @param refusedRedisCommands those of the last hour
  */
 public record NodeReport(
         String name,
@@ -56,8 +58,10 @@ public record NodeReport(
         Optional<ArchiveStatus> archive,
         Optional<RestoreStatus> restore,
         LinkReport link,
-        SecurityReport security) {
+        SecurityReport security,
+        List<RefusedRedisCommand> refusedRedisCommands) {
     public NodeReport {
+        refusedRedisCommands = List.copyOf(refusedRedisCommands);
         peers = Map.copyOf(peers);
     }
 
@@ -259,7 +263,8 @@ public record NodeReport(
                 archive.map(NodeReport::withoutDetails),
                 restore.map(NodeReport::withoutDetails),
                 link.withoutLoad(),
-                security);
+                security,
+                refusedRedisCommands);
     }
 
     /** The message of a problem can name a different object after each attempt. */

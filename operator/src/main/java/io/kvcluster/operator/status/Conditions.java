@@ -241,6 +241,13 @@ final class Conditions {
                     field
                             + ".s3.endpoint uses http, so the archive's data is transferred unencrypted. Use https, with ca.crt in the Secret if the server has a private certificate authority");
         });
+        RedisRefusals.describe(world.stream()
+                        .flatMap(each -> each.pods().values().stream())
+                        .flatMap(pod -> pod.report().stream()))
+                .ifPresent(refusals -> {
+                    reasons.add("RedisCommandsRefused");
+                    messages.add(refusals);
+                });
         return reasons.isEmpty()
                 ? make("Warning", false, "None", "no warnings")
                 : make("Warning", true, reasons.getFirst(), String.join(". ", messages));

@@ -89,6 +89,7 @@ public final class ReportBuilder {
                 archive,
                 restore,
                 new LinkReport(supportsLinks, link),
-                security);
+                security,
+                List.of());
     }
 }

@@ -40,6 +40,9 @@ public abstract sealed class Caller permits CheckedCaller, Caller.Unchecked {
     /** @param recordIfServed whether to record a rejection that Permissive does not enforce */
     abstract Outcome.@Nullable NotApplied authorize(Need need, byte[] prefix, String operation, boolean recordIfServed);
 
+    /** Whether {@link #authorize} would return null. */
+    abstract boolean allows(Need need, byte[] prefix);
+
     /** Returns true if the caller has a rule, but no permission to read the key. */
     abstract boolean isKnownButCannotRead(byte[] key);
 
@@ -74,6 +77,11 @@ public abstract sealed class Caller permits CheckedCaller, Caller.Unchecked {
         @Override
         Outcome.@Nullable NotApplied authorize(Need need, byte[] prefix, String operation, boolean recordIfServed) {
             return null;
+        }
+
+        @Override
+        boolean allows(Need need, byte[] prefix) {
+            return true;
         }
 
         @Override

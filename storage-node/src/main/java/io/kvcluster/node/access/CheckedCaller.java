@@ -107,6 +107,12 @@ final class CheckedCaller extends Caller {
     }
 
     @Override
+    boolean allows(Need need, byte[] prefix) {
+        Policy policy = authenticator.policy();
+        return !policy.isEnforced() || denial(principal(policy), need, prefix) == null;
+    }
+
+    @Override
     boolean isKnownButCannotRead(byte[] key) {
         Policy policy = authenticator.policy();
         if (policy.isDisabled()) {

@@ -37,6 +37,11 @@ public record KeyAccess(Caller caller) {
             } else if (request instanceof ClientRequest.Execute(Command.Txn txn, var done)
                     && txn.transaction().idempotency() != null) {
                 next.handle(new Command.Txn(txn.transaction().ofCaller(caller.identity()), txn.request()), done);
+            } else if (request instanceof ClientRequest.Execute(var write, var done)
+                    && write.request().receipt() instanceof Transaction.Idempotency receipt) {
+                next.handle(
+                        write.withRequest(write.request().withReceipt(receipt.as(receipt.key(), caller.identity()))),
+                        done);
             } else {
                 next.submit(request);
             }
@@ -46,6 +51,16 @@ public record KeyAccess(Caller caller) {
     /** Returns the error for the client, or null if the caller may read the key. */
     public Outcome.@Nullable NotApplied checkGet(byte[] key) {
         return caller.authorize(Need.READ, key, "get", true);
+    }
+
+    /** Whether the caller may read all keys with the prefix. Records no rejection. */
+    public boolean mayRead(byte[] prefix) {
+        return caller.allows(Need.READ, prefix);
+    }
+
+    /** Like {@link #check(Map)}, but records no rejection. */
+    public boolean allows(Key key, Program.Use use) {
+        return needs(use).stream().allMatch(need -> caller.allows(need, key.bytes()));
     }
 
     /** Returns the error for the client, or null if the caller may list a partition. */

@@ -14,9 +14,11 @@ import io.kvcluster.node.storage.StorageReport;
 import io.kvcluster.node.storage.Store;
 import io.kvcluster.node.storage.log.LogReport;
 import io.kvcluster.proto.admin.NodeStatus;
+import io.kvcluster.proto.admin.RefusedRedisCommand;
 import io.kvcluster.proto.security.SecurityStatus;
 import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** Builds the node's status for the operator from the snapshots that its components publish. Thread-safe. */
@@ -33,7 +35,8 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
             MoveReport moves,
             Backups backups,
             Links links,
-            Supplier<SecurityStatus> security) {}
+            Supplier<SecurityStatus> security,
+            Supplier<List<RefusedRedisCommand>> redisRefusals) {}
 
     private final NodeInfo info;
     private final Clock clock;
@@ -92,6 +95,7 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
                     .setOwnedPartitions(
                             ring.partitionsOf(storage.identity().storeIdText()).size());
         }
+        status.addAllRefusedRedisCommands(components.redisRefusals().get());
         moves.drain().ifPresent(status::setDrain);
         components
                 .backups()

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class Entries {
     private static final byte[] NO_BYTES = {};
 
+    /** A small change then needs no second buffer. */
+    private static final int SPARE_BYTES = 256;
+
     private final boolean hasValues;
     private final byte[] stored;
 
@@ -36,6 +39,12 @@ public final class Entries {
         for (int i = 0; i < count; i++) {
             offsets[i + 1] = entryEnd(offsets[i]);
         }
+    }
+
+    private Entries(boolean hasValues, byte[] stored, int[] offsets) {
+        this.hasValues = hasValues;
+        this.stored = stored;
+        this.offsets = offsets;
     }
 
     public static Entries empty(ValueType type) {
@@ -70,23 +79,43 @@ public final class Entries {
         return index < 0 ? null : value(index);
     }
 
+    /** The stored form, which must not be modified. */
+    public byte[] bytes() {
+        return stored;
+    }
+
     /**
-     * Returns the stored form after the changes.
+     * Returns the entries after the changes, without parsing the others again.
      *
      * @param changes maps names to their values, or to empty for a removal
      */
-    public byte[] with(NavigableMap<byte[], Optional<byte[]>> changes) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(stored.length);
+    public Entries with(NavigableMap<byte[], Optional<byte[]>> changes) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(stored.length + SPARE_BYTES);
+        int[] starts = new int[offsets.length + changes.size()];
+        int count = 0;
         int copied = 0;
         for (Map.Entry<byte[], Optional<byte[]>> change : changes.entrySet()) {
             int found = search(change.getKey());
-            int start = offsets[found < 0 ? -found - 1 : found];
-            out.write(stored, copied, start - copied);
-            copied = found < 0 ? start : offsets[found + 1];
-            change.getValue().ifPresent(value -> write(out, change.getKey(), hasValues ? value : null));
+            count = copy(copied, found < 0 ? -found - 1 : found, out, starts, count);
+            copied = found < 0 ? -found - 1 : found + 1;
+            if (change.getValue().isPresent()) {
+                starts[count++] = out.size();
+                write(out, change.getKey(), hasValues ? change.getValue().get() : null);
+            }
         }
-        out.write(stored, copied, stored.length - copied);
-        return out.toByteArray();
+        count = copy(copied, size(), out, starts, count);
+        starts[count] = out.size();
+        return new Entries(hasValues, out.toByteArray(), Arrays.copyOf(starts, count + 1));
+    }
+
+    /** Appends a range of the entries to the {@code count} in {@code out}, and returns their new number. */
+    private int copy(int from, int to, ByteArrayOutputStream out, int[] starts, int count) {
+        int shift = out.size() - offsets[from];
+        for (int i = from; i < to; i++) {
+            starts[count + i - from] = offsets[i] + shift;
+        }
+        out.write(stored, offsets[from], offsets[to] - offsets[from]);
+        return count + to - from;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.kvcluster.node.command;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +37,15 @@ public interface KeyFinder {
         /**
          * @param keys live keys in byte order; may be short or empty even if more pages follow
          * @param next exclusive start key of the next page; empty on the last page
+         * @param expiries of the keys that have one; incomplete while a member has a peer protocol before 17
          */
-        record Page(List<Key> keys, Optional<Key> next, long ringEpoch) implements Result {
+        record Page(List<Key> keys, Optional<Key> next, long ringEpoch, Map<Key, Long> expiries) implements Result {
             public Page {
                 keys = List.copyOf(keys);
+            }
+
+            public Page(List<Key> keys, Optional<Key> next, long ringEpoch) {
+                this(keys, next, ringEpoch, Map.of());
             }
         }
 

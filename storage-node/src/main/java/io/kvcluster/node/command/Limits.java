@@ -4,6 +4,10 @@ package io.kvcluster.node.command;
 public final class Limits {
     public static final int KEY_BYTES = 4 * 1024;
     public static final int VALUE_BYTES = 1024 * 1024;
+
+    /** Ten years. An exact expiry time can be later. */
+    public static final long TTL_MILLIS = 315_360_000_000L;
+
     public static final int BATCH_OPERATIONS = 1_000;
     public static final int BATCH_BYTES = 4 * 1024 * 1024;
 

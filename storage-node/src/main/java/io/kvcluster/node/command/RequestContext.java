@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param condition the write's condition; null for none
  * @param forwardToLeader in single-leader mode, a follower forwards a write instead of rejecting it
  * @param replication when a write reaches the linked cluster; null for the ring's default
+ * @param receipt if Raft owns the key, a put or a delete runs as a transaction with this idempotency key, and its outcome
+ *     is then {@link Outcome.Committed}; null for none
  */
 public record RequestContext(
         @Nullable ConsistencyLevel level,
@@ -22,7 +24,19 @@ public record RequestContext(
         boolean forwarded,
         @Nullable Condition condition,
         boolean forwardToLeader,
-        @Nullable ReplicationMode replication) {
+        @Nullable ReplicationMode replication,
+        Transaction.@Nullable Idempotency receipt) {
+
+    public RequestContext(
+            @Nullable ConsistencyLevel level,
+            long deadlineNanos,
+            String requestId,
+            boolean forwarded,
+            @Nullable Condition condition,
+            boolean forwardToLeader,
+            @Nullable ReplicationMode replication) {
+        this(level, deadlineNanos, requestId, forwarded, condition, forwardToLeader, replication, null);
+    }
 
     public RequestContext(
             @Nullable ConsistencyLevel level,
@@ -45,7 +59,7 @@ public record RequestContext(
 
     /** Returns a copy that a follower in single-leader mode forwards. */
     public RequestContext forwardingToLeader() {
-        return new RequestContext(level, deadlineNanos, requestId, forwarded, condition, true, replication);
+        return new RequestContext(level, deadlineNanos, requestId, forwarded, condition, true, replication, receipt);
     }
 
     /** Returns a copy with the given condition, or this instance if the condition is null. */
@@ -53,19 +67,34 @@ public record RequestContext(
         return newCondition == null
                 ? this
                 : new RequestContext(
-                        level, deadlineNanos, requestId, forwarded, newCondition, forwardToLeader, replication);
+                        level,
+                        deadlineNanos,
+                        requestId,
+                        forwarded,
+                        newCondition,
+                        forwardToLeader,
+                        replication,
+                        receipt);
     }
 
     /** Returns a copy with another consistency level. */
     public RequestContext withLevel(ConsistencyLevel other) {
-        return new RequestContext(other, deadlineNanos, requestId, forwarded, condition, forwardToLeader, replication);
+        return new RequestContext(
+                other, deadlineNanos, requestId, forwarded, condition, forwardToLeader, replication, receipt);
     }
 
     /** Returns a copy with the given replication mode, or this instance if the mode is null. */
     public RequestContext withReplication(@Nullable ReplicationMode mode) {
         return mode == null
                 ? this
-                : new RequestContext(level, deadlineNanos, requestId, forwarded, condition, forwardToLeader, mode);
+                : new RequestContext(
+                        level, deadlineNanos, requestId, forwarded, condition, forwardToLeader, mode, receipt);
+    }
+
+    /** Returns a copy with another receipt. */
+    public RequestContext withReceipt(Transaction.Idempotency other) {
+        return new RequestContext(
+                level, deadlineNanos, requestId, forwarded, condition, forwardToLeader, replication, other);
     }
 
     /** A precondition on the key that must hold for a write to be applied. */

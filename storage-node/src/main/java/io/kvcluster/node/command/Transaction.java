@@ -57,6 +57,14 @@ public record Transaction(
         }
     }
 
+    /** The transaction that equals a put or a delete without a condition. */
+    public static Transaction of(Command write, List<Condition> conditions) {
+        Operation operation = write instanceof Command.Put put
+                ? new Put(put.key(), put.value(), ValueType.STRING, put.ttlMillis(), put.expiresAtMillis(), false)
+                : new Delete(write.key());
+        return new Transaction(conditions, List.of(operation), write.request().receipt());
+    }
+
     /** Whether a caller has chosen its idempotency key, and may repeat it in another form and from another process. */
     public boolean hasCallersKey() {
         return idempotency != null && idempotency.sequence() == 0;
@@ -188,6 +196,12 @@ public record Transaction(
 
     /** @param version 0 requires that the key has no value */
     public record IfVersion(Key key, long version) implements Condition {}
+
+    /**
+     * The key was neither written nor deleted after this timestamp. It follows all other conditions, and does not identify
+     * the request. Holds wrongly once a tombstone was collected, and in releases before peer protocol 17.
+     */
+    public record IfUnchanged(Key key, long hlc) implements Condition {}
 
     public record IfExists(Key key, boolean exists) implements Condition {}
 

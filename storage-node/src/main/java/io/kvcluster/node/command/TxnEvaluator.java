@@ -67,14 +67,18 @@ public final class TxnEvaluator {
      */
     public static Evaluation evaluate(
             Transaction txn, Map<Key, Value> stored, ToLongFunction<Key> valueBytes, long version, long nowMillis) {
-        return evaluate(txn, stored, valueBytes, version, nowMillis, () -> false);
+        return evaluate(txn, stored, valueBytes, _ -> 0, version, nowMillis, () -> false);
     }
 
-    /** @param cancelled see {@link Program#run} */
+    /**
+     * @param goneVersions the timestamp of each absent key's tombstone or expired value; 0 for none
+     * @param cancelled see {@link Program#run}
+     */
     public static Evaluation evaluate(
             Transaction txn,
             Map<Key, Value> stored,
             ToLongFunction<Key> valueBytes,
+            ToLongFunction<Key> goneVersions,
             long version,
             long nowMillis,
             BooleanSupplier cancelled) {
@@ -82,11 +86,9 @@ public final class TxnEvaluator {
         if (tooLarge != null) {
             return new Failed(tooLarge);
         }
-        for (int i = 0; i < txn.conditions().size(); i++) {
-            Transaction.Condition condition = txn.conditions().get(i);
-            if (!holds(condition, stored.get(condition.key()))) {
-                return new Failed(conditionFailed(i, condition, stored.get(condition.key())));
-            }
+        Outcome.NotApplied unmet = checkConditions(txn.conditions(), stored, goneVersions);
+        if (unmet != null) {
+            return new Failed(unmet);
         }
         Program program = txn.program();
         if (program != null) {
@@ -138,8 +140,23 @@ public final class TxnEvaluator {
                 0);
     }
 
-    private static boolean holds(Transaction.Condition condition, @Nullable Value value) {
+    /** Returns the error of the first condition that does not hold, or null. */
+    public static Outcome.@Nullable NotApplied checkConditions(
+            List<Transaction.Condition> conditions, Map<Key, Value> stored, ToLongFunction<Key> goneVersions) {
+        for (int i = 0; i < conditions.size(); i++) {
+            Transaction.Condition condition = conditions.get(i);
+            if (!holds(condition, stored.get(condition.key()), goneVersions)) {
+                return conditionFailed(i, condition, stored.get(condition.key()));
+            }
+        }
+        return null;
+    }
+
+    private static boolean holds(
+            Transaction.Condition condition, @Nullable Value value, ToLongFunction<Key> goneVersions) {
         return switch (condition) {
+            case Transaction.IfUnchanged(Key key, long hlc) ->
+                (value == null ? goneVersions.applyAsLong(key) : value.version()) <= hlc;
             case Transaction.IfVersion(Key _, long expected) -> expected == (value == null ? 0 : value.version());
             case Transaction.IfExists(Key _, boolean exists) -> exists == (value != null);
             case Transaction.IfValue(Key _, byte[] expected) ->

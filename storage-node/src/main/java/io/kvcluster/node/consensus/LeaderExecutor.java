@@ -1,7 +1,9 @@
 package io.kvcluster.node.consensus;
 
+import com.google.common.collect.EvictingQueue;
 import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.command.RequestContext.Condition;
 import io.kvcluster.node.coordinator.GroupLeaders.Callback;
@@ -11,6 +13,7 @@ import io.kvcluster.node.coordinator.GroupLeaders.Write;
 import io.kvcluster.node.replica.ReadListener;
 import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.node.version.ConflictPolicy;
+import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +52,9 @@ final class LeaderExecutor {
     private final Supplier<ConflictPolicy> policies;
     /** The operations that wait for each key promotion in progress. */
     private final Map<Key, List<Waiter>> promotions = new HashMap<>();
+
+    /** The latest tombstones that stand for no delete. Enough for all keys of one transaction. */
+    private final Queue<Dot> promotedAbsences = EvictingQueue.create(Limits.TXN_KEYS);
 
     /** Null unless this replica leads. */
     private @Nullable Leadership term;
@@ -402,6 +409,10 @@ final class LeaderExecutor {
 
     // --- key promotion and release
 
+    boolean isPromotedAbsence(Dot dot) {
+        return promotedAbsences.contains(dot);
+    }
+
     /** As {@link #ownedMetaOrPromote(Key, Waiter)}, for an operation that cannot be the key's first entry. */
     @Nullable RecordMeta ownedMetaOrPromote(Key key, Requester callback, Runnable retry) {
         return ownedMetaOrPromote(key, new Waiter(callback, retry, null));
@@ -547,6 +558,9 @@ final class LeaderExecutor {
             if (adopted.isEmpty()) {
                 whenTimestampReserved(merged.meta(), () -> replica.run(() -> retryWaiting(key)));
                 return;
+            }
+            if (merged.siblings().isEmpty()) {
+                promotedAbsences.add(adopted.get().greatest().orElseThrow());
             }
             Effect.Refused.Cause why = replica.propose(key, adopted.get(), new Proposal() {
                 @Override

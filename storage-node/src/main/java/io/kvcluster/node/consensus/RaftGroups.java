@@ -332,9 +332,9 @@ public final class RaftGroups implements GroupLeaders {
         return raftSupport.mayHaveReceipts();
     }
 
-    /** Thread-safe. */
-    public boolean allSupportClaims() {
-        return raftSupport.allSupportClaims();
+    @Override
+    public boolean allSupport(int protocol) {
+        return raftSupport.allSupport(protocol);
     }
 
     /** Whether every member can store the receipts of a linked cluster. Thread-safe. */

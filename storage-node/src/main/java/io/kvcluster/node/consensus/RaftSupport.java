@@ -85,8 +85,8 @@ final class RaftSupport {
         return transactionsStarted || (ring != null && isRequiredByAny(ring, PeerProtocol.INTERNAL_RECORDS));
     }
 
-    boolean allSupportClaims() {
-        return obstacle(PeerProtocol.CLAIMS, "claims") == null;
+    boolean allSupport(int protocol) {
+        return obstacle(protocol, "") == null;
     }
 
     /** False only if a member is known to run an earlier release. */

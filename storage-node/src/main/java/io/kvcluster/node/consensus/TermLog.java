@@ -136,6 +136,11 @@ public final class TermLog {
         return executor.ownedMetaOrPromote(key, requester, retry);
     }
 
+    /** Whether this tombstone only promoted an absent key. False for one that is old, or of another leader. */
+    public boolean isPromotedAbsence(Dot dot) {
+        return executor.isPromotedAbsence(dot);
+    }
+
     /** Whether the key has a record in the log that is not stored yet. */
     public boolean contains(Key key) {
         return replica.newest(key) != null;

@@ -1,5 +1,6 @@
 package io.kvcluster.node.coordinator;
 
+import io.kvcluster.node.command.ClusterState;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
@@ -96,6 +97,10 @@ public final class Coordination {
         this.finder = new KeySearch(setup, localKeys);
         this.records = new RecordReader(coordinator, setup);
         this.importer = new RecordImporter(setup);
+    }
+
+    public ClusterState state() {
+        return coordinator;
     }
 
     public RecordImporter importer() {

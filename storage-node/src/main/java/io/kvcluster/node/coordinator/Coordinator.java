@@ -1,5 +1,6 @@
 package io.kvcluster.node.coordinator;
 
+import io.kvcluster.node.command.ClusterState;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.ConsistencyLevel;
@@ -14,6 +15,8 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.version.ConflictPolicy;
+import io.kvcluster.node.version.ContextToken;
+import io.kvcluster.node.version.Hlc;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,7 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts commands on any thread, posts each to its partition's core loop, and selects the protocol that serves it. */
-public final class Coordinator implements CommandHandler, KeyLister {
+public final class Coordinator implements CommandHandler, KeyLister, ClusterState {
     /** A core loop and its number of commands in flight. */
     static final class Lane {
         final Loop loop;
@@ -122,6 +125,36 @@ public final class Coordinator implements CommandHandler, KeyLister {
     /** Refuses new commands. Commands in flight continue. Thread-safe. */
     public void close() {
         closed = Reason.SHUTTING_DOWN;
+    }
+
+    @Override
+    public long hlc() {
+        return node.hlc().current();
+    }
+
+    @Override
+    public long nowMillis() {
+        return Hlc.millis(hlc());
+    }
+
+    @Override
+    public long latestHlc(Outcome.Read read) {
+        return ContextToken.greatestHlc(read.contextToken());
+    }
+
+    @Override
+    public boolean allSupport(int protocol) {
+        return groups.allSupport(protocol);
+    }
+
+    @Override
+    public boolean isSecondary() {
+        return rings.get() instanceof Ring ring && ring.link().isSecondary();
+    }
+
+    @Override
+    public Outcome.@Nullable NotApplied writeRestriction(byte[] key) {
+        return rings.get() instanceof Ring ring ? WriteRestrictions.checkPut(ring, key, link) : null;
     }
 
     @Override

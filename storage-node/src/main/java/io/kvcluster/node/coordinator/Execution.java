@@ -5,11 +5,14 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.ReplicationMode;
+import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.seams.memory.Priority;
 import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,7 @@ final class Execution implements Runnable {
     private final Coordinator coordinator;
     private final Coordinator.Lane lane;
     private Command command;
+    private final OperationEvents.Kind kind;
     private final ConsistencyLevel level;
     private final int partition;
     private final OperationTrace trace;
@@ -60,6 +64,7 @@ final class Execution implements Runnable {
         this.coordinator = coordinator;
         this.lane = lane;
         this.command = command;
+        this.kind = kindOf(command);
         this.level = level;
         this.partition = partition;
         this.trace = trace;
@@ -121,7 +126,7 @@ final class Execution implements Runnable {
     }
 
     OperationEvents.Kind kind() {
-        return kindOf(command);
+        return kind;
     }
 
     static OperationEvents.Kind kindOf(Command command) {
@@ -245,6 +250,15 @@ final class Execution implements Runnable {
     void restartOnLeader(Ring ring) {
         owned = true;
         serve(ring);
+    }
+
+    /** Turns a put or a delete that has a receipt into a transaction, which can be resent if its leader is lost. */
+    void useReceipt(GroupLeaders groups) {
+        if (command.request().receipt() != null
+                && !(command instanceof Command.Txn)
+                && groups.allSupport(PeerProtocol.REDIS)) {
+            command = new Command.Txn(Transaction.of(command, List.of()), command.request());
+        }
     }
 
     /** A replica holds the record of an earlier attempt, so the write must not be reported as not applied. */

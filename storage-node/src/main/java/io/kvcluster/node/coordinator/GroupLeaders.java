@@ -24,6 +24,9 @@ public interface GroupLeaders {
     /** Likewise for {@link Transaction#needsRedis such transactions}. Thread-safe. */
     Outcome.@Nullable NotApplied redisObstacle();
 
+    /** Whether every member is known to support this version of the peer protocol. Thread-safe. */
+    boolean allSupport(int protocol);
+
     /** The store ID of the partition's leader; null if it is unknown. */
     @Nullable String leader(int partition);
 
@@ -175,6 +178,11 @@ public interface GroupLeaders {
         @Override
         public Outcome.NotApplied redisObstacle() {
             return obstacle();
+        }
+
+        @Override
+        public boolean allSupport(int protocol) {
+            return false;
         }
 
         @Override

@@ -28,6 +28,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.ListingQuorum;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -272,6 +273,7 @@ final class KeySearch implements KeyFinder {
         /** Merges the responses up to the end of the shortest one. */
         private Result.Page page() {
             List<Key> keys = new ArrayList<>();
+            Map<Key, Long> expiries = new HashMap<>();
             long bytes = 0;
             Key end = null;
             for (Map.Entry<Key, FoundKey> entry : found.entrySet()) {
@@ -285,13 +287,16 @@ final class KeySearch implements KeyFinder {
                                         == ValueTypes.decode(entry.getValue().getValueType()))) {
                     bytes += key.bytes().length;
                     if (keys.size() == question.limit() || (bytes > Limits.KEYS_PER_PAGE_BYTES && !keys.isEmpty())) {
-                        return new Result.Page(keys, Optional.ofNullable(end), ring.epoch());
+                        return new Result.Page(keys, Optional.ofNullable(end), ring.epoch(), expiries);
                     }
                     keys.add(key);
+                    if (entry.getValue().getExpiresAtMillis() != 0) {
+                        expiries.put(key, entry.getValue().getExpiresAtMillis());
+                    }
                 }
                 end = key;
             }
-            return new Result.Page(keys, Optional.ofNullable(frontier), ring.epoch());
+            return new Result.Page(keys, Optional.ofNullable(frontier), ring.epoch(), expiries);
         }
     }
 }

@@ -71,6 +71,7 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
 
     /** @param leaderOnly refuse with the leader's address instead of forwarding */
     LeaderRequest(Execution execution, ReplicaSet.NodeServices node, GroupLeaders groups, boolean leaderOnly) {
+        execution.useReceipt(groups);
         this.execution = execution;
         this.node = node;
         this.groups = groups;

@@ -159,6 +159,7 @@ final class LocalKeys {
                         .setHlc(found.greatest().hlc())
                         .setStore(found.greatest().actor().storeId()))
                 .setLive(found.live())
+                .setExpiresAtMillis(found.expiresAtMillis())
                 .setValueType(ValueTypes.encode(found.type()))
                 .build();
     }

@@ -12,6 +12,7 @@ import io.kvcluster.node.command.TxnEvaluator;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.seams.memory.Priority;
+import io.kvcluster.node.version.ContextToken;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.wire.ResponseCodec;
 import java.util.ArrayList;
@@ -153,7 +154,12 @@ final class ReadOnlyTransaction {
                 .filter(key -> current.containsKey(key) && !current.get(key).equals(previous.get(key)))
                 .toList();
         if (keys.size() == 1 || changed.isEmpty()) {
-            respond(evaluate(servedBy));
+            Outcome outcome = evaluate(servedBy);
+            if (outcome instanceof Outcome.NotApplied error && needsLeader(error)) {
+                lockAllKeys();
+            } else {
+                respond(outcome);
+            }
             return;
         }
         if (passes >= MAX_PASSES) {
@@ -184,10 +190,31 @@ final class ReadOnlyTransaction {
     private Outcome evaluate(Outcome.ServingInfo servedBy) {
         long nowMillis = Hlc.millis(coordinator.node.hlc().current());
         return switch (TxnEvaluator.evaluate(
-                command.transaction(), values, key -> sizes.getOrDefault(key, 0), 0, nowMillis)) {
+                command.transaction(),
+                values,
+                key -> sizes.getOrDefault(key, 0),
+                this::goneVersion,
+                0,
+                nowMillis,
+                () -> false)) {
             case TxnEvaluator.Failed(Outcome.NotApplied error) -> error;
             case TxnEvaluator.Succeeded succeeded -> new Outcome.Committed(0, succeeded.results(), servedBy, false);
         };
+    }
+
+    /** Only the leader can distinguish the tombstone of a delete from that of a promotion. */
+    private boolean needsLeader(Outcome.NotApplied error) {
+        return error.reason() == Reason.CONDITION_FAILED
+                && command.transaction().conditions().get(error.index().orElseThrow())
+                        instanceof Transaction.IfUnchanged;
+    }
+
+    /** A busy key has changed since the transaction began. */
+    private long goneVersion(Key key) {
+        Seen seen = current.get(key);
+        return seen == null
+                ? Long.MAX_VALUE
+                : ContextToken.greatestHlc(seen.token().toByteArray());
     }
 
     private void respond(Outcome outcome) {

@@ -22,6 +22,7 @@ final class RequestForm {
                 case Transaction.IfVersion _ -> 0;
                 case Transaction.IfExists _ -> 1;
                 case Transaction.IfValue _ -> 2;
+                case Transaction.IfUnchanged _ -> 3;
             });
 
     private final Transaction sorted;

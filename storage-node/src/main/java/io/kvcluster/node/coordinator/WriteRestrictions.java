@@ -47,14 +47,25 @@ final class WriteRestrictions {
                                 + " may lack siblings that only its primary still has; write there, or wait for the condition Linked");
             }
             if (!multiWriter && link.isSecondary()) {
-                return new Outcome.NotApplied(
-                        Reason.READ_ONLY,
-                        false,
-                        "cluster " + ring.cluster() + " is a secondary; send " + (write ? "writes" : "strong reads")
-                                + " of this key to its primary");
+                return secondary(ring, write ? "writes" : "strong reads");
             }
         }
         return write && ring.isReadOnly() ? readOnly(ring) : null;
+    }
+
+    /** Like {@link #check}, for a put at level quorum. */
+    static Outcome.@Nullable NotApplied checkPut(Ring ring, byte[] key, SynchronousLink remote) {
+        if (ring.link().isSecondary() && !ring.link().isMultiWriter(key)) {
+            return secondary(ring, "writes");
+        }
+        return ring.isReadOnly() ? readOnly(ring) : ring.link().isPrimary() ? remote.primaryRefusal(ring, false) : null;
+    }
+
+    private static Outcome.NotApplied secondary(Ring ring, String requests) {
+        return new Outcome.NotApplied(
+                Reason.READ_ONLY,
+                false,
+                "cluster " + ring.cluster() + " is a secondary; send " + requests + " of this key to its primary");
     }
 
     static Outcome.NotApplied readOnly(Ring ring) {

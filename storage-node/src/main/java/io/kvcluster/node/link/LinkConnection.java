@@ -133,6 +133,7 @@ final class LinkConnection {
             services.ledger().onPromoted(ring);
         } else if (isBoundTo(ring, remote)) {
             services.ledger().mergeFromRemote(remote.getHistory(), ring);
+            services.ledger().setRemoteSupportsTypes(ring, remote.getSupportsTypes());
             services.ledger().retain(ring, Set.copyOf(remote.getStoresList()));
         }
     }

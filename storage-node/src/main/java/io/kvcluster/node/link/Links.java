@@ -60,15 +60,19 @@ public final class Links implements ReplicationEndpoint {
      */
     public Outcome.@Nullable NotApplied typesObstacle() {
         Ring ring = services.ring();
-        return ring == null
-                        || !ring.link().exists()
-                        || services.hasTypes().getAsBoolean()
-                        || connection.state(ring).remote().getSupportsTypes()
+        return ring == null || !ring.link().exists() || services.hasTypes().getAsBoolean() || remoteSupportsTypes(ring)
                 ? null
                 : new Outcome.NotApplied(
                         Reason.NOT_BUILT,
                         true,
                         "hashes and sets are unavailable until the linked cluster reports that it supports them; upgrade that cluster, and check the condition Linked");
+    }
+
+    private boolean remoteSupportsTypes(Ring ring) {
+        ClusterDescription remote = connection.state(ring).remote();
+        return remote.getClusterId().isEmpty()
+                ? services.ledger().remoteSupportsTypes(ring)
+                : remote.getSupportsTypes();
     }
 
     public void register(RequestTable table) {

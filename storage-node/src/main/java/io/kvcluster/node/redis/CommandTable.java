@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** All commands of the Redis port. A new command or option that writes needs a new peer protocol. */
+/** All commands of the Redis port. A leader of an earlier release refuses a new command, but a new option needs a new peer protocol. */
 public final class CommandTable {
     /** Where errors send the reader. */
     public static final String REFERENCE = "docs/reference/redis.md";
@@ -113,6 +113,10 @@ public final class CommandTable {
         add(Group.SETS, "scard", 2, Keys.FIRST, Use.READ, EntryCommands.size(SET));
         add(Group.SETS, "spop", -2, Keys.FIRST, Use.UPDATE, SetCommands::pop, IGNORES_ABSENT);
         add(Group.SETS, "sscan", -3, Keys.FIRST, Use.READ, EntryCommands.scan(SET));
+        for (SetAlgebra operation : SetAlgebra.values()) {
+            add(Group.SETS, operation.command(), -2, Keys.ALL, Use.READ, operation::members);
+            add(Group.SETS, operation.command() + "store", -3, Keys.TARGET_AND_SOURCES, Use.UPDATE, operation::store);
+        }
         add(Group.TRANSACTIONS, "multi", 1);
         add(Group.TRANSACTIONS, "exec", 1);
         add(Group.TRANSACTIONS, "discard", 1);
@@ -132,6 +136,7 @@ public final class CommandTable {
         add(Group.CONNECTION, "reset", 1);
         add(Group.CONNECTION, "client", -2);
         add(Group.SERVER, "time", 1, Keys.NONE, Use.INSPECT, CommandTable::time);
+        add(Group.SERVER, "memory", -3, Keys.SECOND, Use.READ, KeyCommands::memoryUsage);
         add(Group.SERVER, "info", -1);
         add(Group.SERVER, "command", -1);
         add(Group.SERVER, "config", -2);
@@ -172,7 +177,7 @@ public final class CommandTable {
 
     private static Reply time(Invocation call, Workspace data) {
         return Reply.array(
-                Reply.of(Long.toString(data.nowMillis / 1_000)),
-                Reply.of(Long.toString(data.nowMillis % 1_000 * 1_000)));
+                Reply.of(Long.toString(data.timeMillis() / 1_000)),
+                Reply.of(Long.toString(data.timeMillis() % 1_000 * 1_000)));
     }
 }

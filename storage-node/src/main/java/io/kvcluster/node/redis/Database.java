@@ -16,6 +16,10 @@ public final class Database {
     public static final int COUNT = 16;
 
     private static final String PREFIX = "kvcluster.db.";
+
+    /** Stands for the empty name in database 0, because a native key has at least one byte. */
+    private static final Key EMPTY_NAME = Key.of(PREFIX + "0/");
+
     private static final KeyRange ALL_PREFIXES = KeyRange.withPrefix(PREFIX.getBytes(US_ASCII));
     private static final List<Database> ALL =
             IntStream.range(0, COUNT).mapToObj(Database::new).toList();
@@ -56,13 +60,24 @@ public final class Database {
         return number == 0 ? name : Bytes.concat(range.prefix(), name);
     }
 
+    /** Whether a key can have this name. A longer one is always absent. */
+    boolean fits(byte[] name) {
+        return range.prefix().length + name.length <= Limits.KEY_BYTES;
+    }
+
     /** @throws ReplyException if the name is not a valid key of this database */
     public Key key(byte[] name) {
-        int maxBytes = Limits.KEY_BYTES - range.prefix().length;
-        if (name.length == 0 || name.length > maxBytes) {
-            throw new ReplyException("ERR the key has " + name.length + " bytes, but must have 1 to " + maxBytes);
+        if (!fits(name)) {
+            throw ReplyException.limit(
+                    "the key has " + name.length + " bytes", Limits.KEY_BYTES - range.prefix().length);
+        }
+        if (number == 0 && name.length == 0) {
+            return EMPTY_NAME;
         }
         Key key = Key.of(withPrefix(name));
+        if (key.equals(EMPTY_NAME)) {
+            throw new ReplyException("ERR the key " + key + " is reserved for the empty name");
+        }
         if (InternalKeys.includes(key)) {
             throw new ReplyException("ERR the key starts with the reserved bytes 0x" + InternalKeys.prefixInHex());
         }
@@ -76,7 +91,15 @@ public final class Database {
 
     /** The inverse of {@link #key}. */
     public byte[] name(Key key) {
-        return number == 0 ? key.bytes() : Arrays.copyOfRange(key.bytes(), range.prefix().length, key.bytes().length);
+        if (number == 0) {
+            return key.equals(EMPTY_NAME) ? new byte[0] : key.bytes();
+        }
+        return Arrays.copyOfRange(key.bytes(), range.prefix().length, key.bytes().length);
+    }
+
+    /** Whether the native key belongs to this database, and its name matches. */
+    public boolean matches(Key key, Glob glob) {
+        return containing(key).equals(this) && glob.matches(name(key));
     }
 
     /** The greatest possible key with the prefix. */

@@ -3,7 +3,6 @@ package io.kvcluster.node.redis;
 import io.kvcluster.node.command.Entries;
 import io.kvcluster.node.command.ValueType;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -51,9 +50,7 @@ final class EntryCommands {
             }
             ScanOptions options = ScanOptions.of(call, 3);
             Glob glob = new Glob(options.pattern());
-            data.addWork((long) options.pattern().length
-                    / Long.SIZE
-                    * Objects.requireNonNull(data.find(call.key())).bytes().length);
+            data.addWork((1L + options.pattern().length / Long.SIZE) * entries.bytes().length);
             int[] found = IntStream.range(0, entries.size())
                     .filter(i -> glob.matches(entries.name(i)))
                     .toArray();

@@ -26,8 +26,7 @@ public final class Glob {
     /** @throws ReplyException if the pattern is too long */
     public Glob(byte[] pattern) {
         if (pattern.length > MAX_BYTES) {
-            throw new ReplyException(
-                    "ERR the pattern has " + pattern.length + " bytes, more than the limit of " + MAX_BYTES);
+            throw ReplyException.limit("the pattern has " + pattern.length + " bytes", MAX_BYTES);
         }
         words = pattern.length / Long.SIZE + 1;
         starred = new long[words];

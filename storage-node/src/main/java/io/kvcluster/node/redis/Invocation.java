@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import io.kvcluster.node.command.Command;
+import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Program;
@@ -13,6 +14,7 @@ import io.kvcluster.node.command.TxnEvaluator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +25,14 @@ public final class Invocation {
 
     private static final int QUOTED_BYTES = 128;
 
-    /** What an argument counts against the size of a transaction, besides its bytes. */
+    /** Tools send these first, and continue only after the error of a standalone server. */
+    private static final Set<String> OF_REDIS_CLUSTER = Set.of("cluster", "readonly", "readwrite", "asking");
+
+    /** The heap that an argument takes besides its bytes. */
     private static final int ARGUMENT_BYTES = 64;
+
+    /** Stands for each name that is too long to be stored. No client can use it, so it is always absent. */
+    static final Key TOO_LONG = InternalKeys.END;
 
     private final RedisCommand command;
     private final Database database;
@@ -38,18 +46,19 @@ public final class Invocation {
         this.arguments = arguments;
         this.keys = switch (command.keys()) {
             case NONE -> List.of();
-            case FIRST -> List.of(database.key(argument(1)));
+            case FIRST -> List.of(key(argument(1), 0));
             case FIRST_TWO -> keys(1, 2, 1);
-            case ALL -> keys(1, size() - 1, 1);
+            case SECOND -> keys(2, 1, 1);
+            case ALL, TARGET_AND_SOURCES -> keys(1, size() - 1, 1);
             case PAIRS -> keys(1, size() / 2, 2);
-            case COUNTED -> keys(3, keyCount(), 1);
+            case COUNTED -> declaredKeys();
         };
         long total = 0;
         for (int i = 0; i < size(); i++) {
-            total += ARGUMENT_BYTES + argument(i).length;
+            total += argument(i).length;
             if (argument(i).length > Limits.VALUE_BYTES) {
-                throw new ReplyException("ERR argument " + i + " has " + argument(i).length
-                        + " bytes, more than the limit of " + Limits.VALUE_BYTES);
+                throw ReplyException.limit(
+                        "argument " + i + " has " + argument(i).length + " bytes", Limits.VALUE_BYTES);
             }
         }
         this.bytes = total;
@@ -61,8 +70,16 @@ public final class Invocation {
      */
     public static Invocation of(Database database, List<byte[]> arguments) {
         RedisCommand command = arguments.isEmpty() ? null : CommandTable.find(arguments.getFirst());
+        if (command == null && !arguments.isEmpty() && OF_REDIS_CLUSTER.contains(word(arguments.getFirst()))) {
+            throw new ReplyException("ERR This instance has cluster support disabled");
+        }
         if (command == null) {
             throw unknown("command '" + (arguments.isEmpty() ? "" : quote(arguments.getFirst())) + "'");
+        }
+        if (command.keys() == RedisCommand.Keys.SECOND
+                && arguments.size() > 1
+                && !word(arguments.get(1)).equals("usage")) {
+            throw unknownSubcommand(command, arguments);
         }
         if (!command.accepts(arguments.size())) {
             throw ReplyException.arity(command.name());
@@ -72,11 +89,16 @@ public final class Invocation {
 
     private static ReplyException unknown(String what) {
         return new ReplyException(
-                "ERR unknown " + what + "; kvcluster supports the commands in " + CommandTable.REFERENCE);
+                "ERR unknown " + what + "; kvcluster supports the commands in " + CommandTable.REFERENCE,
+                Refusals.Cause.UNSUPPORTED);
     }
 
     public ReplyException unknownSubcommand() {
-        return unknown("subcommand '" + quote(argument(1)) + "' of '" + command.name() + "'");
+        return unknownSubcommand(command, arguments);
+    }
+
+    private static ReplyException unknownSubcommand(RedisCommand command, List<byte[]> arguments) {
+        return unknown("subcommand '" + quote(arguments.get(1)) + "' of '" + command.name() + "'");
     }
 
     /** Shortens client input for an error. */
@@ -91,11 +113,26 @@ public final class Invocation {
 
     private List<Key> keys(int first, int count, int step) {
         return IntStream.range(0, count)
-                .mapToObj(i -> database.key(argument(first + i * step)))
+                .mapToObj(i -> key(argument(first + i * step), i))
                 .toList();
     }
 
-    private int keyCount() {
+    private Key key(byte[] name, int position) {
+        return database.fits(name) || (use(position).writes() && !command.has(RedisCommand.Trait.IGNORES_ABSENT))
+                ? database.key(name)
+                : TOO_LONG;
+    }
+
+    /** Libraries pass their key prefix in KEYS. If that is empty, all their scripts would otherwise lock one key. */
+    private List<Key> declaredKeys() {
+        return arguments.subList(3, 3 + keyCount()).stream()
+                .filter(name -> name.length > 0 && database.fits(name))
+                .map(database::key)
+                .toList();
+    }
+
+    /** The length of a script's KEYS. */
+    public int keyCount() {
         long count = integer(2);
         if (count < 0 || count > size() - 3) {
             throw new ReplyException(
@@ -145,9 +182,31 @@ public final class Invocation {
         return keys.getFirst();
     }
 
-    /** Its share of a transaction's size. */
-    public long bytes() {
+    /** The keys that can have a value. */
+    public List<Key> storableKeys() {
+        return keys.stream().filter(key -> !key.equals(TOO_LONG)).toList();
+    }
+
+    /** The length of all arguments. */
+    long bytes() {
         return bytes;
+    }
+
+    public long heapBytes() {
+        return bytes + (long) ARGUMENT_BYTES * size();
+    }
+
+    /** How it uses the key at this position of {@link #keys}. */
+    Program.Use use(int position) {
+        if (command.keys() == RedisCommand.Keys.TARGET_AND_SOURCES) {
+            return position == 0 ? Program.Use.OVERWRITE : Program.Use.READ;
+        }
+        return use();
+    }
+
+    /** Whether it is DEL or UNLINK. */
+    boolean isDelete() {
+        return command.has(RedisCommand.Trait.ONLY_DELETES) && command.has(RedisCommand.Trait.SPLITTABLE);
     }
 
     public Program.Use use() {
@@ -180,12 +239,13 @@ public final class Invocation {
         if (expiry != 0 && expiry <= nowMillis) {
             return null;
         }
+        boolean exact = options.isAbsolute() || expiry - nowMillis > Limits.TTL_MILLIS;
         return new Command.Put(
                 key(),
                 options.value(),
                 new byte[0],
-                expiry == 0 ? 0 : expiry - nowMillis,
-                options.isAbsolute() ? expiry : 0,
+                expiry == 0 ? 0 : Math.min(expiry - nowMillis, Limits.TTL_MILLIS),
+                exact ? expiry : 0,
                 request);
     }
 

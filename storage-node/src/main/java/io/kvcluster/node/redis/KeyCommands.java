@@ -30,6 +30,15 @@ final class KeyCommands {
         return new Reply.Status(value == null ? "none" : value.type().text());
     }
 
+    /** The stored bytes of the key and its value on one replica. */
+    static Reply memoryUsage(Invocation call, Workspace data) {
+        if (call.size() != 3 && (call.size() != 5 || !call.word(3).equals("samples") || call.integer(4) < 0)) {
+            throw ReplyException.syntax();
+        }
+        Value value = data.find(call.key());
+        return value == null ? Reply.NIL : Reply.of((long) call.key().bytes().length + value.bytes().length);
+    }
+
     static Reply rename(Invocation call, Workspace data) {
         move(call, data, true);
         return Reply.OK;

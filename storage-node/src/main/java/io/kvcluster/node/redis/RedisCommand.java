@@ -37,7 +37,11 @@ public record RedisCommand(
         NONE,
         FIRST,
         FIRST_TWO,
+        /** The key follows a subcommand. */
+        SECOND,
         ALL,
+        /** The first key is overwritten, and the others are only read. */
+        TARGET_AND_SOURCES,
         /** Keys and values alternate. */
         PAIRS,
         /** The second argument is the number of keys that follow. */

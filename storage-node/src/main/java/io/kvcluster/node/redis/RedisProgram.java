@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +24,7 @@ public final class RedisProgram implements Program {
     /** The encoded replies of one transaction. The largest hash fits. */
     static final int REPLY_BYTES = 3 << 20;
 
-    /** Allows for the keys and the overhead of two arguments of the largest size. */
+    /** Allows for the names and keys of two commands with values of the largest size. */
     private static final int ARGUMENT_BYTES = Limits.TXN_BYTES + (64 << 10);
 
     /** Bounds the time on an event loop. Scripts have their own limits. */
@@ -36,37 +35,38 @@ public final class RedisProgram implements Program {
     private final Database database;
     private final boolean resp3;
     private final List<Invocation> commands;
-    private final List<Key> discoveredKeys;
+    private final Discovery discovery;
+    private final Use scriptUse;
     private final Map<Key, Use> uses = new LinkedHashMap<>();
     private final boolean hasScripts;
 
-    /** @param discoveredKeys see {@link #neededKeys} */
-    public RedisProgram(Database database, boolean resp3, List<Invocation> commands, List<Key> discoveredKeys) {
+    public RedisProgram(Database database, boolean resp3, List<Invocation> commands, Discovery discovery) {
         this.database = database;
         this.resp3 = resp3;
         this.commands = List.copyOf(commands);
-        this.discoveredKeys = List.copyOf(discoveredKeys);
+        this.discovery = discovery;
         Use ofScripts = null;
         for (Invocation command : commands) {
-            Use use = command.use();
-            command.keys().forEach(key -> uses.merge(key, use, Use::and));
+            for (int i = 0; i < command.keys().size(); i++) {
+                uses.merge(command.keys().get(i), command.use(i), Use::and);
+            }
             if (command.command().isScript()) {
-                ofScripts = ofScripts == null ? use : ofScripts.and(use);
+                ofScripts = ofScripts == null ? command.use() : ofScripts.and(command.use());
             }
         }
+        uses.remove(Invocation.TOO_LONG);
         this.hasScripts = ofScripts != null;
-        for (Key key : discoveredKeys) {
-            uses.merge(key, ofScripts == null ? Use.READ : ofScripts, Use::and);
-        }
+        this.scriptUse = ofScripts == null ? Use.READ : ofScripts;
+        discovery.keys().forEach(key -> uses.merge(key, scriptUse, Use::and));
     }
 
-    /** Returns a copy that also holds these keys. */
-    public RedisProgram with(List<Key> moreKeys) {
-        return new RedisProgram(
-                database,
-                resp3,
-                commands,
-                Stream.concat(discoveredKeys.stream(), moreKeys.stream()).toList());
+    public RedisProgram with(Discovery other) {
+        return new RedisProgram(database, resp3, commands, other);
+    }
+
+    /** How it uses a discovered key. */
+    public Use scriptUse() {
+        return scriptUse;
     }
 
     public Database database() {
@@ -81,8 +81,8 @@ public final class RedisProgram implements Program {
         return commands;
     }
 
-    public List<Key> discoveredKeys() {
-        return discoveredKeys;
+    public Discovery discovery() {
+        return discovery;
     }
 
     @Override
@@ -106,7 +106,7 @@ public final class RedisProgram implements Program {
                 .filter(each -> each.use().writes() && each.keys().stream().anyMatch(keys::contains))
                 .flatMap(each -> each.split().stream())
                 .filter(each -> each.keys().stream().anyMatch(keys::contains))
-                .mapToLong(Invocation::bytes)
+                .mapToLong(Invocation::heapBytes)
                 .sum();
         return (int) Math.min(bytes, Limits.TXN_BYTES);
     }
@@ -143,10 +143,13 @@ public final class RedisProgram implements Program {
     /** A defect in a command must not stop the node, which any client could then do. */
     @Override
     public TxnEvaluator.Evaluation run(Map<Key, TxnEvaluator.Value> stored, long nowMillis, BooleanSupplier cancelled) {
+        Workspace data = new Workspace(this, stored, nowMillis, cancelled);
         try {
-            return runAll(new Workspace(database, uses, stored, nowMillis, cancelled));
+            List<Transaction.Result> replies = runAll(data);
+            return hasScripts ? withNotes(data, replies) : succeed(data, replies);
         } catch (Workspace.Abort abort) {
-            return abort.instead;
+            // A run that lacks a key may have failed only for that reason.
+            return hasScripts && !data.scripts().notes.isComplete() ? withNotes(data, List.of()) : abort.instead;
         } catch (RuntimeException bug) {
             LOG.error(
                     "event=redis_command_failed command={}",
@@ -157,7 +160,7 @@ public final class RedisProgram implements Program {
         }
     }
 
-    private TxnEvaluator.Evaluation runAll(Workspace data) {
+    private List<Transaction.Result> runAll(Workspace data) {
         List<Transaction.Result> results = new ArrayList<>(commands.size());
         int replyBytes = 0;
         for (Invocation command : commands) {
@@ -171,6 +174,28 @@ public final class RedisProgram implements Program {
             results.add(new Transaction.Result(false, reply.toBytes(), 0, 0));
             replyBytes += results.getLast().value().length;
         }
+        return results;
+    }
+
+    private TxnEvaluator.Evaluation withNotes(Workspace data, List<Transaction.Result> replies) {
+        ScriptKeys keys = data.scripts();
+        keys.notes.timeMillis = data.timeMillis();
+        List<Transaction.Result> notes = keys.notes.encode(discovery.seed() == 0);
+        if (!keys.notes.isComplete()) {
+            return new TxnEvaluator.Succeeded(Map.of(), notes);
+        }
+        data.writes().keySet().removeIf(key -> !keys.isHeld(key));
+        // Must: no lock covers a key that is created meanwhile, so a stored value could depend on an outdated listing.
+        if (keys.hasListed() && data.writes().values().stream().anyMatch(Optional::isPresent)) {
+            throw new Workspace.Abort(
+                    Reason.INVALID_OPERATION,
+                    "the script calls KEYS or SCAN, and may therefore only read and delete keys");
+        }
+        replies.addAll(notes);
+        return succeed(data, replies);
+    }
+
+    private static TxnEvaluator.Evaluation succeed(Workspace data, List<Transaction.Result> results) {
         long written = 0;
         for (Optional<TxnEvaluator.Value> value : data.writes().values()) {
             written += value.isEmpty() ? 0 : value.get().bytes().length;
@@ -184,21 +209,5 @@ public final class RedisProgram implements Program {
     static Workspace.Abort tooLarge(String verb, int limit) {
         return new Workspace.Abort(
                 Reason.TXN_TOO_LARGE, "the commands " + verb + " more than the limit of " + limit + " bytes");
-    }
-
-    /** The evaluation that reports undeclared keys. Its results have these keys instead of replies. */
-    static TxnEvaluator.Evaluation needing(List<Key> keys) {
-        return new TxnEvaluator.Succeeded(
-                Map.of(),
-                keys.stream()
-                        .map(key -> new Transaction.Result(true, key.bytes(), 0, 0))
-                        .toList());
-    }
-
-    /** Returns the undeclared keys that a script has tried to use. If there are any, the program had no effect. */
-    public static List<Key> neededKeys(List<Transaction.Result> results) {
-        return results.isEmpty() || !results.getFirst().found()
-                ? List.of()
-                : results.stream().map(result -> Key.of(result.value())).toList();
     }
 }

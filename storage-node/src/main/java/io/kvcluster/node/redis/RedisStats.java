@@ -27,6 +27,7 @@ public final class RedisStats {
     public final AtomicInteger connections = new AtomicInteger();
     public final AtomicLong accepted = new AtomicLong();
     public final LongAdder rejected = new LongAdder();
+    public final Refusals refusals = new Refusals();
 
     private final Map<String, Map<Result, LongAdder>> commands = new LinkedHashMap<>();
 

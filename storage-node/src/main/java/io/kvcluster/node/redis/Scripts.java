@@ -1,14 +1,18 @@
 package io.kvcluster.node.redis;
 
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.redis.lua.Interpreter;
 import io.kvcluster.node.redis.lua.ScriptLimitException;
 import java.util.List;
+import java.util.Set;
 
 /** EVAL, and the commands that a script calls. */
 public final class Scripts {
     public static final int SOURCE_BYTES = 64 << 10;
     public static final String COMPILE_ERROR = Interpreter.COMPILE_ERROR;
+
+    private static final int MAX_UNSUPPORTED = 4;
 
     private Scripts() {}
 
@@ -20,8 +24,7 @@ public final class Scripts {
     /** @throws ReplyException if the source is too large */
     public static void checkSize(byte[] source) {
         if (source.length > SOURCE_BYTES) {
-            throw new ReplyException(
-                    "ERR the script has " + source.length + " bytes, more than the limit of " + SOURCE_BYTES);
+            throw ReplyException.limit("the script has " + source.length + " bytes", SOURCE_BYTES);
         }
     }
 
@@ -37,12 +40,13 @@ public final class Scripts {
 
     static Reply eval(Invocation script, Workspace data) {
         checkSize(script.argument(1));
-        int firstArgument = 3 + script.keys().size();
+        int firstArgument = 3 + script.keyCount();
         try {
             return Interpreter.run(
                     script.argument(1),
                     script.arguments().subList(3, firstArgument),
                     script.arguments().subList(firstArgument, script.size()),
+                    data.random().nextLong(),
                     arguments -> call(script, arguments, data),
                     data.cancelled);
         } catch (ScriptLimitException exceeded) {
@@ -52,11 +56,21 @@ public final class Scripts {
 
     private static Reply call(Invocation script, List<byte[]> arguments, Workspace data) {
         RedisCommand command = CommandTable.find(arguments.getFirst());
+        boolean lists = command != null
+                && Set.of("keys", "scan").contains(command.name())
+                && data.scripts().canList();
+        boolean callable = command != null
+                && command.isPure()
+                && !command.isScript()
+                && command.group() != RedisCommand.Group.TRANSACTIONS;
+        if (!callable && !lists && data.scripts().notes.unsupported.size() < MAX_UNSUPPORTED) {
+            data.scripts().notes.unsupported.add(Invocation.word(arguments.getFirst()));
+        }
         if (command == null) {
             return new Reply.Error("ERR Unknown command called from script: '" + Invocation.quote(arguments.getFirst())
                     + "'; kvcluster supports the commands in " + CommandTable.REFERENCE);
         }
-        if (!command.isPure() || command.isScript() || command.group() == RedisCommand.Group.TRANSACTIONS) {
+        if (!callable && !lists) {
             return new Reply.Error("ERR This Redis command is not allowed from script: '" + command.name() + "'");
         }
         if (!command.accepts(arguments.size())) {
@@ -67,10 +81,28 @@ public final class Scripts {
         }
         try {
             Invocation call = Invocation.of(data.database, arguments);
-            data.requireHeld(call);
-            return call.run(data);
+            data.scripts().use(call);
+            return lists ? list(call, data) : call.run(data);
         } catch (ReplyException invalid) {
             return invalid.reply();
         }
+    }
+
+    /** SCAN returns all keys at once. */
+    private static Reply list(Invocation call, Workspace data) {
+        if (call.command().name().equals("keys")) {
+            return names(call.argument(1), data);
+        }
+        ScanOptions.cursor(call.argument(1));
+        ScanOptions options = ScanOptions.of(call, 2);
+        if (!options.type().isEmpty()) {
+            throw new ReplyException("ERR SCAN in a script does not support TYPE; call TYPE for each key");
+        }
+        return Reply.array(Reply.of("0"), names(options.pattern(), data));
+    }
+
+    private static Reply names(byte[] pattern, Workspace data) {
+        List<Key> keys = data.scripts().list(pattern, data);
+        return Reply.many(Reply.Shape.ARRAY, keys.size(), i -> Reply.of(data.database.name(keys.get(i))));
     }
 }

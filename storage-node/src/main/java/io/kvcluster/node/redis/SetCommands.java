@@ -6,7 +6,6 @@ import io.kvcluster.node.command.Entries;
 import java.io.ByteArrayOutputStream;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /** The commands on sets. */
@@ -44,7 +43,7 @@ final class SetCommands {
         Entries set = data.entries(call.key(), SET);
         int[] popped = new int[(int) Math.min(wanted, set.size())];
         ByteArrayOutputStream kept = new ByteArrayOutputStream();
-        RandomGenerator random = new SplittableRandom(31 * data.nowMillis + data.processedBytes());
+        RandomGenerator random = data.random();
         int count = 0;
         for (int i = 0; i < set.size(); i++) {
             // Selection sampling: each subset is equally likely.

@@ -99,7 +99,7 @@ final class SetOptions {
         }
         long amount = call.integer(amountAt);
         if (amount <= 0) {
-            throw Timing.invalid(call, "");
+            throw Timing.invalid(call);
         }
         return timing.toUnixMillis(call, amount, nowMillis);
     }

@@ -1,6 +1,6 @@
 package io.kvcluster.node.redis;
 
-import java.util.concurrent.TimeUnit;
+import io.kvcluster.node.version.Hlc;
 
 /** The four ways to give an expiry, named after the options of SET. */
 enum Timing {
@@ -8,8 +8,6 @@ enum Timing {
     PX(1, false),
     EXAT(1_000, true),
     PXAT(1, true);
-
-    private static final int MAX_TTL_DAYS = 3_650;
 
     private final int unitMillis;
     final boolean absolute;
@@ -19,26 +17,22 @@ enum Timing {
         this.absolute = absolute;
     }
 
-    /** The result may be in the past, or negative. */
+    /** The result may be in the past, or negative. It is at most the latest time that a record can hold, in the year 6429. */
     long toUnixMillis(Invocation call, long amount, long nowMillis) {
-        long millis;
         try {
-            millis = Math.addExact(Math.multiplyExact(amount, unitMillis), absolute ? 0 : nowMillis);
+            return Math.min(
+                    Math.addExact(Math.multiplyExact(amount, unitMillis), absolute ? 0 : nowMillis), Hlc.MAX_MILLIS);
         } catch (ArithmeticException overflow) {
-            throw invalid(call, "");
+            throw invalid(call);
         }
-        if (millis > nowMillis + TimeUnit.DAYS.toMillis(MAX_TTL_DAYS)) {
-            throw invalid(call, ": " + amount + " is more than " + MAX_TTL_DAYS + " days ahead");
-        }
-        return millis;
     }
 
     long fromUnixMillis(long millis, long nowMillis) {
         return (Math.max(0, absolute ? millis : millis - nowMillis) + unitMillis / 2) / unitMillis;
     }
 
-    static ReplyException invalid(Invocation call, String cause) {
+    static ReplyException invalid(Invocation call) {
         return new ReplyException(
-                "ERR invalid expire time in '" + call.command().name() + "' command" + cause);
+                "ERR invalid expire time in '" + call.command().name() + "' command");
     }
 }

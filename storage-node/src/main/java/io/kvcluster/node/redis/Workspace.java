@@ -4,28 +4,39 @@ import io.kvcluster.node.command.Entries;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.command.Program;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.TxnEvaluator;
 import io.kvcluster.node.command.TxnEvaluator.Value;
 import io.kvcluster.node.command.ValueType;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of one program, with the changes that its commands have made so far. */
 final class Workspace {
+    /** Copying a hash or a set is at least this much faster than parsing it. */
+    private static final int COPY_SPEEDUP = 8;
+
+    private static final Value NOT_READ = new Value(new byte[0], 0, 0);
+
     final Database database;
     final long nowMillis;
     final BooleanSupplier cancelled;
 
-    private final Map<Key, Program.Use> held;
+    private final Discovery discovery;
+    private final @Nullable ScriptKeys scripts;
     private final Map<Key, Value> stored;
     private final Map<Key, Optional<Value>> writes = new LinkedHashMap<>();
     private long processedBytes;
+    private @Nullable RandomGenerator random;
+
+    /** The hash or set that was used last, so that a series of commands on it parses it once. */
+    private Entries parsed = Entries.empty(ValueType.SET);
 
     /** Ends the program without any effect. */
     static final class Abort extends RuntimeException {
@@ -33,47 +44,47 @@ final class Workspace {
 
         final transient TxnEvaluator.Evaluation instead;
 
-        Abort(TxnEvaluator.Evaluation instead) {
-            super(null, null, false, false);
-            this.instead = instead;
-        }
-
         Abort(Reason reason, String message) {
-            this(new TxnEvaluator.Failed(Outcome.NotApplied.at(
-                    new Outcome.FailedItem(0, null, 0), reason, message + "; nothing was applied", 0)));
+            super(null, null, false, false);
+            this.instead = new TxnEvaluator.Failed(Outcome.NotApplied.at(
+                    new Outcome.FailedItem(0, null, 0), reason, message + "; nothing was applied", 0));
         }
     }
 
-    Workspace(
-            Database database,
-            Map<Key, Program.Use> held,
-            Map<Key, Value> stored,
-            long nowMillis,
-            BooleanSupplier cancelled) {
-        this.database = database;
-        this.held = held;
+    Workspace(RedisProgram program, Map<Key, Value> stored, long nowMillis, BooleanSupplier cancelled) {
+        this.database = program.database();
+        this.discovery = program.discovery();
+        this.scripts = program.hasScripts() ? new ScriptKeys(program.uses(), discovery) : null;
         this.stored = stored;
         this.nowMillis = nowMillis;
         this.cancelled = cancelled;
     }
 
-    /** <b>Must</b>: a script touches only keys that were authorized and locked for this use. */
-    void requireHeld(Invocation call) {
-        Program.Use needed = call.use();
-        List<Key> missing = call.keys().stream()
-                .filter(key -> !held.containsKey(key) || !held.get(key).covers(needed))
-                .distinct()
-                .limit(Limits.TXN_KEYS + 1L)
-                .toList();
-        if (!missing.isEmpty()) {
-            throw new Abort(RedisProgram.needing(missing));
+    /** Call only if the program has scripts. */
+    ScriptKeys scripts() {
+        return Objects.requireNonNull(scripts);
+    }
+
+    /** The result of TIME. */
+    long timeMillis() {
+        return discovery.timeMillis() == 0 ? nowMillis : discovery.timeMillis();
+    }
+
+    /** Gives the same numbers in each run of a program with scripts, because key names can depend on them. */
+    RandomGenerator random() {
+        if (random == null) {
+            random = new SplittableRandom(discovery.seed() == 0 ? 31 * nowMillis + processedBytes : discovery.seed());
         }
+        return random;
     }
 
     /** Returns null if the key is absent. */
     @Nullable Value find(Key key) {
         Optional<Value> written = writes.get(key);
-        return written == null ? stored.get(key) : written.orElse(null);
+        if (written != null) {
+            return written.orElse(null);
+        }
+        return scripts != null && scripts.isDeferredValue(key) ? NOT_READ : stored.get(key);
     }
 
     /** @throws ReplyException if the key has another type */
@@ -96,8 +107,11 @@ final class Workspace {
         if (value == null) {
             return Entries.empty(type);
         }
-        processedBytes += value.bytes().length;
-        return new Entries(type, value.bytes());
+        if (parsed.bytes() != value.bytes()) {
+            processedBytes += value.bytes().length;
+            parsed = new Entries(type, value.bytes());
+        }
+        return parsed;
     }
 
     /** @param expiresAtMillis 0 for no expiry; a time that has passed deletes the key */
@@ -110,10 +124,20 @@ final class Workspace {
         }
     }
 
-    /** Replaces the value and keeps its expiry. A hash or a set without entries is deleted. */
+    void update(Key key, Entries entries, ValueType type) {
+        replace(key, entries.bytes(), type);
+        processedBytes += entries.bytes().length / COPY_SPEEDUP;
+        parsed = entries;
+    }
+
     void update(Key key, byte[] bytes, ValueType type) {
-        Value before = find(key);
+        replace(key, bytes, type);
         processedBytes += bytes.length;
+    }
+
+    /** Keeps the expiry. A hash or a set without entries is deleted. */
+    private void replace(Key key, byte[] bytes, ValueType type) {
+        Value before = find(key);
         if (bytes.length == 0 && type != ValueType.STRING) {
             delete(key);
         } else {

@@ -26,7 +26,7 @@ public sealed interface FoundKeys {
      * @param greatest the key's highest dot; a replica with a higher one has newer data
      * @param live whether the key has a value that is neither deleted nor expired
      */
-    record Found(Key key, Dot greatest, boolean live, ValueType type) {}
+    record Found(Key key, Dot greatest, boolean live, ValueType type, long expiresAtMillis) {}
 
     static Page of(RecordStore.Scan.Page page, long nowMillis) {
         return new Page(
@@ -45,6 +45,7 @@ public sealed interface FoundKeys {
                         row.key(),
                         dot,
                         !meta.isDeletedAt(nowMillis),
-                        meta.siblings().getFirst().type()));
+                        meta.siblings().getFirst().type(),
+                        meta.siblings().getFirst().expiryMillis()));
     }
 }

@@ -22,6 +22,14 @@ final class RedisMetrics {
                 .callback(gauge -> gauge.call(scripts.overdue()))
                 .register(registry);
         CounterWithCallback.builder()
+                .name("kvstore_resp_refusals_total")
+                .help("Commands that Redis would have run and that this node refused")
+                .labelNames("command", "cause")
+                .callback(counter -> stats.refusals
+                        .all()
+                        .forEach(kind -> counter.call(kind.count(), kind.command(), kind.cause().label)))
+                .register(registry);
+        CounterWithCallback.builder()
                 .name("kvstore_resp_commands_total")
                 .help("Redis commands that this node received")
                 .labelNames("command", "outcome")

@@ -136,6 +136,10 @@ final class KeyLoad {
             if (!meta.siblings().isEmpty()) {
                 SiblingMeta latest = meta.siblings().getFirst();
                 state.setVersion(isGone(meta) ? 0 : latest.dot().hlc())
+                        .setGoneVersion(
+                                isGone(meta) && !term.log.isPromotedAbsence(latest.dot())
+                                        ? latest.dot().hlc()
+                                        : 0)
                         .setExpiresAtMillis(latest.expiryMillis())
                         .setValueType(ValueTypes.encode(latest.type()));
             }

@@ -16,6 +16,7 @@ import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.Sibling;
 import io.kvcluster.node.wire.TxnCodec;
 import io.kvcluster.proto.txn.TxnReceipt;
+import io.kvcluster.ring.PeerProtocol;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -66,7 +67,7 @@ final class Receipt {
             return List.of(own);
         }
         Key shared = InternalKeys.receipt(term.partition, request.as(request.key(), ""));
-        return term.context.groups().allSupportClaims() ? List.of(shared, own) : List.of(own, shared);
+        return term.context.groups().allSupport(PeerProtocol.CLAIMS) ? List.of(shared, own) : List.of(own, shared);
     }
 
     private static boolean isUuid(String key) {

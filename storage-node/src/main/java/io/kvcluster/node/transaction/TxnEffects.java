@@ -61,6 +61,7 @@ record TxnEffects(
                 txn,
                 stored,
                 key -> Objects.requireNonNull(states.get(key)).getValueBytes(),
+                key -> Objects.requireNonNull(states.get(key)).getGoneVersion(),
                 version,
                 nowMillis,
                 cancelled)) {

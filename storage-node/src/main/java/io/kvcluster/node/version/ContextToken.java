@@ -84,6 +84,14 @@ public final class ContextToken {
         }
     }
 
+    /** The latest timestamp in a token that this cluster has just issued; 0 for an empty one. */
+    public static long greatestHlc(byte[] token) {
+        return token.length == 0
+                ? 0
+                : ContextCodec.decode(new ByteSource(token, HEAD_BYTES, token.length - CRC_BYTES))
+                        .greatestHlc();
+    }
+
     private static Decoded decodeBody(ByteSource in, String clusterId, Key key, long now) {
         int form = in.get8("form");
         if (form != FORM_V1) {

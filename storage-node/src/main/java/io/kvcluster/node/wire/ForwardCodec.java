@@ -1,6 +1,7 @@
 package io.kvcluster.node.wire;
 
 import io.kvcluster.node.command.Command;
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Program;
 import io.kvcluster.node.command.Reason;
@@ -8,6 +9,9 @@ import io.kvcluster.node.command.Transaction;
 import io.kvcluster.proto.kv.Consistency;
 import io.kvcluster.proto.peer.ForwardAnswer;
 import io.kvcluster.proto.peer.ForwardRequest;
+import io.kvcluster.proto.peer.UnchangedKey;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Encodes and decodes client operations that are forwarded to a replica, and their responses. The deadline is in the
@@ -18,6 +22,12 @@ public final class ForwardCodec {
 
     public static ForwardRequest encode(Command command) {
         ForwardRequest.Builder forward = ForwardRequest.newBuilder();
+        if (command.request().receipt() instanceof Transaction.Idempotency receipt
+                && !(command instanceof Command.Txn)) {
+            forward.setReceiptKey(receipt.key())
+                    .setReceiptSequence(receipt.sequence())
+                    .setCaller(receipt.caller());
+        }
         return switch (command) {
             case Command.Get get -> forward.setGet(RequestCodec.encode(get)).build();
             case Command.Put put -> forward.setPut(RequestCodec.encode(put)).build();
@@ -33,6 +43,13 @@ public final class ForwardCodec {
                     forward.setCaller(idempotency.caller())
                             .setFirstAttemptMillis(idempotency.firstAttemptMillis())
                             .setReplayOnly(idempotency.replayOnly());
+                }
+                for (Transaction.Condition condition : txn.transaction().conditions()) {
+                    if (condition instanceof Transaction.IfUnchanged(Key key, long hlc)) {
+                        forward.addUnchanged(UnchangedKey.newBuilder()
+                                .setKey(RequestCodec.wrap(key.bytes()))
+                                .setHlc(hlc));
+                    }
                 }
                 yield forward.setTxn(TxnCodec.encode(txn)).build();
             }
@@ -65,12 +82,15 @@ public final class ForwardCodec {
     public static Command decode(ForwardRequest forward, long deadlineNanos) {
         return switch (forward.getOperationCase()) {
             case GET -> RequestCodec.decode(forward.getGet(), deadlineNanos, true);
-            case PUT -> RequestCodec.decode(forward.getPut(), deadlineNanos, true);
-            case DELETE -> RequestCodec.decode(forward.getDelete(), deadlineNanos, true);
+            case PUT -> withReceipt(RequestCodec.decode(forward.getPut(), deadlineNanos, true), forward);
+            case DELETE -> withReceipt(RequestCodec.decode(forward.getDelete(), deadlineNanos, true), forward);
             case TXN -> {
-                Command.Txn txn = forward.hasRedis()
-                        ? TxnCodec.decode(forward.getTxn(), RedisCodec.decode(forward.getRedis()), deadlineNanos)
-                        : TxnCodec.decode(forward.getTxn(), deadlineNanos, true);
+                Command.Txn txn = withUnchangedKeys(
+                        forward.hasRedis()
+                                ? TxnCodec.decode(
+                                        forward.getTxn(), RedisCodec.decode(forward.getRedis()), deadlineNanos)
+                                : TxnCodec.decode(forward.getTxn(), deadlineNanos, true),
+                        forward);
                 Transaction.Idempotency sent = txn.transaction().idempotency();
                 yield sent == null
                         ? txn
@@ -93,6 +113,26 @@ public final class ForwardCodec {
                                 "the forwarded request has no supported operation; it must be get, put, delete or txn")
                         .toException();
         };
+    }
+
+    private static Command withReceipt(Command write, ForwardRequest forward) {
+        return forward.getReceiptKey().isEmpty()
+                ? write
+                : write.withRequest(write.request()
+                        .withReceipt(new Transaction.Idempotency(
+                                forward.getReceiptKey(), forward.getReceiptSequence(), forward.getCaller())));
+    }
+
+    private static Command.Txn withUnchangedKeys(Command.Txn command, ForwardRequest forward) {
+        if (forward.getUnchangedCount() == 0) {
+            return command;
+        }
+        Transaction txn = command.transaction();
+        List<Transaction.Condition> conditions = new ArrayList<>(txn.conditions());
+        forward.getUnchangedList()
+                .forEach(each -> conditions.add(new Transaction.IfUnchanged(
+                        RequestRules.key(each.getKey().toByteArray()), each.getHlc())));
+        return new Command.Txn(new Transaction(conditions, txn.operations(), txn.idempotency()), command.request());
     }
 
     /** Returns the outcome for a request that {@link #decode(ForwardRequest, long)} rejected. */

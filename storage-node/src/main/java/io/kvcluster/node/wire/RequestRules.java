@@ -10,9 +10,6 @@ import java.util.stream.Collectors;
 
 /** Request validation shared by all transports. Each check throws {@link InvalidRequestException} on failure. */
 public final class RequestRules {
-    /** Maximum TTL: ten years. */
-    public static final long MAX_TTL_MILLIS = 315_360_000_000L;
-
     /** The names of all consistency levels, for error messages. */
     public static final String LEVELS =
             Arrays.stream(ConsistencyLevel.values()).map(Levels::name).collect(Collectors.joining(", "));
@@ -154,14 +151,14 @@ public final class RequestRules {
 
     /** Validates a TTL; 0 means no expiry. */
     public static long ttlMillis(String field, long millis) {
-        if (millis < 0 || millis > MAX_TTL_MILLIS) {
+        if (millis < 0 || millis > Limits.TTL_MILLIS) {
             String given = Long.toUnsignedString(millis);
             throw refusal(
                     Reason.INVALID_TTL,
                     field,
                     given,
-                    "1.." + MAX_TTL_MILLIS + " ms",
-                    field + " is " + given + " ms; a TTL must be 1.." + MAX_TTL_MILLIS + " ms (ten years)");
+                    "1.." + Limits.TTL_MILLIS + " ms",
+                    field + " is " + given + " ms; a TTL must be 1.." + Limits.TTL_MILLIS + " ms (ten years)");
         }
         return millis;
     }

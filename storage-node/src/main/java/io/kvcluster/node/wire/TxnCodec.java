@@ -181,14 +181,16 @@ public final class TxnCodec {
                 .putBytes(encodeItems(txn).build().toByteArray());
         Program program = txn.program();
         if (program != null) {
-            hasher.putBytes(RedisCodec.encode(program).toByteArray());
+            hasher.putBytes(RedisCodec.identity(program).build().toByteArray());
         }
         return wrap(hasher.hash().asBytes());
     }
 
     private static TxnRequest.Builder encodeItems(Transaction txn) {
         TxnRequest.Builder request = TxnRequest.newBuilder();
-        txn.conditions().forEach(condition -> encode(condition, request.addConditionsBuilder()));
+        txn.conditions().stream()
+                .filter(condition -> !(condition instanceof Transaction.IfUnchanged))
+                .forEach(condition -> encode(condition, request.addConditionsBuilder()));
         if (txn.program() == null) {
             txn.operations().forEach(operation -> encode(operation, request.addOperationsBuilder()));
         }
@@ -201,6 +203,7 @@ public final class TxnCodec {
             case Transaction.IfVersion(Key _, long version) -> encoded.setVersion(version);
             case Transaction.IfExists(Key _, boolean exists) -> encoded.setExists(exists);
             case Transaction.IfValue(Key _, byte[] value) -> encoded.setValue(wrap(value));
+            case Transaction.IfUnchanged _ -> throw new IllegalArgumentException("this condition has its own message");
         }
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.TxnEvaluator;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,7 +45,7 @@ class RedisProgramTest {
 
     /** Runs on a stack like that of a script thread. */
     private TxnEvaluator.Evaluation evaluate(BooleanSupplier cancelled, Invocation... commands) {
-        RedisProgram program = new RedisProgram(DATABASE, false, List.of(commands), List.of());
+        RedisProgram program = new RedisProgram(DATABASE, false, List.of(commands), Discovery.of(1));
         Executor executor = program.hasScripts()
                 ? task -> Thread.ofPlatform().stackSize(16 << 20).start(task)
                 : Runnable::run;
@@ -112,7 +114,11 @@ class RedisProgramTest {
             RedisCommand command = commands.get(random.nextInt(commands.size()));
             int size = Math.abs(command.arity()) + (command.arity() < 0 ? random.nextInt(3) : 0);
             String[] arguments = IntStream.range(0, size)
-                    .mapToObj(at -> at == 0 ? command.name() : words.get(random.nextInt(at == 1 ? 3 : words.size())))
+                    .mapToObj(at -> at == 0
+                            ? command.name()
+                            : at == 1 && command.name().equals("memory")
+                                    ? "usage"
+                                    : words.get(random.nextInt(at == 1 ? 3 : words.size())))
                     .toArray(String[]::new);
             Map<Key, TxnEvaluator.Value> before = new HashMap<>(stored);
             String reply;
@@ -176,6 +182,15 @@ class RedisProgramTest {
         return cjson.encode(cjson.decode('{"a":[1.5,null,"\\\\u00e9\\255/"]}')) | `$24 {"a":[1.5,null,"\303\251\377\\/"]}`
         return select(2, pcall(error, {err='X y'})) | $3 X y
         return select(2, xpcall(function() error('a', 0) end, function(e) return e .. 'b' end)) | $2 ab
+        return {bit.band(0xff0f, '0x1ff'), bit.bor(1, 2, 2^32 + 4), bit.bnot(0), bit.lshift(1, 31), bit.rshift(-1, 28), bit.arshift(-256, 4)} | *6 :271 :7 :-1 :-2147483648 :15 :-16
+        return {bit.tohex(bit.bswap(0x12345678)), bit.tohex(bit.rol(0x12345678, 12), -4), bit.tobit(2.5)} | *3 $8 78563412 $4 8123 :2
+        return {struct.pack('>I2sc2', 0x4142, 'x', 'yzz'):byte(1, -1)} | *6 :65 :66 :120 :0 :121 :122
+        return {struct.unpack('<hBc0d', struct.pack('<hBc0d', -2, 2, 'ab', 1e6))} | *4 :-2 $2 ab :1000000 :14
+        return struct.size('!4bixl') | :20
+        return {cmsgpack.pack({1, -33, 'a', {b = true}}, 0.5):byte(1, -1)} | *15 :148 :1 :208 :223 :161 :97 :129 :161 :98 :195 :202 :63 :0 :0 :0
+        local a, b, c = cmsgpack.unpack(cmsgpack.pack(-2^40, nil, {x = {70000}})) return {a, type(b), c.x} | *3 :-1099511627776 $3 nil *1 :70000
+        return {cmsgpack.unpack_one(cmsgpack.pack(1, 300, 2), 1)} | *2 :4 :300
+        math.randomseed(0) return {math.random(1000), math.random(1000), math.random(5, 5)} | *3 :171 :750 :5
         return redis.error_reply('bad\\r\\n+OK') | -ERR bad  +OK""")
     void scriptsConvertValuesAsRedisDoes(String script, String reply) {
         assertThat(eval(script).replace("  ", " ")).isEqualTo(reply.replace("  ", " "));
@@ -220,12 +235,83 @@ class RedisProgramTest {
     }
 
     @Test
-    void anUndeclaredKeyEndsTheRunEvenInsidePcall() {
+    void anUndeclaredKeyVoidsTheRunEvenInsidePcall() {
         TxnEvaluator.Evaluation evaluation = evaluate(
                 () -> false, call("set", "k", "v"), call("eval", "pcall(redis.pcall, 'get', 'k') return 1", "0"));
-        assertThat(RedisProgram.neededKeys(((TxnEvaluator.Succeeded) evaluation).results()))
+        assertThat(Notes.of(((TxnEvaluator.Succeeded) evaluation).results())
+                        .missing
+                        .keySet())
                 .containsExactly(Key.of("k"));
         assertThat(stored).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        true | return redis.call('incr', KEYS[1])
+        true | if redis.call("GET", KEYS[1]) == ARGV[1] then return redis.call("DEL", KEYS[1]) end return redis.error_reply('no')
+        true | local key = KEYS[1] local now = redis.call('time') return redis.pcall('hset', key, 'at', now[1])
+        false | return redis.call('set', KEYS[1] .. ':n', 'old')
+        false | return redis.call('del', KEYS[1], ARGV[1])
+        false | return redis.call('rename', KEYS[1], ARGV[1])
+        false | return redis.call(ARGV[1], KEYS[1])
+        false | return redis.call('get', ARGV[1])
+        false | return redis.call('keys', KEYS[1])
+        false | return pcall(redis.call, 'get', 'x')
+        false | return _G['re' .. 'dis'].call('get', 'x')
+        false | KEYS[1] = 'x' return redis.call('get', KEYS[1])
+        false | local key = KEYS[1] .. 'x' return redis.call('get', key)
+        false | local key = KEYS[2] or 'x' return redis.call('get', key)
+        false | local key = KEYS[1] --[[a]] .. 'x' return redis.call('get', key)
+        false | local key = KEYS[1] key = 'x' return redis.call('get', key)
+        false | local key = KEYS[1] for _, key in ipairs(ARGV) do redis.call('get', key) end""")
+    void onlyAScriptThatCannotComputeAKeyCountsAsDeclaringItsKeys(boolean declares, String script) {
+        assertThat(DeclaredKeys.suffice(script.getBytes(UTF_8))).isEqualTo(declares);
+    }
+
+    @Test
+    void setAlgebraAgreesWithJavaSets() {
+        RandomGenerator random = new SplittableRandom(1);
+        for (int i = 0; i < 300; i++) {
+            stored.clear();
+            Map<String, Set<String>> sets = new HashMap<>();
+            random.ints(12, 0, 30).forEach(n -> {
+                run("sadd", "s" + n / 10, "" + n % 10);
+                sets.computeIfAbsent("s" + n / 10, _ -> new TreeSet<>()).add("" + n % 10);
+            });
+            List<String> keys = random.ints(1 + random.nextInt(4), 0, 4)
+                    .mapToObj(n -> "s" + n)
+                    .toList();
+            String command = List.of("sunion", "sinter", "sdiff").get(i % 3);
+            Set<String> expected = new TreeSet<>(sets.getOrDefault(keys.getFirst(), Set.of()));
+            keys.stream()
+                    .skip(1)
+                    .map(key -> sets.getOrDefault(key, Set.of()))
+                    .forEach(i % 3 == 0 ? expected::addAll : i % 3 == 1 ? expected::retainAll : expected::removeAll);
+            String members = expected.stream()
+                    .map(each -> " $1 " + each)
+                    .collect(Collectors.joining("", "*" + expected.size(), ""));
+
+            assertThat(run((command + " " + String.join(" ", keys)).split(" "))).isEqualTo(members);
+            assertThat(run((command + "store s0 " + String.join(" ", keys)).split(" ")))
+                    .isEqualTo(":" + expected.size());
+            assertThat(List.of(run("smembers", "s0"), run("exists", "s0")))
+                    .containsExactly(members, expected.isEmpty() ? ":0" : ":1");
+        }
+    }
+
+    @Test
+    void manyShortArgumentsAndManyChangesOfAHashFitOneTransaction() {
+        Invocation add = call(Stream.concat(
+                        Stream.of("sadd", "ids"), IntStream.range(0, 131_070).mapToObj(Integer::toString))
+                .toArray(String[]::new));
+        assertThat(new RedisProgram(DATABASE, false, List.of(add), Discovery.NONE).fitsTransaction())
+                .isTrue();
+
+        run("hset", "h", "large", "x".repeat(64 << 10));
+        evaluate(
+                () -> false,
+                Collections.nCopies(256, call("hincrby", "h", "n", "1")).toArray(Invocation[]::new));
+        assertThat(run("hget", "h", "n")).isEqualTo("$3 256");
     }
 
     @Test
@@ -274,6 +360,14 @@ class RedisProgramTest {
         return cjson.decode(('['):rep(1e4)) | too many nested
         return redis.call('flushall') | not allowed from script
         return redis.call('eval', 'return 1', 0) | not allowed from script
+        bit.band = nil | readonly
+        return bit.band('x') | number expected
+        return struct.unpack('>i4', 'abc') | too short
+        return struct.unpack('c0', 'abc') | previous size
+        return struct.pack('c2147483648', 'a') | overflow
+        return cmsgpack.unpack('\\129\\192\\1') | nil or NaN
+        return cmsgpack.unpack('\\221\\255\\255\\255\\255') | Missing bytes
+        return cmsgpack.unpack(('\\145'):rep(1e5)) | Too many nested
         collectgarbage('stop') | invalid option""")
     void theSandboxRefuses(String script, String error) {
         assertThat(eval(script)).startsWith("-ERR").contains(error);

@@ -8,9 +8,7 @@ import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.backup.BackupEvents;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.redis.RedisSettings;
 import io.kvcluster.node.rpc.resp.MemoryConnection;
-import io.kvcluster.node.rpc.resp.RespServer;
 import io.kvcluster.node.seams.MemoryArchive;
 import io.kvcluster.node.seams.SimClock;
 import io.kvcluster.proto.link.LinkStatus;
@@ -18,7 +16,6 @@ import io.kvcluster.ring.PeerProtocol;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -34,54 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Redis clients on simulated clusters: with crashes and moves, earlier releases, backups and links. */
-class RespSimTest {
+class RespSimTest extends RespScript {
     private static final String ADD = "EVAL \"return redis.call('incrby', KEYS[1], 1)\" 1 ";
-
-    private final Map<NodeCore, MemoryConnection.Port> ports = new IdentityHashMap<>();
-
-    private MemoryConnection connect(SimMachine machine) {
-        NodeCore core = StrongScript.core(machine);
-        SimCluster cluster = machine.cluster;
-        return ports.computeIfAbsent(
-                        core,
-                        _ -> new MemoryConnection.Port(
-                                core.clients(),
-                                core.memory(),
-                                machine.clock,
-                                new RespServer.Setup(
-                                        new RedisSettings(false, false, false, true),
-                                        cluster.scripts.get(machine.name),
-                                        core.lookups(),
-                                        core::nowMillis,
-                                        cluster.world.newRandom("resp " + ports.size()))))
-                .connect((nanos, task) -> cluster.world.at(nanos, () -> {
-                    if (core.equals(machine.core())) {
-                        task.run();
-                    }
-                }));
-    }
-
-    private List<String> run(MoveScript script, SimMachine machine, String... commands) {
-        MemoryConnection client = connect(machine).send(commands);
-        script.await("the replies", () -> client.replies().size() == commands.length);
-        return client.replies();
-    }
-
-    private List<String> run(MoveScript script, String... commands) {
-        return run(script, LinkScript.first(script), commands);
-    }
-
-    private static MoveScript start(int machines, NodeSetup setup) {
-        MoveScript script = new MoveScript(machines, 3, 2, 2, setup);
-        script.cluster.runsScripts = true;
-        restart(script);
-        return script;
-    }
-
-    private static void restart(MoveScript script) {
-        LinkScript.restart(script);
-        script.electLeaders();
-    }
 
     /** One caller, which increments and reads a counter in many ways, and moves units between two hashes. */
     private final class Caller {
@@ -418,7 +369,24 @@ class RespSimTest {
                 .containsExactly("[f, v]", "[1, 2, nil]", "2");
         assertThat(link.west.cluster.machines)
                 .allMatch(machine -> StrongScript.core(machine).store().hasTypedRecords());
-        assertThat(run(link.west, "SET a 3", "DEL h")).allMatch(reply -> reply.startsWith("-READONLY"));
+        assertThat(run(link.west, "WATCH a c", "MULTI", "GET a", "GET b", "SUNION c d", "EXEC")
+                        .getLast())
+                .isEqualTo("[1, 2, []]");
+        assertThat(run(link.west, "SET a 3", "DEL h", "DEL absent", "EXPIRE absent 1"))
+                .allMatch(reply -> reply.startsWith("-READONLY"));
+        assertThat(run(link.west, "SELECT 1", "FLUSHDB").getLast()).startsWith("-READONLY");
+        assertThat(run(link.west, "INFO replication", "HELLO 2"))
+                .allMatch(reply -> reply.matches("(?s).*(role:slave|role, replica).*"));
+    }
+
+    @Test
+    void aRestartedPrimaryStoresItsFirstHashWhileTheSecondaryIsDown() {
+        LinkScript link = LinkScript.linked(3, 1, List.of());
+        link.runForMillis(3_000);
+        link.west.cluster.machines.forEach(SimMachine::takeOffline);
+        restart(link.east);
+
+        assertThat(run(link.east, "HSET h f 1")).containsExactly("1");
     }
 
     @Test

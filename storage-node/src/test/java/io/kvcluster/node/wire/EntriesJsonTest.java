@@ -28,7 +28,7 @@ class EntriesJsonTest {
                 random.nextBytes(name);
                 entries.put(name, Optional.of(value));
             }
-            byte[] stored = Entries.empty(type).with(entries);
+            byte[] stored = Entries.empty(type).with(entries).bytes();
             assertThat(EntriesJson.decode("value", type, EntriesJson.encode(type, stored)))
                     .isEqualTo(stored);
         }

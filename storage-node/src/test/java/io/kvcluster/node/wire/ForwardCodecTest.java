@@ -136,11 +136,7 @@ class ForwardCodecTest {
             case 0 -> new Command.Get(key, request);
             case 1 ->
                 new Command.Put(
-                        key,
-                        inputs.bytes(0, 5_000),
-                        context,
-                        inputs.longBetween(0, RequestRules.MAX_TTL_MILLIS),
-                        request);
+                        key, inputs.bytes(0, 5_000), context, inputs.longBetween(0, Limits.TTL_MILLIS), request);
             default -> new Command.Delete(key, context, request);
         };
     }

@@ -27,6 +27,7 @@ public final class Interpreter {
     private static final long MEMORY_BYTES = 16 << 20;
     private static final long INSTRUCTIONS = 10_000_000;
     private static final int INSTRUCTIONS_PER_HOOK = 1_000;
+    private static final int SEED_BITS = 48;
 
     /** A call's stack holds 8,000 values, and {@link LuaState#growStack} needs eight of them. */
     private static final int MAX_ARGUMENTS = 7_992;
@@ -44,7 +45,14 @@ public final class Interpreter {
     private final MemorySegment allocator =
             LuaState.export((_, block, oldBytes, newBytes) -> resize(block, oldBytes, newBytes));
     private final List<MemorySegment> functions = Stream.<Runnable>of(
-                    this::tick, this::checkLimits, this::command, this::sha1hex, this::encode, this::decode, this::log)
+                    this::tick,
+                    this::checkLimits,
+                    this::command,
+                    this::sha1hex,
+                    this::encode,
+                    this::decode,
+                    this::log,
+                    this::library)
             .map(body -> LuaState.export(_ -> guarded(body)))
             .toList();
 
@@ -85,7 +93,7 @@ public final class Interpreter {
 
     /** Returns the error reply, or null if the source is valid. */
     public static @Nullable String compile(byte[] source) {
-        return with(interpreter -> interpreter.execute(source, List.of())) instanceof Reply.Error error
+        return with(interpreter -> interpreter.execute(source, List.of(), 0)) instanceof Reply.Error error
                 ? error.text()
                 : null;
     }
@@ -93,18 +101,20 @@ public final class Interpreter {
     /**
      * Runs a script, and rethrows any exception of {@code commands}.
      *
+     * @param seed of {@code math.random}
      * @throws ScriptLimitException if it exceeds a limit or is cancelled
      */
     public static Reply run(
             byte[] source,
             List<byte[]> keys,
             List<byte[]> arguments,
+            long seed,
             Function<List<byte[]>, Reply> commands,
             BooleanSupplier cancelled) {
         return with(interpreter -> {
             interpreter.commands = commands;
             interpreter.cancelled = cancelled;
-            return interpreter.execute(source, List.of(keys, arguments));
+            return interpreter.execute(source, List.of(keys, arguments), seed);
         });
     }
 
@@ -158,15 +168,16 @@ public final class Interpreter {
     }
 
     /** @param inputs KEYS and ARGV, or nothing to compile only */
-    private Reply execute(byte[] source, List<List<byte[]>> inputs) {
+    private Reply execute(byte[] source, List<List<byte[]>> inputs, long seed) {
         LuaReplies values = values();
         lua.pushValue(RUN);
         lua.push(source);
+        lua.push((double) (seed >>> (Long.SIZE - SEED_BITS)));
         for (List<byte[]> input : inputs) {
             values.push(Reply.many(Reply.Shape.ARRAY, input.size(), i -> Reply.of(input.get(i))));
         }
         inLua = true;
-        boolean returned = lua.pcall(1 + inputs.size(), 3);
+        boolean returned = lua.pcall(2 + inputs.size(), 3);
         inLua = false;
         if (abort != null) {
             throw abort;
@@ -299,6 +310,23 @@ public final class Interpreter {
 
     private void decode() {
         new JsonDecoder(lua, this::checkLimits, new String(onlyString(), StandardCharsets.ISO_8859_1)).push();
+    }
+
+    /** Serves {@code bit}, {@code struct} and {@code cmsgpack}. The function's name is the first argument. */
+    private void library() {
+        String function = values().text(1);
+        lua.remove(1);
+        LuaReplies values = values();
+        switch (function) {
+            case "struct.pack" -> new StructLibrary(lua, values, this::checkLimits).pack();
+            case "struct.unpack" -> new StructLibrary(lua, values, this::checkLimits).unpack();
+            case "struct.size" -> new StructLibrary(lua, values, this::checkLimits).size();
+            case "cmsgpack.pack" -> lua.push(new MessagePackEncoder(lua, values).encode());
+            case "cmsgpack.unpack" ->
+                new MessagePackDecoder(lua, this::checkLimits, values.stringArgument(1))
+                        .push(values.numberArgument(2), values.numberArgument(3));
+            default -> new BitLibrary(lua, values).call(function);
+        }
     }
 
     /** At level debug, because a client could otherwise fill the node's log. */

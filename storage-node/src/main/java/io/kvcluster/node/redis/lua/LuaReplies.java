@@ -3,6 +3,7 @@ package io.kvcluster.node.redis.lua;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.kvcluster.node.redis.Reply;
+import io.kvcluster.node.redis.ReplyException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,11 +18,13 @@ final class LuaReplies {
 
     private final LuaState lua;
     private final Runnable checkLimits;
+    private final int arguments;
     private long bytes;
 
     /** @param checkLimits throws if the script has exceeded its memory or its time */
     LuaReplies(LuaState lua, Runnable checkLimits) {
         this.lua = lua;
+        this.arguments = lua.top();
         this.checkLimits = checkLimits;
     }
 
@@ -104,6 +107,29 @@ final class LuaReplies {
         String text = lua.rawGet(table, name) == LuaState.STRING ? text(-1) : null;
         lua.pop();
         return text;
+    }
+
+    /** The argument of a function, converted as Lua's own functions do. */
+    double numberArgument(int index) {
+        if (index > arguments || !lua.isNumber(index)) {
+            throw badArgument(index, "number expected");
+        }
+        return lua.toNumber(index);
+    }
+
+    byte[] stringArgument(int index) {
+        if (index > arguments || (lua.type(index) != LuaState.STRING && lua.type(index) != LuaState.NUMBER)) {
+            throw badArgument(index, "string expected");
+        }
+        return string(index);
+    }
+
+    boolean hasArgument(int index) {
+        return index <= arguments && lua.type(index) != LuaState.NIL;
+    }
+
+    static ReplyException badArgument(int index, String cause) {
+        return new ReplyException("bad argument #" + index + " (" + cause + ")");
     }
 
     String text(int index) {

@@ -46,8 +46,10 @@ final class LuaState {
     private static final MemorySegment LOADBUFFER = LIBRARY.findOrThrow("luaL_loadbuffer");
     private static final MemorySegment GETTOP = LIBRARY.findOrThrow("lua_gettop");
     private static final MemorySegment SETTOP = LIBRARY.findOrThrow("lua_settop");
+    private static final MemorySegment REMOVE = LIBRARY.findOrThrow("lua_remove");
     private static final MemorySegment CHECKSTACK = LIBRARY.findOrThrow("lua_checkstack");
     private static final MemorySegment TYPE = LIBRARY.findOrThrow("lua_type");
+    private static final MemorySegment ISNUMBER = LIBRARY.findOrThrow("lua_isnumber");
     private static final MemorySegment OBJLEN = LIBRARY.findOrThrow("lua_objlen");
     private static final MemorySegment NEXT = LIBRARY.findOrThrow("lua_next");
     private static final MemorySegment RAWGET = LIBRARY.findOrThrow("lua_rawget");
@@ -162,6 +164,10 @@ final class LuaState {
         apply(SETTOP, index, 0);
     }
 
+    void remove(int index) {
+        apply(REMOVE, index, 0);
+    }
+
     void pop() {
         setTop(-2);
     }
@@ -175,6 +181,11 @@ final class LuaState {
 
     int type(int index) {
         return apply(TYPE, index, 0);
+    }
+
+    /** Whether it is a number, or a string that converts to one. */
+    boolean isNumber(int index) {
+        return apply(ISNUMBER, index, 0) != 0;
     }
 
     int length(int index) {

@@ -4,6 +4,7 @@ import io.kvcluster.node.access.Caller;
 import io.kvcluster.node.access.KeyAccess;
 import io.kvcluster.node.command.KeyService;
 import io.kvcluster.node.redis.Database;
+import io.kvcluster.node.redis.Discovery;
 import io.kvcluster.node.redis.Invocation;
 import io.kvcluster.node.redis.RedisProgram;
 import io.kvcluster.node.redis.Reply;
@@ -20,11 +21,11 @@ record Client(KeyService keys, Caller caller, Database database, boolean resp3) 
         return new KeyAccess(caller);
     }
 
-    byte[] encode(Reply reply) {
-        return reply.encode(resp3);
+    Response encode(Reply reply) {
+        return Response.of(reply.encode(resp3));
     }
 
     RedisProgram program(List<Invocation> commands) {
-        return new RedisProgram(database, resp3, commands, List.of());
+        return new RedisProgram(database, resp3, commands, Discovery.NONE);
     }
 }

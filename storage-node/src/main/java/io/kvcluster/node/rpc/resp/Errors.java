@@ -1,7 +1,5 @@
 package io.kvcluster.node.rpc.resp;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.redis.RedisStats;
 import io.kvcluster.node.redis.Reply;
@@ -15,22 +13,23 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Must</b>: an unknown outcome has the prefix UNKNOWN and no other. Clients resend a command after TRYAGAIN.
  */
 final class Errors {
-    static final byte[] OVERTAKING =
+    static final Response OVERTAKING =
             encode("TRYAGAIN an earlier command that this one had to follow has failed; nothing was applied");
-    static final byte[] NO_REQUEST_MEMORY =
+    static final Response NO_REQUEST_MEMORY =
             encode("TRYAGAIN OVERLOADED: this node has no memory for the command; nothing was applied");
-
-    private static final byte[] UNKNOWN = "-UNKNOWN ".getBytes(US_ASCII);
-    private static final byte[] TRYAGAIN = "-TRYAGAIN ".getBytes(US_ASCII);
-    private static final byte[] LOADING = "-LOADING ".getBytes(US_ASCII);
 
     private Errors() {}
 
-    static byte[] encode(String text) {
-        return new Reply.Error(text).encode(false);
+    static Response encode(String text) {
+        RedisStats.Result result = text.startsWith("UNKNOWN ")
+                ? RedisStats.Result.UNKNOWN
+                : text.startsWith("TRYAGAIN ") || text.startsWith("LOADING ")
+                        ? RedisStats.Result.NOT_APPLIED
+                        : RedisStats.Result.ERROR;
+        return new Response(new Reply.Error(text).encode(false), result);
     }
 
-    static byte[] encode(Outcome failure) {
+    static Response encode(Outcome failure) {
         return encode(text(failure));
     }
 
@@ -74,18 +73,6 @@ final class Errors {
                         "the command was applied in part, and the next part failed: "
                                 + message(refused).replace("; nothing was applied", ""))
                 : failure;
-    }
-
-    static RedisStats.Result classify(byte[] reply) {
-        if (reply.length == 0 || reply[0] != '-') {
-            return RedisStats.Result.OK;
-        }
-        if (startsWith(reply, UNKNOWN)) {
-            return RedisStats.Result.UNKNOWN;
-        }
-        return startsWith(reply, TRYAGAIN) || startsWith(reply, LOADING)
-                ? RedisStats.Result.NOT_APPLIED
-                : RedisStats.Result.ERROR;
     }
 
     static boolean startsWith(byte[] bytes, byte[] prefix) {

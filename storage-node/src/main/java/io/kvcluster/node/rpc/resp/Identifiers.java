@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
-/** Issues the idempotency keys and the cursors of one process. Thread-safe. */
+/** Issues the idempotency keys and the random numbers of one process. Thread-safe. */
 final class Identifiers {
     /** JavaScript clients convert cursors to doubles. */
     private static final long MAX_CURSOR = (1L << 53) - 1;
@@ -35,7 +35,8 @@ final class Identifiers {
         idleKeys.addFirst(request.key());
     }
 
-    long newCursor() {
+    /** A random number from 1 to {@link #MAX_CURSOR}, for a cursor or a seed. */
+    long newNumber() {
         return 1
                 + Long.remainderUnsigned(
                         Hashing.sipHash24(seed, 0)

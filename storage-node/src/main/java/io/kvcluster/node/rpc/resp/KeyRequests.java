@@ -1,12 +1,13 @@
 package io.kvcluster.node.rpc.resp;
 
-import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.redis.Invocation;
 import io.kvcluster.node.redis.RedisCommand;
 import io.kvcluster.node.redis.RedisProgram;
+import io.kvcluster.node.redis.Refusals;
 import io.kvcluster.node.redis.Reply;
 import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.resp.Programs.Failed;
@@ -14,8 +15,8 @@ import io.kvcluster.node.rpc.resp.Programs.Replies;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,8 +27,7 @@ final class KeyRequests {
     /** For replies that are collected from several requests. */
     static final int COLLECTED_BYTES = 16 << 20;
 
-    private static final String SPLIT_ADVICE =
-            "; set spec.resp.splitLargeTransactions to run it in parts, which are not atomic together";
+    private static final Set<Reason> LIMITS = EnumSet.of(Reason.TXN_TOO_LARGE, Reason.INVALID_OPERATION);
 
     private final RespServices services;
     private final Programs programs;
@@ -40,52 +40,68 @@ final class KeyRequests {
     }
 
     /** @param memory holds the replies of the parts */
-    void run(Client client, Invocation call, MemoryLease memory, Consumer<byte[]> done) {
-        programs.run(client, List.of(call), Map.of(), result -> {
+    void run(Client client, Invocation call, MemoryLease memory, Consumer<Response> done) {
+        programs.run(client, List.of(call), List.of(), result -> {
             switch (result) {
-                case Replies replies -> done.accept(replies.each().getFirst());
+                case Replies replies -> done.accept(Response.of(replies.each().getFirst()));
                 case Failed failed
                 when call.keys().size() > 1 && call.command().has(RedisCommand.Trait.SPLITTABLE) ->
                     split(client, call, failed, memory, done);
-                case Failed failed -> done.accept(Errors.encode(failed.failure()));
+                case Failed failed -> done.accept(error(call.command().name(), failed.failure()));
             }
         });
     }
 
-    private void split(Client client, Invocation call, Failed failed, MemoryLease memory, Consumer<byte[]> done) {
+    private void split(Client client, Invocation call, Failed failed, MemoryLease memory, Consumer<Response> done) {
         boolean storesValues = call.command().keys() == RedisCommand.Keys.PAIRS;
-        boolean readOfLinkedKeys =
-                !call.use().writes() && (failed.is(Reason.READ_ONLY) || failed.is(Reason.MULTI_WRITER_KEY));
         if (storesValues && failed.is(Reason.TXN_TOO_LARGE)) {
-            inParts(client, List.of(call), failed, memory, List::getFirst, done);
-        } else if (failed.is(Reason.TXN_TOO_LARGE) || readOfLinkedKeys) {
+            inParts("mset", client, List.of(call), failed, memory, List::getFirst, done);
+        } else if (failed.is(Reason.TXN_TOO_LARGE)) {
             keyByKey(client, call, memory, done);
         } else {
             done.accept(Errors.encode(failed.failure()));
         }
     }
 
-    /** @param watched the versions that WATCH has read */
+    /** Counts a failure that Redis would not have had. */
+    private Response error(String command, Outcome failure) {
+        if (failure instanceof Outcome.NotApplied refused && LIMITS.contains(refused.reason())) {
+            boolean splittable = refused.message().endsWith(Programs.SPLIT_ADVICE);
+            services.recordRefusal(
+                    command,
+                    splittable ? Refusals.Cause.SPLIT_LARGE_TRANSACTIONS : Refusals.Cause.LIMIT,
+                    refused.message());
+        }
+        return Errors.encode(failure);
+    }
+
     void exec(
             Client client,
             List<Invocation> commands,
-            Map<Key, Long> watched,
+            List<Transaction.Condition> watched,
             MemoryLease memory,
-            Consumer<byte[]> done) {
+            Consumer<Response> done) {
         programs.run(client, commands, watched, result -> {
             switch (result) {
-                case Replies replies -> done.accept(Invocation.joinArray(replies.each(), 0));
+                case Replies replies -> done.accept(Response.of(Invocation.joinArray(replies.each(), 0)));
                 case Failed failed
                 when failed.is(Reason.CONDITION_FAILED) -> done.accept(client.encode(Reply.NIL_ARRAY));
                 case Failed failed
                 when failed.is(Reason.TXN_TOO_LARGE) && watched.isEmpty() ->
-                    inParts(client, commands, failed, memory, replies -> Invocation.joinArray(replies, 0), done);
-                case Failed failed -> done.accept(Errors.encode(failed.failure()));
+                    inParts(
+                            "exec",
+                            client,
+                            commands,
+                            failed,
+                            memory,
+                            replies -> Invocation.joinArray(replies, 0),
+                            done);
+                case Failed failed -> done.accept(error("exec", failed.failure()));
             }
         });
     }
 
-    private void keyByKey(Client client, Invocation call, MemoryLease memory, Consumer<byte[]> done) {
+    private void keyByKey(Client client, Invocation call, MemoryLease memory, Consumer<Response> done) {
         Outcome.NotApplied denial =
                 client.access().check(client.program(List.of(call)).uses());
         if (denial != null) {
@@ -99,22 +115,26 @@ final class KeyRequests {
                 (i, ended) -> programs.run(
                         client,
                         List.of(pieces.get(i)),
-                        Map.of(),
+                        List.of(),
                         result ->
                                 ended.accept(collected.add(i, result, call.use().writes()))),
-                failure -> done.accept(failure == null ? call.join(collected.replies) : collected.error(failure)));
+                failure -> done.accept(
+                        failure == null ? Response.of(call.join(collected.replies)) : collected.error(failure)));
     }
 
     /** <b>Must</b>: whatever can be checked is checked before the first part. */
     private void inParts(
+            String name,
             Client client,
             List<Invocation> commands,
             Failed tooLarge,
             MemoryLease memory,
             Function<List<byte[]>, byte[]> reply,
-            Consumer<byte[]> done) {
+            Consumer<Response> done) {
         if (!services.settings().splitLargeTransactions()) {
-            done.accept(Errors.encode(Errors.text(tooLarge.failure()) + SPLIT_ADVICE));
+            String message = ((Outcome.NotApplied) tooLarge.failure()).message().replace(Programs.SPLIT_ADVICE, "");
+            done.accept(
+                    error(name, new Outcome.NotApplied(Reason.TXN_TOO_LARGE, false, message + Programs.SPLIT_ADVICE)));
             return;
         }
         List<Invocation> pieces =
@@ -122,11 +142,10 @@ final class KeyRequests {
         for (Invocation piece : pieces) {
             RedisProgram alone = client.program(List.of(piece));
             String excess = alone.excess(Set.of());
-            Outcome obstacle = excess != null
-                    ? Programs.tooLarge(excess).failure()
-                    : client.access().check(alone.uses());
+            Outcome obstacle =
+                    excess != null ? Programs.tooLarge(excess) : client.access().check(alone.uses());
             if (obstacle != null) {
-                done.accept(Errors.encode(obstacle));
+                done.accept(error(name, obstacle));
                 return;
             }
         }
@@ -143,7 +162,7 @@ final class KeyRequests {
                 replies.add(command.join(collected.replies.subList(first, first + count)));
                 first += count;
             }
-            done.accept(reply.apply(replies));
+            done.accept(Response.of(reply.apply(replies)));
         });
     }
 
@@ -159,7 +178,7 @@ final class KeyRequests {
         programs.run(
                 client,
                 part,
-                Map.of(),
+                List.of(),
                 result -> loop.post(() -> {
                     if (result instanceof Failed failed && failed.is(Reason.TXN_TOO_LARGE) && part.size() > 1) {
                         runPart(client, pieces, first, part.size() / 2, collected, done);
@@ -219,7 +238,7 @@ final class KeyRequests {
         }
 
         /** <b>Must</b>: a command that was applied in part has an unknown outcome. */
-        byte[] error(Outcome failure) {
+        Response error(Outcome failure) {
             return Errors.encode(wrote ? Errors.partlyApplied(failure) : failure);
         }
     }

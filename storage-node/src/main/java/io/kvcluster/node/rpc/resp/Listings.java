@@ -2,8 +2,6 @@ package io.kvcluster.node.rpc.resp;
 
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
-import io.kvcluster.node.command.Command;
-import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.Limits;
@@ -14,7 +12,6 @@ import io.kvcluster.node.redis.Database;
 import io.kvcluster.node.redis.Glob;
 import io.kvcluster.node.redis.Invocation;
 import io.kvcluster.node.redis.Reply;
-import io.kvcluster.node.redis.ReplyException;
 import io.kvcluster.node.redis.ScanOptions;
 import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.proto.redis.RespLookup.Table;
@@ -22,16 +19,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands on a whole database. Each page has its own deadline and its own authorization. */
+/** Lists the keys of a database. Each page has its own deadline and its own authorization. */
 final class Listings {
     private static final int KEY_BYTES = 48;
-    private static final Outcome.NotApplied CLOSED =
+    static final Outcome.NotApplied CLOSED =
             new Outcome.NotApplied(Reason.PEER_LOST, true, "the client has disconnected");
 
     private final RespServices services;
@@ -58,7 +54,7 @@ final class Listings {
         }
 
         boolean matches(Key key) {
-            return database == null || (Database.containing(key).equals(database) && glob.matches(database.name(key)));
+            return database == null || database.matches(key, glob);
         }
 
         /** <b>Must</b>: database 0 seeks past the others, which can be far larger. */
@@ -85,6 +81,24 @@ final class Listings {
                 case KeyFinder.Result.Refused refused -> failed.accept(refused.error());
             }
         });
+    }
+
+    /** Visits the keys of the client's database that match the pattern. */
+    void visitAll(
+            Client client,
+            byte[] pattern,
+            BiConsumer<List<Key>, Consumer<@Nullable Outcome>> visit,
+            Consumer<@Nullable Outcome> done) {
+        visitAll(new Search(client, client.database(), new Glob(pattern), null), Optional.empty(), visit, done);
+    }
+
+    /** @param database null for all */
+    void visitAll(
+            Client client,
+            @Nullable Database database,
+            BiConsumer<List<Key>, Consumer<@Nullable Outcome>> visit,
+            Consumer<@Nullable Outcome> done) {
+        visitAll(new Search(client, database, Glob.ALL, null), Optional.empty(), visit, done);
     }
 
     /** @param visit calls its second argument with null to continue, or with a failure */
@@ -151,7 +165,7 @@ final class Listings {
     }
 
     private String newCursor(byte[] query, Key position) {
-        String cursor = Long.toString(services.identifiers().newCursor());
+        String cursor = Long.toString(services.identifiers().newNumber());
         services.lookups().put(Table.CURSORS, cursor, Bytes.concat(query, position.bytes()));
         return cursor;
     }
@@ -194,8 +208,8 @@ final class Listings {
         return (_, done) -> {
             long[] count = {0};
             visitAll(
-                    new Search(client, client.database(), Glob.ALL, null),
-                    Optional.empty(),
+                    client,
+                    client.database(),
                     (keys, next) -> {
                         count[0] += keys.size();
                         next.accept(null);
@@ -203,41 +217,5 @@ final class Listings {
                     failure ->
                             done.accept(failure == null ? client.encode(Reply.of(count[0])) : Errors.encode(failure)));
         };
-    }
-
-    /** <b>Must</b>: the reply follows the last delete, even with ASYNC. A flush in the background would delete later writes. */
-    Step.Action flush(Client client, Invocation call) {
-        if (call.size() > 2 || (call.size() == 2 && !Set.of("sync", "async").contains(call.word(1)))) {
-            throw ReplyException.syntax();
-        }
-        boolean all = call.command().name().equals("flushall");
-        if ((all || client.database().number() == 0) && !services.settings().allowFlushAll()) {
-            throw new ReplyException(
-                    "ERR " + (all ? "FLUSHALL" : "FLUSHDB in database 0")
-                            + " would also delete the keys of all gRPC and HTTP clients; use FLUSHDB in one of the databases 1 to 15, or set spec.resp.allowFlushAll");
-        }
-        Search search = new Search(client, all ? null : client.database(), Glob.ALL, null);
-        Errors.check(client.access().checkFlush(search.prefix()));
-        return (_, done) -> {
-            boolean[] deleted = {false};
-            visitAll(
-                    search,
-                    Optional.empty(),
-                    (keys, next) -> Parallel.run(
-                            keys.size(),
-                            (i, ended) -> submitter.submit(client, delete(keys.get(i)), outcome -> {
-                                deleted[0] |= outcome instanceof Outcome.Applied;
-                                ended.accept(outcome instanceof Outcome.Applied ? null : outcome);
-                            }),
-                            next),
-                    failure -> done.accept(
-                            failure == null
-                                    ? client.encode(Reply.OK)
-                                    : Errors.encode(deleted[0] ? Errors.partlyApplied(failure) : failure)));
-        };
-    }
-
-    private Command delete(Key key) {
-        return new Command.Delete(key, new byte[0], Submitter.request(ConsistencyLevel.QUORUM, services.newDeadline()));
     }
 }

@@ -1,24 +1,23 @@
 package io.kvcluster.node.rpc.resp;
 
+import io.kvcluster.node.command.ClusterState;
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.redis.Invocation;
 import io.kvcluster.node.redis.ReplyException;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The keys that a connection watches, and the commands that it has queued since MULTI. */
 final class OpenTransaction {
-    private static final int WATCHED_KEY_BYTES = 128;
+    private static final int WATCHED_KEY_BYTES = 160;
 
     final long sinceNanos;
+    final WatchedKeys watched;
     private final MemoryLease memory;
-    private final Map<Key, Long> watched = new LinkedHashMap<>();
     private final List<Invocation> commands = new ArrayList<>();
     private long bytes;
     private int arguments;
@@ -30,9 +29,10 @@ final class OpenTransaction {
     /** <b>Must</b>: EXEC fails unless each WATCH has succeeded. A pipeline sends it before it sees their replies. */
     private int unconfirmedWatches;
 
-    OpenTransaction(MemoryLease memory, long nowNanos) {
+    OpenTransaction(MemoryLease memory, ClusterState cluster, long nowNanos) {
         this.memory = memory;
         this.sinceNanos = nowNanos;
+        this.watched = new WatchedKeys(cluster, nowNanos);
     }
 
     long heldBytes() {
@@ -51,21 +51,8 @@ final class OpenTransaction {
         unconfirmedWatches++;
     }
 
-    /** Returns the keys that are not watched yet. */
-    List<Key> unwatched(List<Key> keys) {
-        List<Key> added = keys.stream()
-                .distinct()
-                .filter(key -> !watched.containsKey(key))
-                .toList();
-        if (watched.size() + added.size() > Limits.TXN_KEYS) {
-            throw new ReplyException("ERR the connection would watch " + (watched.size() + added.size())
-                    + " keys, more than the limit of " + Limits.TXN_KEYS);
-        }
-        return added;
-    }
-
-    void watch(Key key, long version) {
-        watched.put(key, version);
+    void watch(Key key, Outcome.Read read, long startNanos) {
+        watched.add(key, read, startNanos);
         memory.charge(WATCHED_KEY_BYTES + key.bytes().length);
     }
 
@@ -103,10 +90,6 @@ final class OpenTransaction {
                     failure == null ? "EXECABORT Transaction discarded because WATCH has failed." : failure);
         }
         return commands;
-    }
-
-    Map<Key, Long> watched() {
-        return watched;
     }
 
     void close() {

@@ -6,7 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a task for each index, a few at a time, and starts no more after a failure. */
 final class Parallel {
-    private static final int WINDOW = 32;
+    /** For tasks without values, which fill the batches of the peer links and of the log. */
+    static final int WIDE = 256;
+
+    private static final int NARROW = 32;
 
     interface Task {
         /** @param done receives a failure or null, and may be called before this method returns */
@@ -14,6 +17,7 @@ final class Parallel {
     }
 
     private final int count;
+    private final int window;
     private final Task task;
     private final Consumer<@Nullable Outcome> done;
     private @Nullable Outcome failure;
@@ -21,15 +25,20 @@ final class Parallel {
     private int running;
     private boolean starting;
 
-    private Parallel(int count, Task task, Consumer<@Nullable Outcome> done) {
+    private Parallel(int count, int window, Task task, Consumer<@Nullable Outcome> done) {
         this.count = count;
+        this.window = window;
         this.task = task;
         this.done = done;
     }
 
     /** @param done receives null, or a failure: an unknown one if there was any */
     static void run(int count, Task task, Consumer<@Nullable Outcome> done) {
-        new Parallel(count, task, done).startMore();
+        run(count, NARROW, task, done);
+    }
+
+    static void run(int count, int window, Task task, Consumer<@Nullable Outcome> done) {
+        new Parallel(count, window, task, done).startMore();
     }
 
     private void startMore() {
@@ -37,7 +46,7 @@ final class Parallel {
             return;
         }
         starting = true;
-        while (failure == null && next < count && running < WINDOW) {
+        while (failure == null && next < count && running < window) {
             running++;
             task.start(next++, this::onEnded);
         }

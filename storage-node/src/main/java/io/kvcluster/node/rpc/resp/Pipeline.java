@@ -1,5 +1,6 @@
 package io.kvcluster.node.rpc.resp;
 
+import com.google.common.collect.Lists;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
@@ -10,7 +11,6 @@ import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,12 +45,14 @@ final class Pipeline {
         int blockedKeys;
 
         boolean running;
-        boolean alone;
+
+        /** The most commands in a batch that starts with it. */
+        int maxBatch = MAX_WINDOW;
 
         /** A read whose reply found no memory. It runs again when all earlier replies are sent. */
         boolean deferred;
 
-        byte @Nullable [] reply;
+        @Nullable Response reply;
 
         Entry(Step step, Step.Order order, MemoryLease memory, long offset) {
             this.step = step;
@@ -130,7 +132,7 @@ final class Pipeline {
             if (!ready.isEmpty()) {
                 start(ready.removeFirst());
             } else if (first != null && first.reply != null) {
-                output.send(Objects.requireNonNull(entries.removeFirst().reply));
+                output.send(Objects.requireNonNull(entries.removeFirst().reply).bytes());
             } else if (first != null && !first.running && (first.deferred ? output.isEmpty() : isBarrier(first))) {
                 start(first);
             } else {
@@ -173,8 +175,10 @@ final class Pipeline {
         List<Entry> batch = new ArrayList<>();
         long bytes = 0;
         for (Entry next : queue) {
-            bytes += isMergeable(next) ? mergeable(next).call().bytes() : 0;
-            if (!isMergeable(next) || (!batch.isEmpty() && bytes > Limits.VALUE_BYTES)) {
+            bytes += isMergeable(next) ? mergeable(next).call().heapBytes() : 0;
+            if (!isMergeable(next)
+                    || batch.size() == entry.maxBatch
+                    || (!batch.isEmpty() && bytes > Limits.VALUE_BYTES)) {
                 break;
             }
             batch.add(next);
@@ -183,7 +187,7 @@ final class Pipeline {
     }
 
     private static boolean isMergeable(Entry entry) {
-        return entry.step.mergeable() != null && !entry.alone;
+        return entry.step.mergeable() != null && entry.maxBatch > 1;
     }
 
     private static Step.Mergeable mergeable(Entry entry) {
@@ -195,12 +199,12 @@ final class Pipeline {
         batch.forEach(each -> each.running = true);
         List<Invocation> calls =
                 batch.stream().map(each -> mergeable(each).call()).toList();
-        programs.run(mergeable(batch.getFirst()).client(), calls, Map.of(), result -> {
+        programs.run(mergeable(batch.getFirst()).client(), calls, List.of(), result -> {
             switch (result) {
-                case Programs.Replies replies -> finish(batch, replies.each());
+                case Programs.Replies replies -> finish(batch, Lists.transform(replies.each(), Response::of));
                 case Programs.Failed failed
                 when concernsOnlySome(failed) && !closed -> {
-                    separate(batch);
+                    separate(batch, failed.is(Reason.TXN_TOO_LARGE) ? batch.size() / 2 : 1);
                     ready.add(batch.getFirst());
                 }
                 case Programs.Failed failed ->
@@ -215,14 +219,14 @@ final class Pipeline {
                 && (!refused.retryable() || failed.is(Reason.DISK_FULL) || failed.is(Reason.NOT_BUILT));
     }
 
-    private static void separate(List<Entry> batch) {
+    private static void separate(List<Entry> batch, int maxBatch) {
         for (Entry each : batch) {
             each.running = false;
-            each.alone = true;
+            each.maxBatch = maxBatch;
         }
     }
 
-    private void finish(List<Entry> batch, List<byte[]> replies) {
+    private void finish(List<Entry> batch, List<Response> replies) {
         if (closed) {
             batch.forEach(each -> each.memory.close());
             return;
@@ -231,30 +235,30 @@ final class Pipeline {
         long bytes = 0;
         boolean reads = true;
         for (int i = 0; i < batch.size(); i++) {
-            bytes += ReplyQueue.cost(replies.get(i));
+            bytes += ReplyQueue.cost(replies.get(i).bytes());
             reads &= batch.get(i).step.isRead();
         }
         window = Math.clamp(WINDOW_BYTES * (long) batch.size() / bytes, 1, Math.min(window + batch.size(), MAX_WINDOW));
         boolean due = head.equals(entries.peekFirst()) && output.isEmpty();
-        List<byte[]> sent = replies;
+        List<Response> sent = replies;
         if (!output.tryReserve(bytes, reads && !due)) {
             if (reads && (!due || batch.size() > 1)) {
-                separate(batch);
+                separate(batch, 1);
                 head.deferred = true;
                 return;
             }
             sent = Collections.nCopies(batch.size(), Errors.encode(ResponseMemory.insteadOfTransaction(!reads)));
-            sent.forEach(output::forceReserve);
+            sent.forEach(each -> output.forceReserve(each.bytes()));
         }
         for (int i = 0; i < batch.size(); i++) {
             complete(batch.get(i), sent.get(i));
         }
     }
 
-    private void complete(Entry entry, byte[] reply) {
+    private void complete(Entry entry, Response reply) {
         entry.reply = reply;
         entry.memory.close();
-        RedisStats.Result result = Errors.classify(reply);
+        RedisStats.Result result = reply.result();
         services.stats().count(entry.step.name(), result);
         if (entry.order != Step.Order.NONE
                 && (result == RedisStats.Result.NOT_APPLIED || result == RedisStats.Result.UNKNOWN)) {
@@ -277,7 +281,7 @@ final class Pipeline {
 
     /** A failure that is only a consequence does not extend the range, or a busy connection would never recover. */
     private void onFailure(Entry entry) {
-        if (!Arrays.equals(entry.reply, Errors.OVERTAKING)) {
+        if (!Errors.OVERTAKING.equals(entry.reply)) {
             forgetPastFailures();
             failedUntil = receivedBytes.getAsLong();
         }

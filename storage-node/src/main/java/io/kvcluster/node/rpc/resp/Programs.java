@@ -1,21 +1,32 @@
 package io.kvcluster.node.rpc.resp;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.command.TxnEvaluator;
+import io.kvcluster.node.redis.Discovery;
 import io.kvcluster.node.redis.Invocation;
+import io.kvcluster.node.redis.Notes;
 import io.kvcluster.node.redis.RedisCommand;
 import io.kvcluster.node.redis.RedisProgram;
+import io.kvcluster.node.redis.Refusals;
 import io.kvcluster.node.redis.Reply;
 import io.kvcluster.node.redis.ReplyException;
+import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.wire.ResponseCodec;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Runs commands atomically, by the cheapest kind of request that is linearizable. */
 final class Programs {
@@ -30,62 +41,115 @@ final class Programs {
         }
     }
 
-    private static final int MAX_RESUBMISSIONS = 16;
+    static final String SPLIT_ADVICE =
+            "; set spec.resp.splitLargeTransactions to run it in parts, which are not atomic together";
+
     private static final Result OK = new Replies(List.of(Reply.OK.encode(false)));
 
+    /** A run that starts later would probably have an unknown outcome. */
+    private static final long LAST_RUN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final RespServices services;
+    private final Scheduler loop;
     private final Submitter submitter;
     private final ScriptRequests scripts;
+    private final PlainWrites writes;
+    private final Reruns reruns;
 
-    Programs(RespServices services, Submitter submitter, ScriptRequests scripts) {
+    Programs(RespServices services, Scheduler loop, Submitter submitter, ScriptRequests scripts, Listings listings) {
         this.services = services;
+        this.loop = loop;
         this.submitter = submitter;
         this.scripts = scripts;
+        this.writes = new PlainWrites(services, submitter);
+        this.reruns = new Reruns(services, submitter, listings);
     }
 
-    static Failed tooLarge(String excess) {
-        return new Failed(new Outcome.NotApplied(
-                Reason.TXN_TOO_LARGE, false, "the transaction has " + excess + "; nothing was applied"));
+    static Outcome.NotApplied tooLarge(String excess) {
+        return new Outcome.NotApplied(
+                Reason.TXN_TOO_LARGE, false, "the transaction has " + excess + "; nothing was applied");
+    }
+
+    static Outcome.NotApplied splitWouldHelp(String excess) {
+        return new Outcome.NotApplied(
+                Reason.TXN_TOO_LARGE, false, tooLarge(excess).message() + SPLIT_ADVICE);
     }
 
     /**
-     * @param watched the versions that keys must have; otherwise the reason of the failure is CONDITION_FAILED
+     * @param watched if one does not hold, the reason of the failure is CONDITION_FAILED
      * @param done may run before this method returns
      */
-    void run(Client client, List<Invocation> commands, Map<Key, Long> watched, Consumer<Result> done) {
+    void run(Client client, List<Invocation> commands, List<Transaction.Condition> watched, Consumer<Result> done) {
         long deadlineNanos = services.newDeadline();
         scripts.resolve(commands, resolved -> {
+            RedisProgram program = client.program(resolved);
+            if (!program.hasScripts()) {
+                new Run(client, watched, deadlineNanos, done).start(program);
+                return;
+            }
             Consumer<Result> ended = result -> {
                 if (result instanceof Replies(List<byte[]> each)) {
                     scripts.forgetInvalid(resolved, each);
                 }
                 done.accept(result);
             };
-            new Run(client, watched, deadlineNanos, ended).start(client.program(resolved));
+            new Run(client, watched, deadlineNanos, ended)
+                    .start(program.with(Discovery.of(services.identifiers().newNumber())));
         });
     }
 
     private final class Run {
         private final Client client;
-        private final Map<Key, Long> watched;
-        private final long deadlineNanos;
+        private final List<Transaction.Condition> watched;
+        private final Set<Key> watchedKeys;
         private final Consumer<Result> done;
-        private int resubmissions;
+        private final long deadlineNanos;
+        private @Nullable MemoryLease memory;
 
-        Run(Client client, Map<Key, Long> watched, long deadlineNanos, Consumer<Result> done) {
+        /** The key whose {@link ScriptTurns turn} it has. */
+        private @Nullable Key turn;
+
+        /** A key that a run has discovered was outdated in the next one. */
+        private boolean contended;
+
+        Run(Client client, List<Transaction.Condition> watched, long deadlineNanos, Consumer<Result> done) {
             this.client = client;
             this.watched = watched;
+            this.watchedKeys = watched.isEmpty()
+                    ? Set.of()
+                    : watched.stream().map(Transaction.Condition::key).collect(ImmutableSet.toImmutableSet());
             this.deadlineNanos = deadlineNanos;
             this.done = done;
         }
 
+        private MemoryLease memory() {
+            memory = memory == null ? services.admission().newLease() : memory;
+            return memory;
+        }
+
+        private void finish(Result result) {
+            if (turn != null) {
+                services.turns().release(turn);
+            }
+            if (memory != null) {
+                memory.close();
+            }
+            done.accept(result);
+        }
+
+        private void fail(Outcome failure) {
+            finish(new Failed(failure));
+        }
+
         void start(RedisProgram program) {
-            String excess = program.excess(watched.keySet());
+            String excess = program.excess(watchedKeys);
             if (excess != null) {
-                done.accept(tooLarge(excess));
+                fail(tooLarge(excess));
             } else if (program.uses().isEmpty() || program.commands().stream().allMatch(Invocation::needsSource)) {
                 runWithoutData(program);
-            } else if (program.uses().size() > 1 || program.hasScripts() || !watched.isEmpty()) {
+            } else if (program.hasScripts()) {
+                transactInTurn(program);
+            } else if (program.uses().size() > 1 || !watched.isEmpty()) {
                 transact(program);
             } else if (!program.writes()) {
                 readFirst(program);
@@ -93,65 +157,75 @@ final class Programs {
                     .allMatch(each -> !each.use().writes() || each.command().has(RedisCommand.Trait.IGNORES_ABSENT))) {
                 // A cache miss then promotes no key.
                 Outcome.NotApplied denial = client.access().check(program.uses());
+                denial = denial == null
+                        ? services.cluster().writeRestriction(firstKey(program).bytes())
+                        : denial;
                 if (denial == null) {
                     readFirst(program);
                 } else {
-                    done.accept(new Failed(denial));
+                    fail(denial);
                 }
             } else {
                 putOrTransact(program);
             }
         }
 
+        private static Key firstKey(RedisProgram program) {
+            return program.uses().keySet().iterator().next();
+        }
+
         private void runWithoutData(RedisProgram program) {
-            Consumer<TxnEvaluator.Evaluation> evaluated = evaluation -> {
-                if (watched.isEmpty()) {
-                    onEvaluated(program, evaluation);
-                    return;
-                }
-                Transaction check = new Transaction(
-                        conditions(),
-                        List.of(new Transaction.Get(watched.keySet().iterator().next())));
-                submit(check, outcome -> {
-                    if (outcome instanceof Outcome.Committed) {
-                        onEvaluated(program, evaluation);
-                    } else {
-                        done.accept(new Failed(outcome));
-                    }
-                });
-            };
-            long nowMillis = services.nowMillis().getAsLong();
+            if (watched.isEmpty()) {
+                evaluate(program, Map.of());
+                return;
+            }
+            submit(
+                    new Transaction(
+                            watched,
+                            List.of(new Transaction.Get(watched.getFirst().key()))),
+                    outcome -> {
+                        if (outcome instanceof Outcome.Committed) {
+                            evaluate(program, Map.of());
+                        } else {
+                            onFailure(program, outcome);
+                        }
+                    });
+        }
+
+        private void evaluate(RedisProgram program, Map<Key, TxnEvaluator.Value> stored) {
+            long nowMillis = services.cluster().nowMillis();
             if (program.hasScripts()) {
                 scripts.onThread(
                         deadlineNanos,
-                        cancelled -> program.run(Map.of(), nowMillis, cancelled),
-                        evaluated,
-                        refusal -> done.accept(new Failed(refusal)));
+                        cancelled -> program.run(stored, nowMillis, cancelled),
+                        evaluation -> onEvaluated(program, evaluation),
+                        this::fail);
             } else {
-                evaluated.accept(program.run(Map.of(), nowMillis, () -> false));
+                onEvaluated(program, program.run(stored, nowMillis, () -> false));
             }
         }
 
         private void readFirst(RedisProgram program) {
-            Key key = program.uses().keySet().iterator().next();
+            Key key = firstKey(program);
             submitter.read(client, key, deadlineNanos, outcome -> {
                 if (!(outcome instanceof Outcome.Read read)) {
-                    done.accept(new Failed(outcome));
+                    fail(outcome);
                     return;
                 }
-                Outcome.Version live = ResponseCodec.newestLiveVersion(read).orElse(null);
+                TxnEvaluator.Value live = valueOf(read);
                 if (live != null && program.writes()) {
                     transact(program);
-                    return;
+                } else {
+                    evaluate(program, live == null ? Map.of() : Map.of(key, live));
                 }
-                Map<Key, TxnEvaluator.Value> stored = live == null
-                        ? Map.of()
-                        : Map.of(
-                                key,
-                                new TxnEvaluator.Value(
-                                        live.value(), live.version(), live.expiresAtMillis(), live.type()));
-                onEvaluated(program, program.run(stored, services.nowMillis().getAsLong(), () -> false));
             });
+        }
+
+        private static TxnEvaluator.@Nullable Value valueOf(Outcome.Read read) {
+            Outcome.Version live = ResponseCodec.newestLiveVersion(read).orElse(null);
+            return live == null
+                    ? null
+                    : new TxnEvaluator.Value(live.value(), live.version(), live.expiresAtMillis(), live.type());
         }
 
         /** A put at quorum does not promote its key. */
@@ -163,30 +237,43 @@ final class Programs {
                         : program.commands()
                                 .getFirst()
                                 .asPut(
-                                        services.nowMillis().getAsLong(),
+                                        services.cluster().nowMillis(),
                                         Submitter.request(ConsistencyLevel.QUORUM, deadlineNanos));
             } catch (ReplyException invalid) {
-                done.accept(new Replies(List.of(client.encode(invalid.reply()))));
+                finish(new Replies(List.of(invalid.reply().encode(client.resp3()))));
                 return;
             }
             if (put == null) {
                 transact(program);
             } else {
-                submitter.submit(
-                        client,
-                        put,
-                        outcome -> done.accept(outcome instanceof Outcome.Applied ? OK : new Failed(outcome)));
+                writes.put(client, put, failure -> finish(failure == null ? OK : new Failed(failure)));
+            }
+        }
+
+        private void transactInTurn(RedisProgram program) {
+            Key key = firstKey(program);
+            if (turn == null && (contended || services.turns().isTaken(key))) {
+                turn = key;
+                services.turns().acquire(key, () -> loop.post(() -> transactInTurn(program)));
+            } else if (deadlineNanos - services.clock().nanos() < LAST_RUN_NANOS) {
+                fail(
+                        new Outcome.NotApplied(
+                                Reason.TIMEOUT,
+                                true,
+                                "the script's undeclared keys kept changing until the deadline; pass them in KEYS; nothing was applied"));
+            } else {
+                transact(program);
             }
         }
 
         private void transact(RedisProgram program) {
             Transaction.Idempotency request = services.identifiers().acquire();
-            submit(new Transaction(conditions(), List.of(new Transaction.Call(program))).with(request), outcome -> {
+            submit(new Transaction(watched, List.of(new Transaction.Call(program))).with(request), outcome -> {
                 services.identifiers().release(request);
                 if (outcome instanceof Outcome.Committed committed) {
                     onResults(program, committed.results());
                 } else {
-                    done.accept(new Failed(outcome));
+                    onFailure(program, outcome);
                 }
             });
         }
@@ -196,34 +283,83 @@ final class Programs {
                     client, new Command.Txn(txn, Submitter.request(ConsistencyLevel.STRONG, deadlineNanos)), then);
         }
 
-        private List<Transaction.Condition> conditions() {
-            return watched.entrySet().stream()
-                    .<Transaction.Condition>map(each -> new Transaction.IfVersion(each.getKey(), each.getValue()))
-                    .toList();
+        private void onFailure(RedisProgram program, Outcome outcome) {
+            Failed failed = new Failed(outcome);
+            if (!program.writes() && (failed.is(Reason.READ_ONLY) || failed.is(Reason.MULTI_WRITER_KEY))) {
+                readEach(program);
+            } else {
+                finish(failed);
+            }
+        }
+
+        /** For keys that a link writes. It imports them one by one, so no request could read them at one instant. */
+        private void readEach(RedisProgram program) {
+            List<Key> keys = List.copyOf(Sets.union(program.uses().keySet(), watchedKeys));
+            Map<Key, TxnEvaluator.Value> stored = new HashMap<>();
+            Map<Key, Long> versions = new HashMap<>();
+            long before = memory().bytes();
+            Parallel.run(
+                    keys.size(),
+                    (i, ended) -> submitter.read(client, keys.get(i), deadlineNanos, outcome -> {
+                        if (!(outcome instanceof Outcome.Read read)) {
+                            ended.accept(outcome);
+                            return;
+                        }
+                        versions.put(keys.get(i), services.cluster().latestHlc(read));
+                        if (valueOf(read) instanceof TxnEvaluator.Value live) {
+                            stored.put(keys.get(i), live);
+                            memory().charge(live.bytes().length);
+                        }
+                        ended.accept(
+                                memory().bytes() - before > Limits.TXN_BYTES
+                                        ? tooLarge("values of more than " + Limits.TXN_BYTES + " bytes")
+                                        : null);
+                    }),
+                    failure -> {
+                        Outcome error = failure == null
+                                ? TxnEvaluator.checkConditions(watched, stored, key -> versions.getOrDefault(key, 0L))
+                                : failure;
+                        if (error == null) {
+                            evaluate(program, stored);
+                        } else {
+                            fail(error);
+                        }
+                    });
         }
 
         private void onEvaluated(RedisProgram program, TxnEvaluator.Evaluation evaluation) {
             switch (evaluation) {
-                case TxnEvaluator.Failed(Outcome.NotApplied error) -> done.accept(new Failed(error));
+                case TxnEvaluator.Failed(Outcome.NotApplied error) -> fail(error);
                 case TxnEvaluator.Succeeded succeeded -> onResults(program, succeeded.results());
             }
         }
 
-        /** <b>Must</b>: a key that a script has discovered is authorized like a declared one, by a new request. */
         private void onResults(RedisProgram program, List<Transaction.Result> results) {
-            List<Key> needed = RedisProgram.neededKeys(results);
-            if (needed.isEmpty()) {
-                done.accept(new Replies(
-                        results.stream().map(Transaction.Result::value).toList()));
-            } else if (++resubmissions <= MAX_RESUBMISSIONS) {
-                start(program.with(needed));
-            } else {
-                done.accept(new Failed(new Outcome.NotApplied(
-                        Reason.INVALID_OPERATION,
-                        false,
-                        "the script has used undeclared keys more than " + MAX_RESUBMISSIONS
-                                + " times; pass them in KEYS; nothing was applied")));
+            if (!program.hasScripts()) {
+                finish(replies(results));
+                return;
             }
+            Notes notes = Notes.of(results);
+            if (!notes.isComplete()) {
+                contended |= !notes.unused.isEmpty();
+                reruns.prepare(new Reruns.Last(client, program, notes, watchedKeys, memory()), this::start, this::fail);
+                return;
+            }
+            notes.unsupported.forEach(name -> services.recordRefusal(name, Refusals.Cause.UNSUPPORTED, ""));
+            List<Key> deferred = List.copyOf(notes.deleted);
+            Parallel.run(
+                    deferred.size(),
+                    Parallel.WIDE,
+                    (i, ended) -> writes.delete(client, deferred.get(i), ended),
+                    failure -> finish(
+                            failure == null
+                                    ? replies(results.subList(
+                                            0, program.commands().size()))
+                                    : new Failed(Errors.partlyApplied(failure))));
+        }
+
+        private static Replies replies(List<Transaction.Result> results) {
+            return new Replies(results.stream().map(Transaction.Result::value).toList());
         }
     }
 }

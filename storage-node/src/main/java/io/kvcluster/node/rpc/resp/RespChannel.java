@@ -92,7 +92,7 @@ final class RespChannel extends ChannelInboundHandlerAdapter implements RespConn
     /** Sends one error instead of serving the connection. */
     void refuse(String error) {
         finished = true;
-        post(() -> write(Unpooled.wrappedBuffer(Errors.encode(error)), this::finish));
+        post(() -> write(Unpooled.wrappedBuffer(Errors.encode(error).bytes()), this::finish));
     }
 
     private RespConnection open(List<X509Certificate> certificates) {

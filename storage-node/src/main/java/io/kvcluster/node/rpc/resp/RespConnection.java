@@ -122,6 +122,11 @@ final class RespConnection implements Scheduler {
         return closed;
     }
 
+    @Override
+    public boolean hasClientLeft() {
+        return closed || inputEnded;
+    }
+
     /** A defect closes only this connection. */
     private void run(Runnable task) {
         try {
@@ -251,6 +256,7 @@ final class RespConnection implements Scheduler {
         if (output.stalledNanos() > STALL_NANOS) {
             socket.abort();
         }
+        session.renewWatches();
         if (!closed && !services.admission().hasRoom(Priority.LOW)) {
             long oldestNanos = services.clock().nanos() - RpcLimits.UPLOAD_STALL.toNanos();
             session.abandonTransactionBefore(oldestNanos);

@@ -1,6 +1,7 @@
 package io.kvcluster.node.rpc.resp;
 
 import io.kvcluster.node.access.AccessControl;
+import io.kvcluster.node.command.ClusterState;
 import io.kvcluster.node.lookup.Lookups;
 import io.kvcluster.node.redis.RedisSettings;
 import io.kvcluster.node.redis.RedisStats;
@@ -16,16 +17,17 @@ import io.kvcluster.node.rpc.TlsAcceptor;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.proto.admin.RefusedRedisCommand;
 import io.kvcluster.security.SecurityVolume;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,16 +38,12 @@ public final class RespServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(RespServer.class);
 
-    /**
-     * What the port needs besides the backend of the other client ports.
-     *
-     * @param nowMillis the cluster's time
-     */
+    /** What the port needs besides the backend of the other client ports. */
     public record Setup(
             RedisSettings settings,
             ScriptThreads scripts,
             Lookups lookups,
-            LongSupplier nowMillis,
+            ClusterState cluster,
             RandomGenerator random) {}
 
     private final RespServices services;
@@ -93,8 +91,10 @@ public final class RespServer {
                 new AdmissionControl(limits),
                 responses,
                 clock,
-                setup.nowMillis(),
+                setup.cluster(),
                 new Identifiers(setup.random()),
+                new ScriptTurns(),
+                new KeyCounts(backend.keys(), clock),
                 new AtomicBoolean());
     }
 
@@ -140,6 +140,16 @@ public final class RespServer {
 
     public RedisStats stats() {
         return services.stats();
+    }
+
+    /** For the node's status. */
+    public List<RefusedRedisCommand> recentRefusals() {
+        return stats().refusals.recent(services.clock().nanos()).stream()
+                .map(kind -> RefusedRedisCommand.newBuilder()
+                        .setCommand(kind.command())
+                        .setCause(kind.cause().label)
+                        .build())
+                .toList();
     }
 
     public int inFlightRequests() {

@@ -1,10 +1,12 @@
 package io.kvcluster.node.rpc.resp;
 
 import io.kvcluster.node.access.AccessControl;
+import io.kvcluster.node.command.ClusterState;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.lookup.Lookups;
 import io.kvcluster.node.redis.RedisSettings;
 import io.kvcluster.node.redis.RedisStats;
+import io.kvcluster.node.redis.Refusals;
 import io.kvcluster.node.redis.ScriptThreads;
 import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.ResponseMemory;
@@ -12,12 +14,10 @@ import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.seams.Clock;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 
 /**
  * What the connections of one node share. Thread-safe.
  *
- * @param nowMillis the cluster's time
  * @param overdraft is set while one connection receives a large command beyond the memory limit
  */
 record RespServices(
@@ -30,9 +30,15 @@ record RespServices(
         AdmissionControl admission,
         ResponseMemory responses,
         Clock clock,
-        LongSupplier nowMillis,
+        ClusterState cluster,
         Identifiers identifiers,
+        ScriptTurns turns,
+        KeyCounts counts,
         AtomicBoolean overdraft) {
+    void recordRefusal(String command, Refusals.Cause cause, String error) {
+        stats.refusals.record(command, cause, error, clock.nanos());
+    }
+
     long newDeadline() {
         return clock.nanos() + TimeUnit.MILLISECONDS.toNanos(Limits.DEFAULT_DEADLINE_MILLIS);
     }

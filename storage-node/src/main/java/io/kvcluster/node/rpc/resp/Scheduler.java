@@ -8,4 +8,7 @@ interface Scheduler {
     void schedule(long nanos, Runnable task);
 
     boolean isClosed();
+
+    /** Whether the client has closed at least its output. */
+    boolean hasClientLeft();
 }

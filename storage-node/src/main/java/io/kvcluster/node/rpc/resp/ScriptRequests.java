@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.kvcluster.node.access.Requirement;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.redis.DeclaredKeys;
 import io.kvcluster.node.redis.Invocation;
 import io.kvcluster.node.redis.RedisCommand;
+import io.kvcluster.node.redis.Refusals;
 import io.kvcluster.node.redis.Reply;
 import io.kvcluster.node.redis.ReplyException;
 import io.kvcluster.node.redis.ScriptThreads;
@@ -37,11 +39,26 @@ final class ScriptRequests {
         if (call.command().group() == RedisCommand.Group.SCRIPTS
                 && !services.scripts().isEnabled()) {
             throw new ReplyException(
-                    "ERR scripts are disabled; set spec.resp.scripts to true if all clients are trusted");
+                    "ERR scripts are disabled; set spec.resp.scripts to true if all clients are trusted",
+                    Refusals.Cause.SCRIPTS);
         }
         if (call.command().isScript()) {
             Scripts.checkSize(call.argument(1));
         }
+    }
+
+    /** False for a script that may use other keys than its KEYS. */
+    boolean declaresKeys(Invocation call) {
+        if (!call.command().isScript()) {
+            return true;
+        }
+        Optional<byte[]> source = call.needsSource()
+                ? services.lookups().findLocally(Table.SCRIPTS, call.word(1))
+                : Optional.of(call.argument(1));
+        // The empty name is not among the keys of the call.
+        return !call.keys().isEmpty()
+                && call.keys().size() == call.keyCount()
+                && source.filter(DeclaredKeys::suffice).isPresent();
     }
 
     /** Replaces each EVALSHA whose script some node has by EVAL, and caches the source of each EVAL. */

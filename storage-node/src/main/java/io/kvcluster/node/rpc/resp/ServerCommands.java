@@ -5,28 +5,21 @@ import io.kvcluster.node.redis.Database;
 import io.kvcluster.node.redis.Glob;
 import io.kvcluster.node.redis.Invocation;
 import io.kvcluster.node.redis.RedisCommand;
-import io.kvcluster.node.redis.RedisStats;
 import io.kvcluster.node.redis.Reply;
 import io.kvcluster.node.redis.ReplyException;
-import io.kvcluster.node.rpc.NodeInfo;
-import io.kvcluster.proto.ring.RingTable;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that describe the server: one standalone primary, which is durable and evicts nothing. */
+/** The commands that describe the server: one standalone server, which is durable and evicts nothing. */
 final class ServerCommands {
     /** Clients choose their commands by it. */
-    private static final String REDIS_VERSION = "7.2.4";
+    static final String REDIS_VERSION = "7.2.4";
 
     private static final Map<String, String> CONFIG = new TreeMap<>(Map.of(
             "databases",
@@ -45,7 +38,7 @@ final class ServerCommands {
 
     private ServerCommands() {}
 
-    static Reply hello(boolean resp3, long id) {
+    static Reply hello(boolean resp3, long id, boolean isSecondary) {
         return new Reply.Many(
                 Reply.Shape.MAP,
                 List.of(
@@ -60,48 +53,9 @@ final class ServerCommands {
                         Reply.of("mode"),
                         Reply.of("standalone"),
                         Reply.of("role"),
-                        Reply.of("master"),
+                        Reply.of(isSecondary ? "replica" : "master"),
                         Reply.of("modules"),
                         Reply.array()));
-    }
-
-    static Reply info(RespServices services, Invocation call) {
-        NodeInfo node = services.backend().info();
-        RedisStats stats = services.stats();
-        boolean loading =
-                services.backend().cluster().ring().map(RingTable::hasLoading).orElse(true);
-        long commands = stats.commands().values().stream()
-                .flatMap(each -> each.values().stream())
-                .mapToLong(count -> count)
-                .sum();
-        Map<String, List<String>> sections = new LinkedHashMap<>();
-        sections.put(
-                "Server",
-                List.of(
-                        "redis_version:" + REDIS_VERSION,
-                        "redis_mode:standalone",
-                        "kvcluster_version:" + node.version(),
-                        "kvcluster_cluster:" + node.cluster(),
-                        "kvcluster_node:" + node.name()));
-        sections.put(
-                "Clients",
-                List.of("connected_clients:" + stats.connections.get(), "maxclients:" + RespServer.MAX_CONNECTIONS));
-        sections.put("Memory", List.of("maxmemory:0", "maxmemory_policy:noeviction"));
-        sections.put("Persistence", List.of("loading:" + (loading ? 1 : 0), "aof_enabled:1"));
-        sections.put(
-                "Stats",
-                List.of(
-                        "total_connections_received:" + stats.accepted.get(),
-                        "total_commands_processed:" + commands,
-                        "rejected_connections:" + stats.rejected.sum()));
-        sections.put("Replication", List.of("role:master"));
-        sections.put("Cluster", List.of("cluster_enabled:0"));
-        Set<String> wanted = words(call, 1).collect(Collectors.toSet());
-        boolean all = wanted.isEmpty() || !Collections.disjoint(wanted, Set.of("all", "default", "everything"));
-        return Reply.of(sections.entrySet().stream()
-                .filter(section -> all || wanted.contains(section.getKey().toLowerCase(Locale.ROOT)))
-                .map(section -> "# " + section.getKey() + "\r\n" + String.join("\r\n", section.getValue()) + "\r\n")
-                .collect(Collectors.joining("\r\n")));
     }
 
     static Reply config(Invocation call) {
@@ -149,7 +103,8 @@ final class ServerCommands {
             case NONE, COUNTED -> new int[] {0, 0, 0};
             case FIRST -> new int[] {1, 1, 1};
             case FIRST_TWO -> new int[] {1, 2, 1};
-            case ALL -> new int[] {1, -1, 1};
+            case SECOND -> new int[] {2, 2, 1};
+            case ALL, TARGET_AND_SOURCES -> new int[] {1, -1, 1};
             case PAIRS -> new int[] {1, -1, 2};
         };
         List<Reply> flags = command.keys() == RedisCommand.Keys.NONE
@@ -169,7 +124,7 @@ final class ServerCommands {
                 none);
     }
 
-    private static Stream<String> words(Invocation call, int first) {
+    static Stream<String> words(Invocation call, int first) {
         if (call.size() - first > MAX_NAMES) {
             throw new ReplyException(
                     "ERR the command has " + (call.size() - first) + " names, more than the limit of " + MAX_NAMES);

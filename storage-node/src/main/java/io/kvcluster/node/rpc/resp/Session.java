@@ -8,9 +8,9 @@ import io.kvcluster.node.redis.Database;
 import io.kvcluster.node.redis.Invocation;
 import io.kvcluster.node.redis.RedisCommand;
 import io.kvcluster.node.redis.RedisStats;
+import io.kvcluster.node.redis.Refusals;
 import io.kvcluster.node.redis.Reply;
 import io.kvcluster.node.redis.ReplyException;
-import io.kvcluster.node.wire.ResponseCodec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +31,7 @@ final class Session {
     private static final int NAME_BYTES = 256;
 
     private final RespServices services;
+    private final Scheduler loop;
     private final Runnable stop;
     private final Login login;
     private final Submitter submitter;
@@ -46,13 +47,14 @@ final class Session {
     /** @param stop ends the connection after the replies of the commands so far */
     Session(RespServices services, Scheduler loop, Evidence evidence, Runnable stop) {
         this.services = services;
+        this.loop = loop;
         this.stop = stop;
         this.login = new Login(services, loop, evidence, stop);
-        this.submitter = new Submitter(services, loop);
+        this.submitter = new Submitter(services, loop, loop::isClosed);
         this.scripts = new ScriptRequests(services, loop);
-        this.programs = new Programs(services, submitter, scripts);
-        this.keys = new KeyRequests(services, programs, loop);
         this.listings = new Listings(services, submitter, loop);
+        this.programs = new Programs(services, loop, submitter, scripts, listings);
+        this.keys = new KeyRequests(services, programs, loop);
         this.id = services.stats().accepted.incrementAndGet();
         this.client = Client.of(services.backend(), login.caller(), Database.of(0), false);
     }
@@ -91,7 +93,7 @@ final class Session {
         String word = Invocation.word(request.arguments().getFirst());
         if (OF_HTTP.contains(word)) {
             stop.run();
-            return Step.done(RedisStats.UNSUPPORTED, new byte[0]);
+            return Step.done(RedisStats.UNSUPPORTED, Response.of(new byte[0]));
         }
         boolean queueing = transaction != null && transaction.isQueueing();
         if (word.equals("watch") && !queueing) {
@@ -113,7 +115,16 @@ final class Session {
                 endTransaction();
             }
             failQueue();
-            return Step.done(label(request), client.encode(error.reply()));
+            if (error.refusal() instanceof Refusals.Cause cause) {
+                services.stats()
+                        .refusals
+                        .record(
+                                request.arguments(),
+                                cause,
+                                error.text(),
+                                services.clock().nanos());
+            }
+            return Step.done(label(request), Errors.encode(error.text()));
         }
     }
 
@@ -147,7 +158,7 @@ final class Session {
             case "scan" -> Step.barrier(command, true, listings.scan(current, call));
             case "keys" -> Step.barrier(command, true, listings.keys(current, call));
             case "dbsize" -> Step.barrier(command, true, listings.size(current));
-            case "flushdb", "flushall" -> Step.barrier(command, false, listings.flush(current, call));
+            case "flushdb", "flushall" -> Step.barrier(command, false, Flush.of(services, loop, current, call));
             case "script" -> Step.barrier(command, false, scripts.script(current, call));
             case "select" -> select(Database.of(call.integer(1)));
             case "auth" -> auth(call);
@@ -155,10 +166,15 @@ final class Session {
             case "reset" -> reset();
             case "quit" -> after(call, stop);
             case "client" -> reply(call, describeClient(call));
-            case "info" -> reply(call, ServerCommands.info(services, call));
+            case "info" -> Info.of(services, loop, current, call);
             case "config" -> reply(call, ServerCommands.config(call));
             case "command" -> reply(call, ServerCommands.command(call));
-            default -> Step.ofKeys(current, call, (memory, done) -> keys.run(current, call, memory, done));
+            default ->
+                Step.ofKeys(
+                        current,
+                        call,
+                        scripts.declaresKeys(call),
+                        (memory, done) -> keys.run(current, call, memory, done));
         };
     }
 
@@ -176,7 +192,9 @@ final class Session {
     private OpenTransaction open() {
         if (transaction == null) {
             transaction = new OpenTransaction(
-                    services.admission().newLease(), services.clock().nanos());
+                    services.admission().newLease(),
+                    services.cluster(),
+                    services.clock().nanos());
         }
         return transaction;
     }
@@ -190,32 +208,33 @@ final class Session {
 
     private Step queue(Invocation call, RequestParser.Request request) {
         if (!call.command().isPure()) {
-            throw new ReplyException("ERR Command not allowed inside a transaction: '"
-                    + call.command().name() + "'");
+            throw new ReplyException(
+                    "ERR Command not allowed inside a transaction: '"
+                            + call.command().name() + "'",
+                    Refusals.Cause.LIMIT);
         }
         Errors.check(client.access().check(client.program(List.of(call)).uses()));
         if (!open().tryQueue(call, request)) {
             stop.run();
-            throw new ReplyException("ERR the commands since MULTI have more than the limit of "
-                    + RequestParser.COMMAND_BYTES + " bytes or " + RequestParser.ARGUMENTS + " arguments");
+            throw new ReplyException(
+                    "ERR the commands since MULTI have more than the limit of " + RequestParser.COMMAND_BYTES
+                            + " bytes or " + RequestParser.ARGUMENTS + " arguments",
+                    Refusals.Cause.LIMIT);
         }
         return reply(call, QUEUED);
     }
 
     private Step watch(Invocation call, OpenTransaction open) {
-        List<Key> added = open.unwatched(call.keys());
+        List<Key> added = open.watched.unwatched(call.storableKeys());
         Client current = client;
         return Step.barrier("watch", false, (_, done) -> {
+            long startNanos = services.clock().nanos();
             long deadlineNanos = services.newDeadline();
             Parallel.run(
                     added.size(),
                     (i, ended) -> submitter.read(current, added.get(i), deadlineNanos, outcome -> {
                         if (outcome instanceof Outcome.Read read) {
-                            open.watch(
-                                    added.get(i),
-                                    ResponseCodec.newestLiveVersion(read)
-                                            .map(Outcome.Version::version)
-                                            .orElse(0L));
+                            open.watch(added.get(i), read, startNanos);
                         }
                         ended.accept(outcome instanceof Outcome.Read ? null : outcome);
                     }),
@@ -228,12 +247,33 @@ final class Session {
         });
     }
 
+    /** Call about once a second during a transaction. */
+    void renewWatches() {
+        OpenTransaction open = transaction;
+        long nowNanos = services.clock().nanos();
+        if (open != null) {
+            open.watched
+                    .dueForRenewal(nowNanos)
+                    .forEach(key -> submitter.read(client, key, services.newDeadline(), outcome -> {
+                        if (outcome instanceof Outcome.Read read) {
+                            open.watched.renew(key, read, nowNanos);
+                        }
+                    }));
+        }
+    }
+
     private Step exec(OpenTransaction open) {
         List<Invocation> commands = open.commands();
         long heldBytes = open.heldBytes();
         Client current = client;
         endTransaction();
-        return Step.exec(heldBytes, (memory, done) -> keys.exec(current, commands, open.watched(), memory, done));
+        return Step.exec(heldBytes, (memory, done) -> {
+            if (open.watched.areTrusted(services.clock().nanos())) {
+                keys.exec(current, commands, open.watched.conditions(), memory, done);
+            } else {
+                done.accept(current.encode(Reply.NIL_ARRAY));
+            }
+        });
     }
 
     // --- the connection
@@ -303,7 +343,10 @@ final class Session {
                     use(client.database(), version.equals("3"));
                 }
                 done.accept(
-                        error == null ? client.encode(ServerCommands.hello(client.resp3(), id)) : Errors.encode(error));
+                        error == null
+                                ? client.encode(ServerCommands.hello(
+                                        client.resp3(), id, services.cluster().isSecondary()))
+                                : Errors.encode(error));
             };
             if (token == null) {
                 authenticated.accept(null);

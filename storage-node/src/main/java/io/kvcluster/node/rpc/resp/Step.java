@@ -27,9 +27,9 @@ record Step(
     interface Action {
         /**
          * @param memory is released after the reply
-         * @param done receives the encoded reply, possibly before this method returns
+         * @param done receives the reply, possibly before this method returns
          */
-        void start(MemoryLease memory, Consumer<byte[]> done);
+        void start(MemoryLease memory, Consumer<Response> done);
     }
 
     enum Order {
@@ -46,7 +46,7 @@ record Step(
     /** A command on one key, which can form a transaction with its neighbors. */
     record Mergeable(Client client, Invocation call) {}
 
-    static Step done(String name, byte[] reply) {
+    static Step done(String name, Response reply) {
         return new Step(name, Order.NONE, Set.of(), false, 0, (_, done) -> done.accept(reply), null);
     }
 
@@ -62,11 +62,11 @@ record Step(
         return new Step(name, Order.CONNECTION, Set.of(), false, 0, action, null);
     }
 
-    static Step ofKeys(Client client, Invocation call, Action action) {
+    /** @param declaresKeys false for a script that may use any key */
+    static Step ofKeys(Client client, Invocation call, boolean declaresKeys, Action action) {
         String name = call.command().name();
         boolean isRead = !call.use().writes();
-        if (call.keys().size() > Limits.TXN_KEYS
-                || (call.keys().isEmpty() && call.command().isScript())) {
+        if (call.keys().size() > Limits.TXN_KEYS || !declaresKeys) {
             return barrier(name, isRead, action);
         }
         Set<Key> keys = ImmutableSet.copyOf(call.keys());

@@ -11,6 +11,7 @@ import io.kvcluster.node.rpc.AdmissionControl;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +31,11 @@ final class Submitter {
 
     private final RespServices services;
     private final Scheduler loop;
+    private final BooleanSupplier abandoned;
 
-    Submitter(RespServices services, Scheduler loop) {
+    /** @param abandoned ends the repetitions */
+    Submitter(RespServices services, Scheduler loop, BooleanSupplier abandoned) {
+        this.abandoned = abandoned;
         this.services = services;
         this.loop = loop;
     }
@@ -48,6 +52,15 @@ final class Submitter {
     /** The outcome of a read is never unknown. */
     void submit(Client client, Command command, Consumer<Outcome> done) {
         attempt(client, command, null, FIRST_BACKOFF_NANOS, done);
+    }
+
+    /** Submits a transaction that settles an earlier attempt with the same receipt. */
+    void resubmit(Client client, Command.Txn txn, Outcome.Unknown earlier, Consumer<Outcome> done) {
+        if (hasTime(txn.request().deadlineNanos(), 0)) {
+            attempt(client, txn, earlier, FIRST_BACKOFF_NANOS, done);
+        } else {
+            done.accept(earlier);
+        }
     }
 
     /** <b>Must</b>: a write with an unknown outcome is repeated only under its receipt, and only an evaluation settles it. */
@@ -69,15 +82,21 @@ final class Submitter {
                 case Outcome.Applied _, Outcome.Read _, Outcome.Committed _ -> false;
             };
             Outcome.Unknown unsettled = outcome instanceof Outcome.Unknown unknown ? unknown : earlier;
+            Outcome result = unsettled != null
+                            && outcome instanceof Outcome.NotApplied refused
+                            && refused.index().isEmpty()
+                    ? unsettled
+                    : outcome;
             if (again && hasTime(command.request().deadlineNanos(), backoffNanos)) {
-                loop.schedule(backoffNanos, () -> attempt(client, command, unsettled, longer(backoffNanos), done));
+                loop.schedule(backoffNanos, () -> {
+                    if (abandoned.getAsBoolean()) {
+                        done.accept(result);
+                    } else {
+                        attempt(client, command, unsettled, longer(backoffNanos), done);
+                    }
+                });
             } else {
-                done.accept(
-                        unsettled != null
-                                        && outcome instanceof Outcome.NotApplied refused
-                                        && refused.index().isEmpty()
-                                ? unsettled
-                                : outcome);
+                done.accept(result);
             }
         });
     }
@@ -116,7 +135,7 @@ final class Submitter {
 
     /** An attempt just before the deadline would turn a refusal into an unknown outcome. */
     private boolean hasTime(long deadlineNanos, long backoffNanos) {
-        return !loop.isClosed() && deadlineNanos - services.clock().nanos() > backoffNanos + MAX_BACKOFF_NANOS;
+        return !abandoned.getAsBoolean() && deadlineNanos - services.clock().nanos() > backoffNanos + MAX_BACKOFF_NANOS;
     }
 
     private static long longer(long backoffNanos) {

@@ -1,6 +1,6 @@
 -- Builds the environment of scripts. Returns the function that runs one, and the tables that Interpreter makes read-only.
 -- Each Java function returns its result and true, an error message and false, or nothing if the run must end.
-local tick, checkLimits, command, sha1hex, encode, decode, log, null, instructionsPerHook = ...
+local tick, checkLimits, command, sha1hex, encode, decode, log, library, null, instructionsPerHook = ...
 
 local error, pcall, type, select, unpack, tonumber = error, pcall, type, select, unpack, tonumber
 
@@ -24,6 +24,8 @@ end
 
 local redis = {
   LOG_DEBUG = 0, LOG_VERBOSE = 1, LOG_NOTICE = 2, LOG_WARNING = 3,
+  REPL_NONE = 0, REPL_AOF = 1, REPL_SLAVE = 2, REPL_REPLICA = 2, REPL_ALL = 3,
+  REDIS_VERSION = '7.2.4', REDIS_VERSION_NUM = 0x070204,
   sha1hex = raising(sha1hex),
 }
 
@@ -59,8 +61,57 @@ function redis.log(level, ...)
   raising(log)(table.concat({...}, ' '))
 end
 
--- Only the effects of a script are ever replicated.
+-- Only the effects of a script are ever replicated, and always all of them.
 function redis.replicate_commands() return true end
+function redis.set_repl() end
+
+local callLibrary = raising(library)
+
+local function fromJava(name)
+  return function(...) return callLibrary(name, ...) end
+end
+
+local bit = {}
+for name in ('tobit tohex bnot band bor bxor lshift rshift arshift rol ror bswap'):gmatch('%S+') do bit[name] = fromJava(name) end
+
+local struct = {pack = fromJava('struct.pack'), size = fromJava('struct.size')}
+function struct.unpack(...) return unpack(callLibrary('struct.unpack', ...)) end
+
+local cmsgpack = {pack = fromJava('cmsgpack.pack')}
+
+function cmsgpack.unpack_limit(text, limit, offset)
+  local found = callLibrary('cmsgpack.unpack', text, limit, offset or 0)
+  return found.offset, unpack(found, 1, found.n)
+end
+
+function cmsgpack.unpack_one(text, offset) return cmsgpack.unpack_limit(text, 1, offset) end
+function cmsgpack.unpack(text) return select(2, cmsgpack.unpack_limit(text, MAX_INDEX)) end
+
+-- The generator of POSIX's lrand48, with its state in two halves. The one of C is shared by all threads.
+local HALF, floor = 2 ^ 24, math.floor
+local high, low
+
+local function setState(state) high, low = floor(state / HALF), state % HALF end
+
+local function integer(value, position)
+  local number = tonumber(value)
+  if not number then error('bad argument #' .. position .. ' (number expected)', 3) end
+  return number < 0 and -floor(-number) or floor(number)
+end
+
+function math.randomseed(seed) setState(integer(seed, 1) % 2 ^ 32 * 2 ^ 16 + 0x330E) end
+
+function math.random(...)
+  local product = low * 0xECE66D + 0xB
+  high, low = (high * 0xECE66D + low * 0x5DE + floor(product / HALF)) % HALF, product % HALF
+  local fraction = (high * 2 ^ 7 + floor(low / 2 ^ 17)) % (2 ^ 31 - 1) / (2 ^ 31 - 1)
+  local count, first, second = select('#', ...), ...
+  if count == 0 then return fraction end
+  if count > 2 then error('wrong number of arguments', 2) end
+  local from, to = count == 1 and 1 or integer(first, 1), integer(count == 1 and first or second, count)
+  if from > to then error('bad argument #' .. count .. " to 'random' (interval is empty)", 2) end
+  return floor(fraction * (to - from + 1)) + from
+end
 
 for _, name in ipairs({'find', 'match', 'gmatch', 'gsub'}) do
   local original = string[name]
@@ -78,7 +129,7 @@ local rep = string.rep
 function string.rep(text, count) return text == '' and '' or rep(text, count) end
 
 local env = {
-  redis = redis, server = redis, string = string, table = table, math = math,
+  redis = redis, server = redis, string = string, table = table, math = math, bit = bit, struct = struct, cmsgpack = cmsgpack,
   cjson = {encode = raising(encode), decode = raising(decode), null = null},
 }
 env._G = env
@@ -87,7 +138,7 @@ for _, name in ipairs({'_VERSION', 'assert', 'error', 'gcinfo', 'getmetatable', 
   env[name] = _G[name]
 end
 
--- Must: no script continues after a limit or an undeclared key.
+-- Must: no script continues after a limit.
 local function rethrowingAborts(ok, ...)
   if not ok then
     local _, within = checkLimits()
@@ -159,7 +210,7 @@ end
 local compiled = {}
 
 -- Returns nil and the compiler's message, true and the result, or false, the error and its line.
-local function run(source, keys, arguments)
+local function run(source, seed, keys, arguments)
   local script = compiled[source]
   if not script then
     if source:byte(1) == 27 then return nil, 'user_script:1: bytecode is not allowed' end
@@ -171,6 +222,7 @@ local function run(source, keys, arguments)
   end
   if not keys then return true end
   inputs.KEYS, inputs.ARGV, line = keys, arguments, 1
+  setState(seed)
   local ok, result = xpcall(script, recordLine)
   inputs.KEYS, inputs.ARGV = nil, nil
   return ok, result, line
@@ -181,4 +233,4 @@ debug.sethook(function()
   stopIfAborted(ok)
 end, '', instructionsPerHook)
 
-return run, {env, hidden, redis, env.cjson, string, table, math, getmetatable('')}
+return run, {env, hidden, redis, env.cjson, bit, struct, cmsgpack, string, table, math, getmetatable('')}

@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.kvcluster.node.access.AccessControl;
 import io.kvcluster.node.access.Evidence;
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyService;
+import io.kvcluster.node.redis.RedisStats;
+import io.kvcluster.node.rpc.ClusterView;
 import io.kvcluster.node.rpc.NodeInfo;
 import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.RpcBackend;
@@ -12,10 +15,14 @@ import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.proto.kv.GetMappingResponse;
+import io.kvcluster.proto.kv.NodeView;
+import io.kvcluster.proto.ring.RingTable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +31,32 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryConnection implements RespConnection.Socket {
     /** The port of one node. */
     public static final class Port {
+        private static final ClusterView NO_CLUSTER = new ClusterView() {
+            @Override
+            public Optional<RingTable> ring() {
+                return Optional.empty();
+            }
+
+            @Override
+            public List<NodeView> nodes() {
+                return List.of();
+            }
+
+            @Override
+            public Optional<String> leader() {
+                return Optional.empty();
+            }
+
+            @Override
+            public Optional<GetMappingResponse> mapping(Key key) {
+                return Optional.empty();
+            }
+        };
+
         final RespServices services;
 
         public Port(KeyService keys, MemoryBudget memory, Clock clock, RespServer.Setup setup) {
-            RpcBackend backend = new RpcBackend(new NodeInfo("demo", "demo-0", "0"), keys, null, null, null);
+            RpcBackend backend = new RpcBackend(new NodeInfo("demo", "demo-0", "0"), keys, NO_CLUSTER, null, null);
             services = RespServer.services(
                     backend,
                     AccessControl.NONE,
@@ -35,6 +64,10 @@ public final class MemoryConnection implements RespConnection.Socket {
                     RpcLimits.of(memory, clock),
                     new ResponseMemory(memory.account(MemoryUse.RESPONSES), clock),
                     setup);
+        }
+
+        public RedisStats stats() {
+            return services.stats();
         }
 
         /** @param loop runs a task after a delay in nanoseconds */

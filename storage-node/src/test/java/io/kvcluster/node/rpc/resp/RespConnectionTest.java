@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.ClientRequest;
+import io.kvcluster.node.command.ClusterState;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
@@ -19,6 +20,7 @@ import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.SimWorld;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.MemoryUse;
+import io.kvcluster.node.version.Hlc;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -53,6 +55,38 @@ class RespConnectionTest {
     };
     private final MemoryBudget memory = new MemoryBudget(200 << 20, 75 << 20, clock);
     private final List<ClientRequest> pending = new ArrayList<>();
+    private boolean upgraded;
+    private final ClusterState cluster = new ClusterState() {
+        @Override
+        public long hlc() {
+            return Hlc.of(clock.wallMillis(), 0);
+        }
+
+        @Override
+        public long nowMillis() {
+            return clock.wallMillis();
+        }
+
+        @Override
+        public long latestHlc(Outcome.Read read) {
+            return 0;
+        }
+
+        @Override
+        public boolean allSupport(int protocol) {
+            return upgraded;
+        }
+
+        @Override
+        public boolean isSecondary() {
+            return false;
+        }
+
+        @Override
+        public Outcome.NotApplied writeRestriction(byte[] key) {
+            return null;
+        }
+    };
     private MemoryConnection.Port port = port(new RedisSettings(false, false, false, false));
 
     private MemoryConnection.Port port(RedisSettings settings) {
@@ -60,7 +94,7 @@ class RespConnectionTest {
                 pending::add,
                 memory,
                 clock,
-                new RespServer.Setup(settings, ScriptThreads.OFF, null, clock::wallMillis, world.newRandom("resp")));
+                new RespServer.Setup(settings, ScriptThreads.OFF, null, cluster, world.newRandom("resp")));
     }
 
     private MemoryConnection connect() {
@@ -144,6 +178,91 @@ class RespConnectionTest {
     }
 
     @Test
+    void aBatchThatIsTooLargeIsHalved() {
+        MemoryConnection client =
+                connect().send(Collections.nCopies(200, "HINCRBY h n 1").toArray(String[]::new));
+        respond(0, new Outcome.NotApplied(Reason.TXN_TOO_LARGE, false, "large"));
+        evaluate();
+        evaluate();
+        assertThat(client.replies()).hasSize(200);
+    }
+
+    @Test
+    void aFlushStopsWhenItsClientLeaves() {
+        MemoryConnection client = connect().send("SELECT 1", "FLUSHDB");
+        List<Key> keys = IntStream.range(0, 1_000)
+                .mapToObj(i -> Key.of("kvcluster.db.1/" + i))
+                .toList();
+        ((ClientRequest.Find) pending.removeFirst())
+                .done()
+                .accept(new KeyFinder.Result.Page(keys, Optional.of(keys.getLast()), 1));
+        int started = pendingKeys().size();
+        respond(0, NO_LEADER);
+
+        client.connection.onInputEnded();
+        for (int i = 1; i < started; i++) {
+            respond(0, i % 2 == 0 ? APPLIED : NO_LEADER);
+            assertThat(pending).hasSize(started - 1 - i);
+        }
+        world.runForMillis(1_000);
+
+        assertThat(started).isLessThan(keys.size());
+        assertThat(pending).isEmpty();
+        assertThat(prefixes(client)).containsExactly("OK", "-UNKNOWN");
+    }
+
+    @Test
+    void eachKindOfRefusalIsCountedWithTheFieldThatWouldAllowIt() {
+        connect()
+                .send(
+                        "FLUSHDB",
+                        "flushdb",
+                        "EVAL 'return 1' 0",
+                        largeMset(),
+                        "MULTI",
+                        largeMset(),
+                        "EXEC",
+                        "LPUSH l a",
+                        "CONFIG SET a b",
+                        "SET " + "k".repeat(5_000) + " v",
+                        "CLIENT MAINT_NOTIFICATIONS on",
+                        "SLOWLOG GET",
+                        "GET",
+                        "x9 secret");
+        world.runForMillis(1);
+
+        assertThat(port.services.stats().refusals.recent(world.nanos()))
+                .map(kind -> kind.command() + " " + kind.cause().label + " " + kind.count())
+                .containsExactlyInAnyOrder(
+                        "flushdb allowFlushAll 2",
+                        "eval scripts 1",
+                        "mset splitLargeTransactions 1",
+                        "exec splitLargeTransactions 1",
+                        "lpush unsupported 1",
+                        "config set unsupported 1",
+                        "set limit 1",
+                        "other unsupported 1");
+        world.runForMillis(3_600_001);
+        assertThat(port.services.stats().refusals.recent(world.nanos())).isEmpty();
+    }
+
+    @Test
+    void aLostPutThatAnotherWriteMayHaveReplacedStaysUnknown() {
+        upgraded = true;
+        MemoryConnection client = connect().send("SET a 1");
+        Command first = respond(0, UNKNOWN);
+        Transaction second = ((Command.Txn) respond(
+                        0,
+                        Outcome.NotApplied.at(
+                                new Outcome.FailedItem(0, null, 0), Reason.CONDITION_FAILED, "changed", 7)))
+                .transaction();
+        respond(0, found("2"));
+
+        assertThat(second.idempotency()).isNotNull().isEqualTo(first.request().receipt());
+        assertThat(prefixes(client)).containsExactly("-UNKNOWN");
+    }
+
+    @Test
     void strictOrderRunsOneCommandAtATime() {
         port = port(new RedisSettings(true, false, false, false));
         connect().send("SET a 1", "SET b 1");
@@ -182,7 +301,7 @@ class RespConnectionTest {
     }
 
     @Test
-    void anUnknownPutIsNotRepeatedAndFailsTheCommandsBehindIt() {
+    void anUnknownPutIsNotRepeatedDuringAnUpgradeAndFailsTheCommandsBehindIt() {
         MemoryConnection client = connect().send("SET a 1").send("MSET a 2 b 2", "SET b 3", "SELECT 1", "SET c 1");
         respond(0, UNKNOWN);
         assertThat(pendingKeys()).containsExactly("kvcluster.db.1/c");
@@ -333,8 +452,9 @@ class RespConnectionTest {
                 "SUBSCRIBE a|docs/reference/redis.md",
                 "CONFIG SET a b|docs/reference/redis.md",
                 "CLIENT MAINT_NOTIFICATIONS on|unknown subcommand",
-                "SET a b EX 999999999|3650 days",
-                "GET ''|has 0 bytes"
+                "SET kvcluster.db.0/ b|reserved for the empty name",
+                "MEMORY STATS|unknown subcommand",
+                "READONLY|ERR This instance has cluster support disabled"
             })
     void aRefusedCommandNamesItsRuleAndKeepsTheConnection(String command, String rule) {
         MemoryConnection client = connect().send(command, "PING");

@@ -1,0 +1,24 @@
+package io.kvcluster.node.command;
+
+import org.jspecify.annotations.Nullable;
+
+/** What a client port needs to know about the cluster without sending a request. Thread-safe. */
+public interface ClusterState {
+    /** Any write that this node requests from now on gets a later timestamp. */
+    long hlc();
+
+    /** The time by which values expire. */
+    long nowMillis();
+
+    /** The timestamp of the latest write or delete that the read has seen; 0 if there is none. */
+    long latestHlc(Outcome.Read read);
+
+    /** Whether every member is known to support this version of the peer protocol. */
+    boolean allSupport(int protocol);
+
+    /** Whether it is the secondary of a link. */
+    boolean isSecondary();
+
+    /** Returns why a put of this key, or of any key with this prefix, would be refused; null if it would not. */
+    Outcome.@Nullable NotApplied writeRestriction(byte[] key);
+}

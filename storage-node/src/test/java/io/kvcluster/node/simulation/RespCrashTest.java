@@ -1,0 +1,73 @@
+package io.kvcluster.node.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.redis.RedisSettings;
+import io.kvcluster.node.rpc.resp.MemoryConnection;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A node other than the connected one is killed while plain writes are in flight. */
+class RespCrashTest extends RespScript {
+    private static final int KEYS = 40;
+
+    /** With five nodes, the connected one is no replica of some keys. */
+    @ParameterizedTest
+    @CsvSource({"3,true", "5,true", "5,false"})
+    void noSetFails(int nodes, boolean owned) {
+        for (int delayMillis = 0; delayMillis < 6; delayMillis += 2) {
+            MoveScript script = start(nodes, NodeSetup.DEFAULT);
+            run(script, each(KEYS / 2, i -> "SET k" + i + " old" + (owned ? " NX" : "")));
+
+            assertThat(killDuring(script, delayMillis, each(KEYS, i -> "SET k" + i + " new EX 600")))
+                    .containsOnly("OK");
+            assertThat(run(script, each(KEYS, i -> "GET k" + i))).containsOnly("new");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,true", "5,false"})
+    void noFlushFails(int nodes, boolean owned) {
+        settings = new RedisSettings(false, true, false, false);
+        for (int delayMillis = 1; delayMillis < 7; delayMillis += 2) {
+            MoveScript script = start(nodes, NodeSetup.DEFAULT);
+            run(script, each(KEYS, i -> "SET k" + i + " v" + (owned ? " NX" : "")));
+
+            assertThat(killDuring(script, delayMillis, "FLUSHDB")).containsExactly("OK");
+            assertThat(run(script, "DBSIZE")).containsExactly("0");
+        }
+    }
+
+    private List<String> killDuring(MoveScript script, int delayMillis, String... commands) {
+        MemoryConnection client = connect(LinkScript.first(script)).send(commands);
+        script.cluster.world.runForMillis(delayMillis);
+        script.cluster
+                .machines
+                .get(1 + delayMillis / 2 % (script.cluster.machines.size() - 1))
+                .kill();
+        script.await("the replies", () -> client.replies().size() == commands.length);
+        return client.replies();
+    }
+
+    /** The leader's response is lost, and another client overwrites the key before the repetition. */
+    @Test
+    void aRepeatedSetAppliesOnce() {
+        MoveScript script = start(3, NodeSetup.DEFAULT);
+        SimMachine leader = script.leader(0);
+        List<SimMachine> others = script.othersThan(leader);
+        String key = script.keyOf(0).toString();
+        run(script, "SET " + key + " 0 NX");
+        MemoryConnection client = connect(others.getFirst()).send("SET " + key + " 1");
+        script.cluster.network.partitionOneWay(leader.name, others.getFirst().name);
+        script.cluster.world.runForMillis(100);
+        assertThat(run(script, leader, "GETSET " + key + " 2")).containsExactly("1");
+
+        leader.kill();
+        script.await("the reply", () -> !client.replies().isEmpty());
+
+        assertThat(client.replies()).containsExactly("OK");
+        assertThat(run(script, others.getLast(), "GET " + key)).containsExactly("2");
+    }
+}

@@ -1,0 +1,140 @@
+package io.kvcluster.node.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.redis.RedisSettings;
+import io.kvcluster.node.rpc.resp.MemoryConnection;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Scripts that compute or list their keys, on three nodes. */
+class RespScriptsTest extends RespScript {
+    private static final String INVALIDATE =
+            "EVAL \"local n = 0 for _, k in ipairs(redis.call('smembers', KEYS[1])) do n = n + select(2, pcall(redis.call, 'del', k)) end redis.call('del', KEYS[1]) return n\" 1 tag";
+
+    private final MoveScript script = startEmpty();
+
+    @Test
+    void laterCommandsOfAPipelineFollowAScriptsComputedKey() {
+        String set = "EVAL \"return redis.call('set', KEYS[1] .. ':n', 'old')\" 1 x";
+        assertThat(run(script, "SET x:n first", set, "GET x:n", set, "SET x:n new", "GET x:n"))
+                .containsExactly("OK", "OK", "old", "OK", "OK", "new");
+    }
+
+    @Test
+    void aScriptsOwnErrorCancelsNoLaterCommand() {
+        assertThat(run(
+                        script,
+                        "EVAL \"return redis.error_reply('UNKNOWN user')\" 2 a b",
+                        "SET a 1",
+                        "EVAL \"return {err = 'TRYAGAIN x'}\" 1 a",
+                        "GET a"))
+                .containsExactly("-UNKNOWN user", "OK", "-TRYAGAIN x", "1");
+    }
+
+    /** The last member has no value. */
+    private void tag(int members) {
+        run(script, each(members - 1, i -> "SET e" + i + " v"));
+        run(script, "SADD tag " + String.join(" ", each(members, i -> "e" + i)), "SET other v");
+    }
+
+    @Test
+    void aScriptComputesAsManyKeysAsATransactionHolds() {
+        tag(127);
+        assertThat(run(script, INVALIDATE, "KEYS *")).containsExactly("126", "[other]");
+    }
+
+    @Test
+    void deletingMoreKeysFailsWithoutEffectAndNamesTheField() {
+        tag(128);
+        assertThat(run(script, INVALIDATE).getFirst())
+                .startsWith("-ERR TXN_TOO_LARGE")
+                .contains("129 keys", "splitLargeTransactions");
+        assertThat(run(script, "DBSIZE")).containsExactly("129");
+        assertThat(refusals(LinkScript.first(script))).containsExactly("eval splitLargeTransactions");
+    }
+
+    @Test
+    void withThatFieldTheFurtherKeysAreDeletedBeforeTheReply() {
+        settings = new RedisSettings(false, false, true, true);
+        tag(200);
+        assertThat(run(script, INVALIDATE, "KEYS *")).containsExactly("199", "[other]");
+    }
+
+    @Test
+    void aScriptThatStoresTooManyKeysIsNeverSplit() {
+        settings = new RedisSettings(false, false, true, true);
+        assertThat(run(script, "EVAL \"for i = 1, 129 do redis.call('set', 'k' .. i, 1) end\" 0")
+                        .getFirst())
+                .contains("129 keys");
+        assertThat(run(script, "DBSIZE")).containsExactly("0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"table.concat(redis.call('time'))", "math.random(1e9)", "redis.call('spop', KEYS[1])"})
+    void aKeyNameCanDependOnTimeAndRandomNumbers(String name) {
+        run(script, "SADD s " + String.join(" ", each(200, i -> "m" + i)));
+        String key = run(script, "EVAL \"local k = 'k' .. " + name + " redis.call('set', k, 'v') return k\" 1 s")
+                .getFirst();
+        assertThat(run(script, "KEYS k*")).containsExactly("[" + key + "]");
+    }
+
+    @Test
+    void aScriptFollowsAChainOfKeysAndIgnoresWhatItNamedInVain() {
+        run(script, each(20, i -> "SET c" + i + " c" + (i + 1)));
+        assertThat(run(
+                        script,
+                        "EVAL \"local k = 'c0' while redis.call('exists', k) == 1 do k = redis.call('get', k) end return k\" 0",
+                        "EVAL \"local i = 0 while not redis.call('get', 'c' .. i) do i = i + 1 end return i\" 0"))
+                .containsExactly("c20", "0");
+    }
+
+    @Test
+    void clientsThatTakeKeyNamesFromOneCounterAllSucceed() {
+        String order =
+                "EVAL \"local id = redis.call('incr', KEYS[1]) redis.call('set', 'order:' .. id, 1) return id\" 1 next";
+        List<MemoryConnection> clients = IntStream.range(0, 24)
+                .mapToObj(i -> connect(script.cluster.machines.get(i % 3)).send(order, order))
+                .toList();
+        script.await(
+                "the replies",
+                () -> clients.stream().allMatch(client -> client.replies().size() == 2));
+
+        assertThat(clients.stream().flatMap(client -> client.replies().stream()))
+                .containsExactlyInAnyOrder(each(48, i -> "" + (i + 1)));
+        assertThat(run(script, "DBSIZE")).containsExactly("49");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"redis.call('keys', 'n:*')", "redis.call('scan', 0, 'match', 'n:*', 'count', 10)[2]"})
+    void aScriptListsKeysAndDeletesThem(String listing) {
+        run(script, "MSET n:1 v n:2 v other v");
+        assertThat(run(
+                        script,
+                        "EVAL \"local all = " + listing + " redis.call('del', unpack(all)) return {all, " + listing
+                                + "}\" 0",
+                        "KEYS *"))
+                .containsExactly("[[n:1, n:2], []]", "[other]");
+    }
+
+    /** Two such semaphores could both count no holder. */
+    @Test
+    void aScriptThatListsKeysStoresNoValue() {
+        assertThat(run(
+                                script,
+                                "EVAL \"if #redis.call('keys', 'held:*') == 0 then redis.call('set', KEYS[1], 1) end\" 1 held:a")
+                        .getFirst())
+                .contains("may therefore only read and delete");
+        assertThat(run(script, "DBSIZE")).containsExactly("0");
+    }
+
+    @Test
+    void anUnsupportedCommandIsCountedEvenIfTheScriptHidesTheError() {
+        assertThat(run(script, "EVAL \"redis.pcall('zadd', KEYS[1], 1, 'a') return 1\" 1 z"))
+                .containsExactly("1");
+        assertThat(refusals(LinkScript.first(script))).containsExactly("zadd unsupported");
+    }
+}
