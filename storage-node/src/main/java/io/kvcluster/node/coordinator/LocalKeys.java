@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalKeys {
     private static final int MAX_ROWS_PER_SCAN = 128;
+    private static final int SPARE_ROWS = 8;
 
     /** The heap that a found key takes besides its bytes. */
     static final int KEY_OVERHEAD_BYTES = 160;
@@ -139,6 +140,9 @@ final class LocalKeys {
             response.addAllPartitions(part.covered).addAllLedPartitions(part.led);
             last &= !part.more;
         }
+        parts.stream()
+                .filter(part -> part.more)
+                .forEach(part -> all.tailMap(part.found.lastKey(), false).clear());
         long bytes = 0;
         for (FoundKeys.Found found : all.values()) {
             bytes += found.key().bytes().length;
@@ -171,6 +175,13 @@ final class LocalKeys {
         private final Optional<Key> from;
         private final int limit;
         private final long epoch;
+
+        /**
+         * The page ends after this many keys of the first partition. Keys are hashed to partitions, so it is almost always full by
+         * then, and far fewer keys are read only to be dropped again.
+         */
+        private final int perPartition;
+
         private final TreeMap<Key, FoundKeys.Found> found = new TreeMap<>();
         private final List<Integer> covered = new ArrayList<>();
         private final List<Integer> led = new ArrayList<>();
@@ -189,6 +200,8 @@ final class LocalKeys {
             this.range = KeyRange.withPrefix(question.getPrefix().toByteArray());
             this.limit = limit(question);
             this.epoch = epoch;
+            this.perPartition =
+                    limit == Limits.KEYS_PER_PAGE ? 3 * limit / 2 / replicas.size() + SPARE_ROWS : Integer.MAX_VALUE;
             this.from = question.getAfter().isEmpty()
                     ? Optional.empty()
                     : Optional.of(Key.of(question.getAfter().toByteArray()));
@@ -226,12 +239,17 @@ final class LocalKeys {
             Optional<Key> after = from;
             // Keys are hashed to partitions, so the n-th partition contributes about one n-th of the page so far.
             int rows = Math.min(2 * limit / (covered.size() + 1) + 2, MAX_ROWS_PER_SCAN);
-            while (true) {
+            rows = Math.min(rows, perPartition);
+            for (int kept = 0; ; ) {
                 if (!(replica.find(range, after, rows, epoch) instanceof FoundKeys.Page page)) {
                     return false;
                 }
                 for (FoundKeys.Found key : page.keys()) {
                     if (!keep(key)) {
+                        return true;
+                    }
+                    if (++kept == perPartition && covered.isEmpty()) {
+                        more = true;
                         return true;
                     }
                 }
