@@ -19,8 +19,8 @@ final class RandomCommands {
         incrbyfloat K D;del K;unlink K K;exists K K K;touch K K;type K;rename K K;renamenx K K;persist K;ttl K;pttl K;expiretime K
         expire K T;expire K I00000 nx;pexpire K T000 xx;expireat K A;expireat K 5;pexpireat K A000 nx;pexpiretime K;expire K T nx gt
         hset K F V;hset K F N F D;hmset K F V;hsetnx K F V;hget K F;hmget K F F;hgetall K;hdel K F F;hlen K;hexists K F;hkeys K;hvals K
-        hstrlen K F;hincrby K F N;hincrbyfloat K F D;hscan K 0 match P;sadd K F F;srem K F;smembers K;sismember K F;smismember K F F
-        scard K;spop K 99;spop K 0;sscan K 0 match P count 99;echo V;ping
+        hstrlen K F;hincrby K F N;hincrbyfloat K F D;hscan K 0 match P count 99999;sadd K F F;srem K F;smembers K;sismember K F;smismember K F F
+        scard K;spop K 99999;spop K 0;sscan K 0 match P count 99999;echo V;ping
         sunion K K K;sinter K K;sdiff K K K;sunionstore K K K;sinterstore K K K;sdiffstore K K K;get L;mget K L;exists L K;del K L;ttl L;hget L F
         set K V ex X;set K V pxat X;expire K X;pexpireat K X;getex K px X;setex K X V;sadd K M;hset K M;S;S;S;S;S""".split("[;\n]"));
 

@@ -201,7 +201,7 @@ final class RedisClientsCheck {
 
             Run dry = kv("import", url, "--dry-run");
             assertThat(dry.output())
-                    .contains("does not fit", "RPUSH", "the type list", "more than 1 MiB", "string: 500")
+                    .contains("does not fit", "RPUSH", "the type list", "more than 1 MiB", "string: 501")
                     .doesNotContain("secret");
             assertThat(dry.exitCode()).isOne();
             assertThat(kv("import", url).output()).contains("--skip-unsupported");

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a client port needs to know about the cluster without sending a request. Thread-safe. */
 public interface ClusterState {
-    /** Any write that this node requests from now on gets a later timestamp. */
+    /** Any write that this node forwards to another from now on gets a later timestamp. */
     long hlc();
 
     /** The time by which values expire. */

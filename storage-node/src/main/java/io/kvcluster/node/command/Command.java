@@ -33,7 +33,7 @@ public sealed interface Command {
         return switch (this) {
             case Get get -> new Get(get.key, other);
             case Put put -> new Put(put.key, put.value, put.contextToken, put.ttlMillis, put.expiresAtMillis, other);
-            case Delete delete -> new Delete(delete.key, delete.contextToken, other);
+            case Delete delete -> new Delete(delete.key, delete.contextToken, delete.listed, other);
             case Txn txn -> new Txn(txn.transaction, other);
         };
     }
@@ -56,8 +56,15 @@ public sealed interface Command {
         }
     }
 
-    /** @param contextToken opaque causal context from an earlier response; empty for none */
-    record Delete(Key key, byte[] contextToken, RequestContext request) implements Command {}
+    /**
+     * @param contextToken opaque causal context from an earlier response; empty for none
+     * @param listed it need only follow the version that this node's {@link KeyFinder} has found, and so needs no version query
+     */
+    record Delete(Key key, byte[] contextToken, boolean listed, RequestContext request) implements Command {
+        public Delete(Key key, byte[] contextToken, RequestContext request) {
+            this(key, contextToken, false, request);
+        }
+    }
 
     /** @param request has level strong and no condition */
     record Txn(Transaction transaction, RequestContext request) implements Command {

@@ -129,12 +129,12 @@ public final class Coordinator implements CommandHandler, KeyLister, ClusterStat
 
     @Override
     public long hlc() {
-        return node.hlc().current();
+        return node.hlc().moment();
     }
 
     @Override
     public long nowMillis() {
-        return Hlc.millis(hlc());
+        return Hlc.millis(node.hlc().current());
     }
 
     @Override

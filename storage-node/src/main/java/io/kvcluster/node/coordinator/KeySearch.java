@@ -58,6 +58,7 @@ final class KeySearch implements KeyFinder {
     private final Peers peers;
     private final Loop loop;
     private final Clock clock;
+    private final NodeHlc hlc;
     private final MemoryAccount account;
 
     KeySearch(Coordination.Setup setup, LocalKeys own) {
@@ -68,6 +69,7 @@ final class KeySearch implements KeyFinder {
         this.own = own;
         this.peers = setup.node().peers();
         this.loop = setup.node().loops().getFirst();
+        this.hlc = setup.hlc();
         this.clock = setup.node().clock();
         this.account = setup.node().memory().account(MemoryUse.LISTINGS);
     }
@@ -197,6 +199,11 @@ final class KeySearch implements KeyFinder {
                 count(member, answer);
             }
             if (uncovered == 0) {
+                // Must: a delete of a listed key relies on this instead of a version query.
+                found.values().stream()
+                        .mapToLong(key -> key.getGreatest().getHlc())
+                        .max()
+                        .ifPresent(hlc::advancePast);
                 Result.Page page = page();
                 end();
                 if (page.keys().size() < question.limit()

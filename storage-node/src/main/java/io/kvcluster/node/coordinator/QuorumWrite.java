@@ -2,6 +2,7 @@ package io.kvcluster.node.coordinator;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
@@ -73,7 +74,8 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
                     replicaSet.notEnoughReplicas(needed, "acknowledge a write at level " + Levels.name(level)));
         } else if (write.value() != null && lacksSpace(replicaSet.fullPeers())) {
             refuseUnlessOwned(new Outcome.NotApplied(Reason.DISK_FULL, true, describeFull(replicaSet.fullPeers())));
-        } else if (quorum.versionQuery()) {
+        } else if (quorum.versionQuery()
+                && !(execution.command() instanceof Command.Delete delete && delete.listed())) {
             versions = new VersionQuery(this);
             versions.start();
         } else {

@@ -71,7 +71,7 @@ final class Flush {
             done.accept(Listings.CLOSED);
             return;
         }
-        writes.delete(client, key, failure -> {
+        writes.delete(client, key, true, failure -> {
             deleted |= failure == null;
             done.accept(failure);
         });

@@ -42,12 +42,16 @@ final class PlainWrites {
                 done);
     }
 
-    /** For a flush, which may delete a key twice. */
-    void delete(Client client, Key key, Consumer<@Nullable Outcome> done) {
+    /**
+     * For a command that is not atomic, and may therefore delete a key twice.
+     *
+     * @param listed see {@link Command.Delete}
+     */
+    void delete(Client client, Key key, boolean listed, Consumer<@Nullable Outcome> done) {
         write(
                 client,
                 new Command.Delete(
-                        key, new byte[0], Submitter.request(ConsistencyLevel.QUORUM, services.newDeadline())),
+                        key, new byte[0], listed, Submitter.request(ConsistencyLevel.QUORUM, services.newDeadline())),
                 List.of(),
                 done);
     }
@@ -63,6 +67,7 @@ final class PlainWrites {
         };
         submitter.submit(client, write, outcome -> {
             if (!(outcome instanceof Outcome.Unknown lost)
+                    || (write instanceof Command.Put && lost.reason() != Reason.PEER_LOST)
                     || !services.cluster().allSupport(PeerProtocol.REPEATED_PUTS)) {
                 ended.accept(outcome);
                 return;

@@ -350,7 +350,7 @@ final class Programs {
             Parallel.run(
                     deferred.size(),
                     Parallel.WIDE,
-                    (i, ended) -> writes.delete(client, deferred.get(i), ended),
+                    (i, ended) -> writes.delete(client, deferred.get(i), false, ended),
                     failure -> finish(
                             failure == null
                                     ? replies(results.subList(

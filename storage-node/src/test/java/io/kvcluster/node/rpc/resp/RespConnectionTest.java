@@ -250,7 +250,7 @@ class RespConnectionTest {
     void aLostPutThatAnotherWriteMayHaveReplacedStaysUnknown() {
         upgraded = true;
         MemoryConnection client = connect().send("SET a 1");
-        Command first = respond(0, UNKNOWN);
+        Command first = respond(0, new Outcome.Unknown(Reason.PEER_LOST, "lost"));
         Transaction second = ((Command.Txn) respond(
                         0,
                         Outcome.NotApplied.at(
