@@ -69,9 +69,11 @@ class Integrations(unittest.TestCase):
         for strategy in ["fixed-window", "sliding-window-counter"]:
             app = flask.Flask(__name__)
             user = uuid.uuid4().hex
-            flask_limiter.Limiter(lambda: user, app=app, storage_uri=URL + "/2", strategy=strategy, default_limits=["2/day"])
+            limiter = flask_limiter.Limiter(lambda: user, app=app, storage_uri=URL + "/2", strategy=strategy, default_limits=["2/day"])
             app.add_url_rule("/", "index", lambda: "ok")
             self.assertEqual([app.test_client().get("/").status_code for _ in range(3)], [200, 200, 429])
+            limiter.reset()
+            self.assertEqual(app.test_client().get("/").status_code, 200)
 
     def test_lock(self) -> None:
         for protocol in [2, 3]:

@@ -65,6 +65,8 @@ class RespAccessIT {
         RW incrbyfloat KEY 1;RW del KEY;RW unlink KEY KEY2;RW rename KEY KEY2;RW renamenx KEY KEY2;RW expire KEY 9
         RW pexpire KEY 9;RW expireat KEY 9;RW pexpireat KEY 9;RW persist KEY;RW hset KEY f v;RW hmset KEY f v;RW hsetnx KEY f v
         RW hdel KEY f;RW hincrby KEY f 1;RW hincrbyfloat KEY f 1;RW sadd KEY m;RW srem KEY m;RW spop KEY
+        R sunion KEY KEY2;R sinter KEY;R sdiff KEY KEY2;R memory usage KEY
+        RW sunionstore KEY KEY2;RW sinterstore KEY KEY2;RW sdiffstore KEY KEY2
         RW eval return 1 KEY;R eval_ro return 1 KEY;RW evalsha SHA 1 KEY;R evalsha_ro SHA 1 KEY
         R watch KEY;R scan 0 match KEY*;R keys KEY*;A script flush""";
 
@@ -106,6 +108,8 @@ class RespAccessIT {
                         "KV_RESP_SCRIPTS",
                         "true",
                         "KV_RESP_ALLOW_FLUSH_ALL",
+                        "true",
+                        "KV_RESP_SPLIT_LARGE_TRANSACTIONS",
                         "true",
                         "KV_SECURITY_DIR",
                         volume.toString()));
@@ -251,6 +255,26 @@ class RespAccessIT {
             OF_ANY_USER.forEach(
                     command -> assertThat(send(client, command)).as(command).doesNotStartWith("NO"));
             assertThat(send(client, "ping")).as("after RESET").startsWith("NOAUTH");
+        }
+    }
+
+    @Test
+    void scriptsAndInfoRevealOrDeleteNoKeyOutsideTheRule() throws Exception {
+        try (Connection client = login("RW")) {
+            String many =
+                    IntStream.range(0, 200).mapToObj(i -> " shop/warm" + i).collect(Collectors.joining());
+            assertThat(send(client, "eval redis.pcall(unpack(ARGV)) 0 del" + many + " other/k"))
+                    .startsWith("NOPERM");
+            assertThat(send(client, "exists shop/warm0")).isEqualTo("1");
+            assertThat(send(client, "eval_ro redis.pcall(unpack(ARGV)) 0 keys *"))
+                    .startsWith("NOPERM");
+            assertThat(send(client, "info keyspace")).isEqualTo("# Keyspace\r\n");
+
+            assertThat(send(
+                            client,
+                            "eval return(redis.call('get',ARGV[1]))or(redis.call('get',ARGV[2])) 0 shop/warm0 other/k"))
+                    .as("a key that only an incomplete run names")
+                    .isEqualTo("v");
         }
     }
 

@@ -103,7 +103,7 @@ public final class RedisServer implements Closeable {
     }
 
     /** The message omits the URL, which can contain a password. */
-    private static Matcher parse(String url) throws IOException {
+    static Matcher parse(String url) throws IOException {
         Matcher parts = URL.matcher(url);
         if (parts.matches() && port(parts) <= 65_535) {
             return parts;

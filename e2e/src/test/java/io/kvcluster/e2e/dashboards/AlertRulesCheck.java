@@ -59,6 +59,7 @@ final class AlertRulesCheck {
             kvstore_raft_memory_bytes{cluster="well"} 50
             kvstore_resp_overdue_scripts{cluster="failing"} 1
             kvstore_resp_overdue_scripts{cluster="well"} 0
+            kvstore_resp_refusals_total{cluster="failing",command="flushdb",cause="allowFlushAll"} 1
             kvstore_raft_memory_limit_bytes{cluster="failing"} 100
             kvstore_raft_memory_limit_bytes{cluster="well"} 100
             """;
@@ -86,8 +87,9 @@ final class AlertRulesCheck {
                             "KvGroupsWithoutLeader failing",
                             "KvOperatorMemberLost short",
                             "KvRaftMemoryHigh failing",
-                            "KvScriptStuck failing",
                             "KvReceiptsNearQuota failing",
+                            "KvRedisCommandsRefused failing",
+                            "KvScriptStuck failing",
                             "KvTransactionStuck failing");
         }
     }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** Generates the table of commands in docs/reference/redis.md. */
 final class RedisReference {
@@ -31,7 +32,7 @@ final class RedisReference {
 
     private static String inside(RedisCommand command) {
         if (!command.isPure()) {
-            return "";
+            return Set.of("keys", "scan").contains(command.name()) ? "Scripts" : "";
         }
         return command.isScript() || command.group() == RedisCommand.Group.TRANSACTIONS
                 ? "`MULTI`"

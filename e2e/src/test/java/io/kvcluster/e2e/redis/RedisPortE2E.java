@@ -128,15 +128,16 @@ final class RedisPortE2E {
                                     before.values(), cluster.incarnations().values()));
                     cluster.awaitSettled();
                 });
-                count(
-                        redis,
-                        "kill",
-                        () -> crashes.kill(
-                                cluster,
-                                cluster.podNames().stream()
-                                        .filter(pod -> !pod.equals(service.chosen))
-                                        .findFirst()
-                                        .orElseThrow()));
+                count(redis, "kill", () -> crashes.kill(cluster, otherThan(service.chosen, cluster)));
+
+                IntStream.range(0, 20)
+                        .forEach(i -> redis.setnx("session/" + i, "first")
+                                .toCompletableFuture()
+                                .join());
+                List<CompletableFuture<String>> sets = during(
+                        () -> crashes.kill(cluster, otherThan(service.chosen, cluster)),
+                        i -> redis.setex("session/" + i % 40, 600, "value " + i).toCompletableFuture());
+                assertThat(sets.stream().map(CompletableFuture::join)).containsOnly("OK");
 
                 // The client resends what its killed node has not acknowledged, so these writes are idempotent.
                 List<CompletableFuture<String>> writes = during(
@@ -163,6 +164,13 @@ final class RedisPortE2E {
         }
     }
 
+    private static String otherThan(String pod, Cluster cluster) {
+        return cluster.podNames().stream()
+                .filter(each -> !each.equals(pod))
+                .findFirst()
+                .orElseThrow();
+    }
+
     private static void count(RedisAsyncCommands<String, String> redis, String key, Runnable fault) throws Exception {
         List<CompletableFuture<Long>> replies =
                 during(fault, _ -> redis.incr(key).toCompletableFuture());
@@ -172,14 +180,14 @@ final class RedisPortE2E {
         System.out.println("e2e redis: " + replies.size() + " increments counted exactly across a " + key);
     }
 
-    /** Sends 20 commands every 100 ms, without waiting for their replies, until the fault has ended. */
+    /** Sends two commands every 10 ms, without waiting for their replies, until the fault has ended. */
     private static <T> List<CompletableFuture<T>> during(Runnable fault, IntFunction<CompletableFuture<T>> command) {
         List<CompletableFuture<T>> replies = Collections.synchronizedList(new ArrayList<>());
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
             var _ = timer.scheduleWithFixedDelay(
-                    () -> IntStream.range(0, 20).forEach(_ -> replies.add(command.apply(replies.size()))),
+                    () -> IntStream.range(0, 2).forEach(_ -> replies.add(command.apply(replies.size()))),
                     0,
-                    100,
+                    10,
                     TimeUnit.MILLISECONDS);
             await().until(() -> replies.size() > 100);
             fault.run();

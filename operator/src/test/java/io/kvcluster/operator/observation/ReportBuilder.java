@@ -7,6 +7,7 @@ import io.kvcluster.operator.nodeadmin.NodeReport.Moves;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.operator.nodeadmin.SecurityReport;
+import io.kvcluster.proto.admin.RefusedRedisCommand;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.RestoreStatus;
 import io.kvcluster.proto.link.LinkStatus;
@@ -54,6 +55,8 @@ public final class ReportBuilder {
 
     public SecurityReport security = SecurityReport.NONE;
 
+    public List<RefusedRedisCommand> refusedRedisCommands = List.of();
+
     public ReportBuilder(String name, String storeId) {
         this.name = name;
         this.storeId = storeId;
@@ -90,6 +93,6 @@ public final class ReportBuilder {
                 restore,
                 new LinkReport(supportsLinks, link),
                 security,
-                List.of());
+                refusedRedisCommands);
     }
 }

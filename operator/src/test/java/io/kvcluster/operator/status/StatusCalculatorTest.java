@@ -12,6 +12,7 @@ import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
+import io.kvcluster.proto.admin.RefusedRedisCommand;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
@@ -259,6 +260,31 @@ class StatusCalculatorTest {
         assertThat(conditions(status)).contains("Available=True QuorumsServed", "Warning=True WeakQuorums");
         assertThat(condition(status(world.dead("demo-2")), "Available").getStatus())
                 .isEqualTo("False");
+    }
+
+    @Test
+    void refusedRedisCommandsOfAllNodesAreOneWarning() {
+        KvClusterStatus status = status(FakeKubernetes.settled(SPEC)
+                .edit(
+                        "demo-0",
+                        report -> report.refusedRedisCommands =
+                                List.of(refused("flushdb", "allowFlushAll"), refused("zadd", "unsupported")))
+                .edit(
+                        "demo-2",
+                        report -> report.refusedRedisCommands =
+                                List.of(refused("lpush", "unsupported"), refused("zadd", "unsupported"))));
+
+        assertThat(conditions(status)).contains("Warning=True RedisCommandsRefused");
+        assertThat(status.phase()).isEqualTo("Ready");
+        assertThat(condition(status, "Warning").getMessage())
+                .endsWith("FLUSHDB (needs spec.resp.allowFlushAll); LPUSH, ZADD (not supported)");
+    }
+
+    private static RefusedRedisCommand refused(String command, String cause) {
+        return RefusedRedisCommand.newBuilder()
+                .setCommand(command)
+                .setCause(cause)
+                .build();
     }
 
     @Test

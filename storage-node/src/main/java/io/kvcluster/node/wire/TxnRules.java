@@ -65,7 +65,11 @@ public final class TxnRules {
             throw invalid(
                     Reason.INVALID_PARAMETER,
                     field,
-                    key.isEmpty() ? "empty" : key,
+                    key.isEmpty()
+                            ? "empty"
+                            : name.length() > Limits.IDEMPOTENCY_KEY_CHARACTERS
+                                    ? name.length() + " characters long"
+                                    : key,
                     "1 to " + Limits.IDEMPOTENCY_KEY_CHARACTERS
                             + " printable ASCII characters without spaces, such as a UUID");
         }
