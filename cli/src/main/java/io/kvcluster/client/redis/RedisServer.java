@@ -35,7 +35,7 @@ public final class RedisServer implements Closeable {
 
     /** {@code URI} would reject the underscore that container names often have. */
     private static final Pattern URL = Pattern.compile(
-            "rediss?://(?:(?<login>(?:[^/%@]|%\\p{XDigit}{2})*+)@)?(?<host>[\\w.-]+|\\[[\\w:.%]+])(?::(?<port>\\d{1,5})?)?(?:/(?<database>[0-9]|1[0-5])?)?");
+            "(?i:(?:redis|valkey)(?<tls>s)?)://(?:(?<login>(?:[^/%@]|%\\p{XDigit}{2})*+)@)?(?<host>[\\w.-]+|\\[[\\w:.%]+])(?::(?<port>\\d{1,5})?)?(?:/(?<database>[0-9]|1[0-5])?)?");
 
     private final Connection connection;
     private final String name;
@@ -48,8 +48,9 @@ public final class RedisServer implements Closeable {
         this.database = database;
     }
 
+    /** Includes misspelled ones, because the error about a missing file would show their password. */
     public static boolean isUrl(String text) {
-        return text.startsWith("redis://") || text.startsWith("rediss://");
+        return text.matches("(?is)(redis|valkey)[\\w+-]*:/.*");
     }
 
     /**
@@ -59,7 +60,7 @@ public final class RedisServer implements Closeable {
      */
     public static RedisServer connect(String url, @Nullable String password, @Nullable Path ca) throws IOException {
         Matcher parts = parse(url);
-        boolean tls = url.startsWith("rediss:");
+        boolean tls = parts.group("tls") != null;
         int database = parts.group("database") == null ? 0 : Integer.parseInt(parts.group("database"));
         HostAndPort address = new HostAndPort(parts.group("host"), port(parts));
         String name = (tls ? "rediss://" : "redis://") + address + "/" + database;
@@ -109,7 +110,7 @@ public final class RedisServer implements Closeable {
             return parts;
         }
         throw new IOException(
-                "the Redis URL is invalid; it must be redis://[[USER:]PASSWORD@]HOST[:PORT][/N] or the same with rediss://, with a database N from 0 to 15");
+                "the Redis URL is invalid; it must be redis://[[USER:]PASSWORD@]HOST[:PORT][/N] or the same with rediss://, with a database N from 0 to 15; in a password, write @ as %40, / as %2F and % as %25");
     }
 
     private static int port(Matcher url) {
@@ -149,7 +150,11 @@ public final class RedisServer implements Closeable {
     }
 
     private static IOException failure(String name, JedisException cause) {
-        return new IOException("cannot read " + name + ": " + cause.getMessage(), cause);
+        String message = String.valueOf(cause.getMessage());
+        String advice = message.startsWith("Unknown reply")
+                ? "\nThat port does not speak the Redis protocol."
+                : message.startsWith("NOPERM") ? "\nThe user needs the ACL rules ~* +@read +@connection." : "";
+        return new IOException("cannot read " + name + ": " + message + advice, cause);
     }
 
     /** The URL without credentials. */

@@ -1,7 +1,9 @@
 package io.kvcluster.client.redis;
 
+import com.google.common.collect.Maps;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -48,7 +50,16 @@ public final class RedisUsage {
                                 found -> found.group(1),
                                 found -> Long.parseLong(found.group(2)),
                                 Long::sum,
-                                TreeMap::new)));
+                                TreeMap::new)))
+                .map(RedisUsage::withoutImports);
+    }
+
+    /** An import sends one PTTL per transaction. Equal counts mean that the application has sent neither. */
+    static Map<String, Long> withoutImports(Map<String, Long> calls) {
+        return Objects.equals(calls.get("exec"), calls.get("pttl"))
+                ? Maps.filterKeys(
+                        calls, command -> !Set.of("multi", "exec", "pttl").contains(command))
+                : calls;
     }
 
     /** Maps each field of {@code spec.resp} that these commands may need to the reason. */

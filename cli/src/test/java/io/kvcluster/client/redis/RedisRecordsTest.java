@@ -48,6 +48,14 @@ class RedisRecordsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"7,false", "8,true", "6,true"})
+    void theTransactionsOfAnEarlierImportNeedNoField(long transactions, boolean needed) {
+        Map<String, Long> calls = RedisUsage.withoutImports(Map.of("exec", transactions, "pttl", 7L));
+        assertThat(RedisUsage.settings(calls.keySet(), 0).containsKey("splitLargeTransactions"))
+                .isEqualTo(needed);
+    }
+
     private static void serve(ServerSocket listener) {
         try (Socket client = listener.accept()) {
             BufferedReader in = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
@@ -72,6 +80,7 @@ class RedisRecordsTest {
     @CsvSource({
         "redis://my_redis.localhost:6390/0,my_redis.localhost",
         "rediss://u:p%2Fq@[::1]/15,[::1]",
+        "VALKEY://u:secret@host,host",
         "redis://secret@host/,host"
     })
     void aUrlHasItsHost(String url, String host) throws IOException {
@@ -80,8 +89,17 @@ class RedisRecordsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"redis://", "redis://host:65536", "redis://host/16", "redis://host?db=1", "redis://:100%@host"})
+            strings = {
+                "redis://",
+                "redis://host:65536",
+                "redis://host/16",
+                "redis://host?db=1",
+                "redis://:100%@host",
+                "redis:/u:secret@host",
+                "redis+sentinel://host"
+            })
     void anInvalidUrlIsRefusedWithoutItsText(String url) {
+        assertThat(RedisServer.isUrl(url)).isTrue();
         assertThatThrownBy(() -> RedisServer.parse(url)).hasMessageStartingWith("the Redis URL is invalid");
     }
 }

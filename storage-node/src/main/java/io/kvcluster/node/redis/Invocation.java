@@ -308,7 +308,7 @@ public final class Invocation {
                     ? new Reply.Error("ERR Command not allowed inside a transaction")
                     : handler.run(this, data);
         } catch (ReplyException error) {
-            return error.reply();
+            return data.replyTo(error);
         }
     }
 }

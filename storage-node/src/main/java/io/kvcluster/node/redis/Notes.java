@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a run of scripts reports to the node that has requested it (ADR 55). Each note is a result with {@code found}, after
@@ -23,6 +24,7 @@ public final class Notes {
     private static final int PATTERN = 3;
     private static final int DELETED = 4;
     private static final int UNSUPPORTED = 5;
+    private static final int LIMIT = 6;
 
     /** In the order of first use. Maps each key to whether it was only deleted. */
     public final Map<Key, Boolean> missing = new LinkedHashMap<>();
@@ -38,6 +40,9 @@ public final class Notes {
 
     /** The commands that a script has called in vain. It may have caught the error. */
     public final Set<String> unsupported = new LinkedHashSet<>();
+
+    /** The first error of a script's command that has exceeded a limit. The script may have caught it too. */
+    public @Nullable String limit;
 
     /** What TIME has returned in a run that lacked a key. */
     public long timeMillis;
@@ -60,6 +65,7 @@ public final class Notes {
             case PATTERN -> patterns.add(new String(note.value(), ISO_8859_1));
             case DELETED -> deleted.add(Key.of(note.value()));
             case UNSUPPORTED -> unsupported.add(new String(note.value(), ISO_8859_1));
+            case LIMIT -> limit = new String(note.value(), ISO_8859_1);
             default -> {}
         }
     }
@@ -79,6 +85,9 @@ public final class Notes {
         if (isComplete()) {
             deleted.forEach(key -> results.add(note(DELETED, key.bytes())));
             unsupported.forEach(name -> results.add(note(UNSUPPORTED, name.getBytes(ISO_8859_1))));
+            if (limit != null) {
+                results.add(note(LIMIT, limit.getBytes(ISO_8859_1)));
+            }
         } else {
             unused.forEach(key -> results.add(note(UNUSED, key.bytes())));
             patterns.forEach(pattern -> results.add(note(PATTERN, pattern.getBytes(ISO_8859_1))));

@@ -47,7 +47,11 @@ public final class RedisProgram implements Program {
         this.discovery = discovery;
         Use ofScripts = null;
         for (Invocation command : commands) {
-            for (int i = 0; i < command.keys().size(); i++) {
+            // A script that declares more keys than a transaction holds discovers those that it needs.
+            int held = command.command().isScript() && command.keys().size() > Limits.TXN_KEYS
+                    ? 1
+                    : command.keys().size();
+            for (int i = 0; i < held; i++) {
                 uses.merge(command.keys().get(i), command.use(i), Use::and);
             }
             if (command.command().isScript()) {

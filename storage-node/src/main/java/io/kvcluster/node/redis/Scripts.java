@@ -1,11 +1,14 @@
 package io.kvcluster.node.redis;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.redis.lua.Interpreter;
 import io.kvcluster.node.redis.lua.ScriptLimitException;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** EVAL, and the commands that a script calls. */
 public final class Scripts {
@@ -13,6 +16,7 @@ public final class Scripts {
     public static final String COMPILE_ERROR = Interpreter.COMPILE_ERROR;
 
     private static final int MAX_UNSUPPORTED = 4;
+    private static final Pattern NO_WRITES = Pattern.compile("#!lua.*no-writes");
 
     private Scripts() {}
 
@@ -41,20 +45,33 @@ public final class Scripts {
     static Reply eval(Invocation script, Workspace data) {
         checkSize(script.argument(1));
         int firstArgument = 3 + script.keyCount();
+        boolean mayWrite = script.use().writes() && !declaresNoWrites(script.argument(1));
         try {
             return Interpreter.run(
                     script.argument(1),
                     script.arguments().subList(3, firstArgument),
                     script.arguments().subList(firstArgument, script.size()),
                     data.random().nextLong(),
-                    arguments -> call(script, arguments, data),
+                    arguments -> call(mayWrite, arguments, data),
                     data.cancelled);
         } catch (ScriptLimitException exceeded) {
             throw new Workspace.Abort(Reason.INVALID_OPERATION, "the script " + exceeded.getMessage());
         }
     }
 
-    private static Reply call(Invocation script, List<byte[]> arguments, Workspace data) {
+    private static boolean declaresNoWrites(byte[] source) {
+        return source.length > 0
+                && source[0] == '#'
+                && NO_WRITES.matcher(new String(source, ISO_8859_1)).lookingAt();
+    }
+
+    private static void noteUnsupported(String name, Workspace data) {
+        if (data.scripts().notes.unsupported.size() < MAX_UNSUPPORTED) {
+            data.scripts().notes.unsupported.add(name);
+        }
+    }
+
+    private static Reply call(boolean mayWrite, List<byte[]> arguments, Workspace data) {
         RedisCommand command = CommandTable.find(arguments.getFirst());
         boolean lists = command != null
                 && Set.of("keys", "scan").contains(command.name())
@@ -63,8 +80,9 @@ public final class Scripts {
                 && command.isPure()
                 && !command.isScript()
                 && command.group() != RedisCommand.Group.TRANSACTIONS;
-        if (!callable && !lists && data.scripts().notes.unsupported.size() < MAX_UNSUPPORTED) {
-            data.scripts().notes.unsupported.add(Invocation.word(arguments.getFirst()));
+        if (!callable && !lists) {
+            noteUnsupported(
+                    command == null ? Invocation.word(arguments.getFirst()) : command.name() + " in script", data);
         }
         if (command == null) {
             return new Reply.Error("ERR Unknown command called from script: '" + Invocation.quote(arguments.getFirst())
@@ -76,7 +94,7 @@ public final class Scripts {
         if (!command.accepts(arguments.size())) {
             return new Reply.Error("ERR Wrong number of args calling command from script");
         }
-        if (command.use().writes() && !script.use().writes()) {
+        if (command.use().writes() && !mayWrite) {
             return new Reply.Error("ERR Write commands are not allowed from read-only scripts.");
         }
         try {
@@ -84,7 +102,7 @@ public final class Scripts {
             data.scripts().use(call);
             return lists ? list(call, data) : call.run(data);
         } catch (ReplyException invalid) {
-            return invalid.reply();
+            return data.replyTo(invalid);
         }
     }
 
@@ -96,6 +114,7 @@ public final class Scripts {
         ScanOptions.cursor(call.argument(1));
         ScanOptions options = ScanOptions.of(call, 2);
         if (!options.type().isEmpty()) {
+            noteUnsupported("scan type in script", data);
             throw new ReplyException("ERR SCAN in a script does not support TYPE; call TYPE for each key");
         }
         return Reply.array(Reply.of("0"), names(options.pattern(), data));

@@ -65,6 +65,13 @@ final class Workspace {
         return Objects.requireNonNull(scripts);
     }
 
+    Reply replyTo(ReplyException error) {
+        if (scripts != null && scripts.notes.limit == null && error.refusal() == Refusals.Cause.LIMIT) {
+            scripts.notes.limit = error.text();
+        }
+        return error.reply();
+    }
+
     /** The result of TIME. */
     long timeMillis() {
         return discovery.timeMillis() == 0 ? nowMillis : discovery.timeMillis();
@@ -151,8 +158,10 @@ final class Workspace {
 
     static void checkSize(ValueType type, long bytes) {
         if (bytes > Limits.VALUE_BYTES) {
-            throw new ReplyException("ERR " + type.text() + " exceeds maximum allowed size: it would have " + bytes
-                    + " bytes, more than the limit of " + Limits.VALUE_BYTES);
+            throw new ReplyException(
+                    "ERR " + type.text() + " exceeds maximum allowed size: it would have " + bytes
+                            + " bytes, more than the limit of " + Limits.VALUE_BYTES,
+                    Refusals.Cause.LIMIT);
         }
     }
 

@@ -76,6 +76,26 @@ class RedisProgramTest {
     }
 
     @Test
+    void aScriptReturnsTheTypesOfResp3() {
+        assertThat(eval("return {{double = 1.5}, {map = {a = {7}}}, {set = {b = true}}, {big_number = '12'},"
+                        + " {verbatim_string = {format = 'txt', string = 'c'}}, {map = {[2] = 3}}}"))
+                .isEqualTo("*6 $3 1.5 *2 $1 a *1 :7 *1 $1 b $2 12 $1 c *2 :2 :3");
+        assertThat(eval("local t = {} t.map = {t} return t")).contains("reached lua stack limit");
+    }
+
+    @Test
+    void aShebangLineSetsFlags() {
+        assertThat(eval("#!lua flags=allow-oom\nredis.setresp(2) return redis.call('incr', KEYS[1])"))
+                .isEqualTo(":1");
+        assertThat(eval("#!lua flags=allow-stale,no-writes\nredis.call('incr', KEYS[1])"))
+                .contains("not allowed from read-only scripts", "user_script:2");
+        assertThat(eval("#!lua\nreturn redis.call('get', KEYS[1]) -- no-writes"))
+                .isEqualTo("$1 1");
+        assertThat(eval("#!lua flags=fast\nreturn 1")).contains("unexpected flag in script shebang: fast");
+        assertThat(eval("#!js\nreturn 1")).contains("the shebang must be");
+    }
+
+    @Test
     void randomCommandsHaveRepliesAndAnErrorChangesNothing() {
         List<String> words = List.of(
                 "a",

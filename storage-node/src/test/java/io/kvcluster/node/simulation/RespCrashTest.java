@@ -31,7 +31,7 @@ class RespCrashTest extends RespScript {
     @CsvSource({"3,true", "5,false"})
     void noFlushFails(int nodes, boolean owned) {
         settings = new RedisSettings(false, true, false, false);
-        for (int delayMillis = 1; delayMillis < 7; delayMillis += 2) {
+        for (int delayMillis = 2; delayMillis < 14; delayMillis += 2) {
             MoveScript script = start(nodes, NodeSetup.DEFAULT);
             run(script, each(KEYS, i -> "SET k" + i + " v" + (owned ? " NX" : "")));
 

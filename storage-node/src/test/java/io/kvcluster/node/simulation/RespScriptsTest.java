@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scripts that compute or list their keys, on three nodes. */
@@ -64,12 +65,27 @@ class RespScriptsTest extends RespScript {
         assertThat(run(script, INVALIDATE, "KEYS *")).containsExactly("199", "[other]");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void declaredKeysAreDeletedLikeComputedOnes(boolean split) {
+        settings = new RedisSettings(false, false, split, true);
+        tag(200);
+        List<String> replies = run(
+                script,
+                "EVAL \"return redis.call('del', unpack(KEYS))\" 200 " + String.join(" ", each(200, i -> "e" + i)),
+                "DBSIZE");
+
+        assertThat(replies.getFirst())
+                .matches(split ? "199" : "-ERR TXN_TOO_LARGE.*200 keys.*splitLargeTransactions.*");
+        assertThat(replies.getLast()).isEqualTo(split ? "2" : "201");
+    }
+
     @Test
     void aScriptThatStoresTooManyKeysIsNeverSplit() {
         settings = new RedisSettings(false, false, true, true);
         assertThat(run(script, "EVAL \"for i = 1, 129 do redis.call('set', 'k' .. i, 1) end\" 0")
                         .getFirst())
-                .contains("129 keys");
+                .contains("more than 128 keys that a script reads or changes");
         assertThat(run(script, "DBSIZE")).containsExactly("0");
     }
 
@@ -131,10 +147,17 @@ class RespScriptsTest extends RespScript {
         assertThat(run(script, "DBSIZE")).containsExactly("0");
     }
 
-    @Test
-    void anUnsupportedCommandIsCountedEvenIfTheScriptHidesTheError() {
-        assertThat(run(script, "EVAL \"redis.pcall('zadd', KEYS[1], 1, 'a') return 1\" 1 z"))
-                .containsExactly("1");
-        assertThat(refusals(LinkScript.first(script))).containsExactly("zadd unsupported");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            redis.pcall('zadd', KEYS[1], 1, 'a')        | zadd unsupported
+            redis.pcall('flushdb')                      | flushdb in script unsupported
+            redis.pcall('scan', 0, 'type', 'set')       | scan type in script unsupported
+            redis.pcall('set', ('k'):rep(5000), 1)      | eval limit
+            redis.pcall('setrange', KEYS[1], 2e6, 'a')  | eval limit
+            pcall(redis.setresp, 3)                     | eval limit
+            """)
+    void aRefusalIsCountedEvenIfTheScriptHidesTheError(String call, String refusal) {
+        run(script, "EVAL \"" + call + " return 1\" 1 z");
+        assertThat(refusals(LinkScript.first(script))).containsExactly(refusal);
     }
 }

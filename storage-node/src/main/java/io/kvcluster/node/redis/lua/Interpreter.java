@@ -312,7 +312,7 @@ public final class Interpreter {
         new JsonDecoder(lua, this::checkLimits, new String(onlyString(), StandardCharsets.ISO_8859_1)).push();
     }
 
-    /** Serves {@code bit}, {@code struct} and {@code cmsgpack}. The function's name is the first argument. */
+    /** Serves {@code bit}, {@code struct}, {@code cmsgpack} and the missing functions. The function's name is the first argument. */
     private void library() {
         String function = values().text(1);
         lua.remove(1);
@@ -325,6 +325,8 @@ public final class Interpreter {
             case "cmsgpack.unpack" ->
                 new MessagePackDecoder(lua, this::checkLimits, values.stringArgument(1))
                         .push(values.numberArgument(2), values.numberArgument(3));
+            case "unsupported" ->
+                throw new ScriptLimitException("calls " + values.text(1) + ", which is not supported");
             default -> new BitLibrary(lua, values).call(function);
         }
     }

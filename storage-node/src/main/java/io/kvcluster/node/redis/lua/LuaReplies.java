@@ -93,6 +93,10 @@ final class LuaReplies {
         if (status != null) {
             return new Reply.Status(status);
         }
+        Reply typed = typedReply(table, depth);
+        if (typed != null) {
+            return typed;
+        }
         List<Reply> items = new ArrayList<>();
         while (lua.rawGet(table, items.size() + 1) != LuaState.NIL) {
             items.add(toReply(lua.top(), depth + 1));
@@ -100,6 +104,38 @@ final class LuaReplies {
         }
         lua.pop();
         return Reply.array(items);
+    }
+
+    /** Returns null unless the table names a type of RESP3, as in {@code {double = 1.5}}. Scalars become strings. */
+    private @Nullable Reply typedReply(int table, int depth) {
+        int top = lua.top();
+        Reply reply = null;
+        if (lua.rawGet(table, "double") == LuaState.NUMBER) {
+            reply = Reply.of(LuaNumbers.exact(lua.toNumber(-1)));
+        } else if (lua.rawGet(table, "big_number") == LuaState.STRING) {
+            reply = Reply.of(string(-1));
+        } else if (lua.rawGet(table, "verbatim_string") == LuaState.TABLE
+                && lua.rawGet(lua.top(), "string") == LuaState.STRING) {
+            reply = Reply.of(string(-1));
+        } else if (lua.rawGet(table, "map") == LuaState.TABLE) {
+            reply = entries(Reply.Shape.MAP, lua.top(), depth);
+        } else if (lua.rawGet(table, "set") == LuaState.TABLE) {
+            reply = entries(Reply.Shape.SET, lua.top(), depth);
+        }
+        lua.setTop(top);
+        return reply;
+    }
+
+    private Reply entries(Reply.Shape shape, int table, int depth) {
+        List<Reply> items = new ArrayList<>();
+        lua.growStack();
+        for (lua.pushNil(); lua.next(table); lua.pop()) {
+            items.add(toReply(lua.top() - 1, depth + 1));
+            if (shape == Reply.Shape.MAP) {
+                items.add(toReply(lua.top(), depth + 1));
+            }
+        }
+        return new Reply.Many(shape, items);
     }
 
     /** Returns null unless the field is a string. */

@@ -346,6 +346,9 @@ final class Programs {
                 return;
             }
             notes.unsupported.forEach(name -> services.recordRefusal(name, Refusals.Cause.UNSUPPORTED, ""));
+            if (notes.limit != null) {
+                services.recordRefusal("eval", Refusals.Cause.LIMIT, notes.limit);
+            }
             List<Key> deferred = List.copyOf(notes.deleted);
             Parallel.run(
                     deferred.size(),

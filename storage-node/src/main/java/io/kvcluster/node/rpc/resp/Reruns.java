@@ -84,7 +84,12 @@ final class Reruns {
         long others = notes.missing.keySet().stream()
                 .filter(key -> !notes.missing.get(key) && !held.contains(key))
                 .count();
-        if (others > room || others + deleted.size() <= room) {
+        if (others > room && room == 0 && services.settings().splitLargeTransactions()) {
+            failed.accept(
+                    Programs.tooLarge(
+                            "more than " + Limits.TXN_KEYS
+                                    + " keys that a script reads or changes; only keys that it deletes without reading them can exceed that limit"));
+        } else if (others > room || others + deleted.size() <= room) {
             addUsable(last, notes.missing.keySet(), room, keys);
             done.accept(null);
         } else if (services.settings().splitLargeTransactions()) {

@@ -208,10 +208,9 @@ final class Session {
 
     private Step queue(Invocation call, RequestParser.Request request) {
         if (!call.command().isPure()) {
-            throw new ReplyException(
-                    "ERR Command not allowed inside a transaction: '"
-                            + call.command().name() + "'",
-                    Refusals.Cause.LIMIT);
+            String command = call.command().name();
+            services.recordRefusal(command + " in multi", Refusals.Cause.UNSUPPORTED, "");
+            throw new ReplyException("ERR Command not allowed inside a transaction: '" + command + "'");
         }
         Errors.check(client.access().check(client.program(List.of(call)).uses()));
         if (!open().tryQueue(call, request)) {

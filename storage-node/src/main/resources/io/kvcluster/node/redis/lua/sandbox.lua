@@ -71,6 +71,10 @@ local function fromJava(name)
   return function(...) return callLibrary(name, ...) end
 end
 
+-- These end the run, so that the node counts the refusal even if the script would catch an error.
+function redis.setresp(version) if version ~= 2 then callLibrary('unsupported', 'redis.setresp with a version other than 2') end end
+function redis.acl_check_cmd() callLibrary('unsupported', 'redis.acl_check_cmd') end
+
 local bit = {}
 for name in ('tobit tohex bnot band bor bxor lshift rshift arshift rol ror bswap'):gmatch('%S+') do bit[name] = fromJava(name) end
 
@@ -207,6 +211,22 @@ local function recordLine(failure)
   return failure
 end
 
+local FLAGS = {['no-writes'] = true, ['allow-oom'] = true, ['allow-stale'] = true, ['no-cluster'] = true, ['allow-cross-slot-keys'] = true}
+
+-- A first line such as "#!lua flags=no-writes" becomes an empty one. Scripts.java enforces that flag.
+local function compile(source)
+  local shebang, body = source:match('^#!([^\n]*)(.*)')
+  if shebang then
+    local flags = shebang:match('^lua%s*$') and '' or shebang:match('^lua%s+flags=(%S*)%s*$')
+    if not flags then return nil, 'user_script:1: the shebang must be "#!lua" or "#!lua flags=FLAG,..."' end
+    for flag in flags:gmatch('[^,]+') do
+      if not FLAGS[flag] then return nil, 'user_script:1: unexpected flag in script shebang: ' .. flag:sub(1, 64) end
+    end
+  end
+  -- Must: the chunk's name is referenced while the parser runs (CVE-2025-49844).
+  return loadstring(body or source, CHUNK)
+end
+
 local compiled = {}
 
 -- Returns nil and the compiler's message, true and the result, or false, the error and its line.
@@ -215,8 +235,7 @@ local function run(source, seed, keys, arguments)
   if not script then
     if source:byte(1) == 27 then return nil, 'user_script:1: bytecode is not allowed' end
     local message
-    -- Must: the chunk's name is referenced while the parser runs (CVE-2025-49844).
-    script, message = loadstring(source, CHUNK)
+    script, message = compile(source)
     if not script then return nil, message end
     compiled[source] = setfenv(script, env)
   end
