@@ -74,7 +74,9 @@ final class AdminMessages {
                         status.getProtocolMax() >= PeerProtocol.LINKS,
                         status.hasLink() ? Optional.of(status.getLink()) : Optional.empty()),
                 new SecurityReport(status.getSecurity(), overTls),
-                status.getRefusedRedisCommandsList());
+                status.getRefusedRedisCommandsList().stream()
+                        .map(each -> new NodeReport.RefusedRedisCommand(each.getCommand(), each.getCause()))
+                        .toList());
     }
 
     private static Optional<PartitionHealth> health(NodeStatus status) {

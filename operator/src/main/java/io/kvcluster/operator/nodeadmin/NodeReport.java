@@ -1,6 +1,5 @@
 package io.kvcluster.operator.nodeadmin;
 
-import io.kvcluster.proto.admin.RefusedRedisCommand;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.RestoreStatus;
 import io.kvcluster.proto.ring.Member;
@@ -64,6 +63,9 @@ public record NodeReport(
         refusedRedisCommands = List.copyOf(refusedRedisCommands);
         peers = Map.copyOf(peers);
     }
+
+    /** @param cause a field of {@code spec.resp}, "limit" or "unsupported" */
+    public record RefusedRedisCommand(String command, String cause) {}
 
     /** Returns whether the store is open. The store-related fields are meaningless until then. */
     public boolean hasStore() {

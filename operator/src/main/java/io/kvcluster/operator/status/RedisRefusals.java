@@ -1,7 +1,7 @@
 package io.kvcluster.operator.status;
 
 import io.kvcluster.operator.nodeadmin.NodeReport;
-import io.kvcluster.proto.admin.RefusedRedisCommand;
+import io.kvcluster.operator.nodeadmin.NodeReport.RefusedRedisCommand;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -21,10 +21,10 @@ final class RedisRefusals {
     static Optional<String> describe(Stream<NodeReport> reports) {
         Map<String, SortedSet<String>> byCause = reports.flatMap(report -> report.refusedRedisCommands().stream())
                 .collect(Collectors.groupingBy(
-                        RefusedRedisCommand::getCause,
+                        RefusedRedisCommand::cause,
                         TreeMap::new,
                         Collectors.mapping(
-                                each -> each.getCommand().toUpperCase(Locale.ROOT),
+                                each -> each.command().toUpperCase(Locale.ROOT),
                                 Collectors.toCollection(TreeSet::new))));
         return byCause.isEmpty()
                 ? Optional.empty()

@@ -9,10 +9,10 @@ import io.kvcluster.crd.Operation;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.nodeadmin.Liveness;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
+import io.kvcluster.operator.nodeadmin.NodeReport.RefusedRedisCommand;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.proto.admin.RefusedRedisCommand;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
@@ -267,24 +267,19 @@ class StatusCalculatorTest {
         KvClusterStatus status = status(FakeKubernetes.settled(SPEC)
                 .edit(
                         "demo-0",
-                        report -> report.refusedRedisCommands =
-                                List.of(refused("flushdb", "allowFlushAll"), refused("zadd", "unsupported")))
+                        report -> report.refusedRedisCommands = List.of(
+                                new RefusedRedisCommand("flushdb", "allowFlushAll"),
+                                new RefusedRedisCommand("zadd", "unsupported")))
                 .edit(
                         "demo-2",
-                        report -> report.refusedRedisCommands =
-                                List.of(refused("lpush", "unsupported"), refused("zadd", "unsupported"))));
+                        report -> report.refusedRedisCommands = List.of(
+                                new RefusedRedisCommand("lpush", "unsupported"),
+                                new RefusedRedisCommand("zadd", "unsupported"))));
 
         assertThat(conditions(status)).contains("Warning=True RedisCommandsRefused");
         assertThat(status.phase()).isEqualTo("Ready");
         assertThat(condition(status, "Warning").getMessage())
                 .endsWith("FLUSHDB (needs spec.resp.allowFlushAll); LPUSH, ZADD (not supported)");
-    }
-
-    private static RefusedRedisCommand refused(String command, String cause) {
-        return RefusedRedisCommand.newBuilder()
-                .setCommand(command)
-                .setCause(cause)
-                .build();
     }
 
     @Test

@@ -109,6 +109,7 @@ final class Workspace {
     }
 
     /** Empty if the key is absent. */
+    @SuppressWarnings("ReferenceEquality") // Comparing the contents would take as long as parsing them.
     Entries entries(Key key, ValueType type) {
         Value value = find(key, type);
         if (value == null) {

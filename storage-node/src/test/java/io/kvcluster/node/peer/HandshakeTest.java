@@ -182,10 +182,10 @@ class HandshakeTest {
 
     @Test
     void protocolsWithoutCommonVersionAreRefused() {
-        assertThat(handshakeResult(hello().setProtocolMin(17).setProtocolMax(18)))
-                .contains("x supports 17..18", "1..16");
+        assertThat(handshakeResult(hello().setProtocolMin(18).setProtocolMax(19)))
+                .contains("x supports 18..19", "1..17");
         assertThat(handshakeResult(hello().setProtocolMin(0).setProtocolMax(0))).contains("no common protocol version");
-        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(17)))
+        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(18)))
                 .isEqualTo("welcome");
     }
 

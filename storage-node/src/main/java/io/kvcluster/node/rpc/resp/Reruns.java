@@ -2,6 +2,7 @@ package io.kvcluster.node.rpc.resp;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
@@ -79,11 +80,11 @@ final class Reruns {
                         .keySet(),
                 last.watched());
         int room = Limits.TXN_KEYS - held.size();
-        List<Key> deleted =
-                notes.missing.keySet().stream().filter(notes.missing::get).toList();
-        long others = notes.missing.keySet().stream()
-                .filter(key -> !notes.missing.get(key) && !held.contains(key))
-                .count();
+        List<Key> deleted = List.copyOf(
+                Maps.filterValues(notes.missing, onlyDeleted -> onlyDeleted).keySet());
+        Set<Key> used =
+                Maps.filterValues(notes.missing, onlyDeleted -> !onlyDeleted).keySet();
+        int others = Sets.difference(used, held).size();
         if (others > room && room == 0 && services.settings().splitLargeTransactions()) {
             failed.accept(
                     Programs.tooLarge(
@@ -93,13 +94,7 @@ final class Reruns {
             addUsable(last, notes.missing.keySet(), room, keys);
             done.accept(null);
         } else if (services.settings().splitLargeTransactions()) {
-            addUsable(
-                    last,
-                    notes.missing.keySet().stream()
-                            .filter(key -> !notes.missing.get(key))
-                            .toList(),
-                    Limits.TXN_KEYS,
-                    keys);
+            addUsable(last, used, Limits.TXN_KEYS, keys);
             defer(last, deleted, deferred, done);
         } else {
             failed.accept(Programs.splitWouldHelp(
