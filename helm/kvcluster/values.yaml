@@ -7,6 +7,8 @@ image:
   repository: kvcluster/operator
   # -- Tag of the operator image. Empty means the chart's `appVersion`, which `make images` builds.
   tag: ""
+  # -- Digest that pins the operator image, such as `sha256:` and 64 hexadecimal digits.
+  digest: ""
   # -- Pull policy of the operator image. Empty means `IfNotPresent` if the repository includes a registry. Without a
   # registry, a new release uses `Never`, so that it does not pull from a third party's Docker Hub account. See
   # docs/guides/install.md for upgrades and `helm template`.
@@ -21,6 +23,8 @@ nodeImage:
   repository: kvcluster/storage-node
   # -- Tag of the storage node image. Empty means the chart's `appVersion`.
   tag: ""
+  # -- Digest that pins the storage node image. Setting or changing it restarts the pods that use this image.
+  digest: ""
   # -- Pull policy of the storage node image, for KvClusters that omit `spec.image` and keep the default
   # `spec.imagePullPolicy`. Empty follows the same rule as `image.pullPolicy`.
   pullPolicy: ""
@@ -29,6 +33,16 @@ nodeImage:
 replicas: 1
 # -- Elect the active operator pod with a Lease. Keep this enabled if you run more than one operator pod.
 leaderElection: true
+# -- Topology spread constraints of the operator pods. A constraint without `labelSelector` selects those pods. Unset
+# means that several pods prefer different nodes; `[]` disables that.
+topologySpreadConstraints:
+
+podDisruptionBudget:
+  # -- With more than one operator pod, create a PodDisruptionBudget that lets a drain evict one at a time.
+  enabled: true
+
+# -- Additional labels of all objects and pods of the chart. They do not apply to the CRDs or to the objects of a KvCluster.
+commonLabels: {}
 
 # -- Namespaces to watch. Empty means all namespaces, with a ClusterRole. Otherwise the chart creates a Role in each
 # listed namespace. Two releases must not watch the same namespace.

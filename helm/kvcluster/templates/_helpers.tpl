@@ -2,7 +2,27 @@
 {{- printf "%s-operator" .Release.Name | trunc 63 | trimSuffix "-" -}}
 {{- end -}}
 
+{{/* A map as YAML with string values. Kubernetes rejects a number or a boolean as a label or an annotation. */}}
+{{- define "kvcluster.strings" -}}
+{{- $strings := dict -}}
+{{- range $name, $value := . -}}
+{{- if not (kindIs "invalid" $value) -}}
+{{- $_ := set $strings $name (include "kvcluster.string" $value) -}}
+{{- end -}}
+{{- end -}}
+{{- toYaml $strings -}}
+{{- end -}}
+
+{{/* toString would write 1000000 as 1e+06. */}}
+{{- define "kvcluster.string" -}}
+{{- kindIs "string" . | ternary . (toJson .) -}}
+{{- end -}}
+
 {{- define "kvcluster.labels" -}}
+{{- include "kvcluster.strings" (merge (include "kvcluster.ownLabels" . | fromYaml) (.Values.commonLabels | default dict)) -}}
+{{- end -}}
+
+{{- define "kvcluster.ownLabels" -}}
 app.kubernetes.io/name: kvcluster-operator
 app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
@@ -29,7 +49,15 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end -}}
 
 {{- define "kvcluster.image" -}}
+{{- if and .image.digest (contains "@" (print .image.repository .image.tag)) -}}
+{{- fail (printf "the repository or tag of the image %s has a digest, so its value digest must be empty" .image.repository) -}}
+{{- else if contains "@" .image.repository -}}
+{{- .image.repository -}}
+{{- else if .image.digest -}}
+{{- printf "%s:%s@%s" .image.repository (default .chart.AppVersion .image.tag) .image.digest -}}
+{{- else -}}
 {{- printf "%s:%s" .image.repository (default .chart.AppVersion .image.tag) -}}
+{{- end -}}
 {{- end -}}
 
 {{- define "kvcluster.otlpEndpoint" -}}

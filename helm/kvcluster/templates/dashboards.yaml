@@ -7,8 +7,7 @@ metadata:
   name: {{ $.Release.Name }}-{{ base $path | trimSuffix ".json" }}
   namespace: {{ default $.Release.Namespace $.Values.dashboards.namespace }}
   labels:
-    {{- include "kvcluster.labels" $ | nindent 4 }}
-    {{- toYaml $.Values.dashboards.labels | nindent 4 }}
+    {{- merge (dict) ($.Values.dashboards.labels | default dict) (include "kvcluster.labels" $ | fromYaml) | toYaml | nindent 4 }}
 data:
   {{ base $path }}: |
 {{ $.Files.Get $path | indent 4 }}

@@ -15,11 +15,10 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "kvcluster.labels" . | nindent 8 }}
-        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
-        kvcluster.io/component: operator
+        {{- $fixed := merge (dict "kvcluster.io/component" "operator") (include "kvcluster.selector" . | fromYaml) }}
+        {{- include "kvcluster.strings" (merge $fixed (.Values.podLabels | default dict) (include "kvcluster.labels" . | fromYaml)) | nindent 8 }}
       {{- with .Values.podAnnotations }}
-      annotations: {{- toYaml . | nindent 8 }}
+      annotations: {{- include "kvcluster.strings" . | nindent 8 }}
       {{- end }}
     spec:
       serviceAccountName: {{ include "kvcluster.serviceAccount" . }}
@@ -79,7 +78,10 @@ spec:
             {{- end }}
             {{- end }}
             {{- end }}
-            {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
+            {{- range .Values.extraEnv }}
+            {{- $value := pick . "value" | include "kvcluster.strings" | fromYaml }}
+            {{- list (merge $value (omit . "value")) | toYaml | nindent 12 }}
+            {{- end }}
           ports:
             - {name: http, containerPort: 8080}
           startupProbe:
@@ -103,10 +105,21 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}
-      nodeSelector: {{- merge (dict) (.Values.nodeSelector | default dict) (dict "kubernetes.io/os" "linux") | toYaml | nindent 8 }}
+      nodeSelector: {{- merge (dict) (.Values.nodeSelector | default dict) (dict "kubernetes.io/os" "linux") | include "kvcluster.strings" | nindent 8 }}
       {{- with .Values.tolerations }}
       tolerations: {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- with .Values.affinity }}
       affinity: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- $spread := .Values.topologySpreadConstraints }}
+      {{- if and (kindIs "invalid" $spread) (gt (int .Values.replicas) 1) }}
+      {{- $spread = list (dict "maxSkew" 1 "topologyKey" "kubernetes.io/hostname" "whenUnsatisfiable" "ScheduleAnyway") }}
+      {{- end }}
+      {{- with $spread }}
+      topologySpreadConstraints:
+        {{- $selector := dict "labelSelector" (dict "matchLabels" (include "kvcluster.selector" $ | fromYaml)) }}
+        {{- range . }}
+        {{- list (hasKey . "labelSelector" | ternary . (merge (dict) . $selector)) | toYaml | nindent 8 }}
+        {{- end }}
       {{- end }}

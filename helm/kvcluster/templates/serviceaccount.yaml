@@ -6,6 +6,6 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- include "kvcluster.labels" . | nindent 4 }}
   {{- with .Values.serviceAccount.annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
+  annotations: {{- include "kvcluster.strings" . | nindent 4 }}
   {{- end }}
 {{- end }}

@@ -38,7 +38,7 @@ spec:
     matchLabels: {app.kubernetes.io/name: {{ $name }}-collector}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: {{ $name }}-collector}
+      labels: {{- merge (dict "app.kubernetes.io/name" (print $name "-collector")) (.Values.commonLabels | default dict) | include "kvcluster.strings" | nindent 8 }}
       annotations:
         checksum/config: {{ .Values.tracing | toJson | sha256sum }}
     spec:
@@ -83,7 +83,7 @@ spec:
     matchLabels: {app.kubernetes.io/name: {{ $name }}-jaeger}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: {{ $name }}-jaeger}
+      labels: {{- merge (dict "app.kubernetes.io/name" (print $name "-jaeger")) (.Values.commonLabels | default dict) | include "kvcluster.strings" | nindent 8 }}
     spec:
       securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
       containers:
