@@ -96,6 +96,23 @@ class SpecRulesTest {
         assertThat(SpecRules.effectiveSpec(world.cluster()).spec()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "memory,512m,1",
+        "memory,512,1",
+        "ephemeral-storage,1k,1",
+        "memory,512Mi,0",
+        "memory,600M,0",
+        "memory,0,0",
+        "cpu,512m,0"
+    })
+    void aLimitInTheWrongUnitIsInvalid(String resource, String limit, int problems) throws IOException {
+        KvClusterSpec spec = read(Map.of("resources", Map.of("limits", Map.of(resource, limit))));
+        assertThat(SpecRules.problems("demo", spec, null))
+                .hasSize(problems)
+                .allSatisfy(problem -> assertThat(problem).contains(resource + " is " + limit, "512Mi"));
+    }
+
     private static @Nullable KvClusterSpec read(@Nullable Map<String, Object> spec) throws IOException {
         return spec == null ? null : TYPES.readValue(TYPES.writeValueAsBytes(spec), KvClusterSpec.class);
     }
