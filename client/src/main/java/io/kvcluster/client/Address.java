@@ -23,6 +23,10 @@ public record Address(String host, int port) {
      * @throws IllegalArgumentException if the host or the port is invalid
      */
     public static Address parse(String text, int defaultPort) {
+        if (text.contains("://")) {
+            throw new IllegalArgumentException("address '" + text
+                    + "' is a URL; omit the scheme, and give host:port with the gRPC port, which is 50051 by default");
+        }
         int colon = text.lastIndexOf(':');
         boolean bracketed = text.startsWith("[") && text.contains("]");
         boolean bareIpv6 = !bracketed && colon >= 0 && text.indexOf(':') != colon;

@@ -1,28 +1,20 @@
 package io.kvcluster.client.cli;
 
-import io.kvcluster.client.cli.backup.BackupCommand;
-import io.kvcluster.client.cli.backup.RestoreCommand;
-import io.kvcluster.client.cli.bench.BenchCommand;
 import io.kvcluster.client.cli.common.BinaryOutput;
 import io.kvcluster.client.cli.common.ExitCode;
-import io.kvcluster.client.cli.link.PromoteCommand;
-import io.kvcluster.client.cli.link.UnlinkCommand;
-import io.kvcluster.client.cli.lock.LockCommand;
-import io.kvcluster.client.cli.security.LoginCommand;
-import io.kvcluster.client.cli.security.TokenCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -34,6 +26,8 @@ import picocli.CommandLine.Spec;
         description = "Read and write keys in a kvcluster, and inspect its state.",
         footer = {
             "",
+            "Example: kv local up; kv put greeting hello; kv get greeting",
+            "",
             "The server address is taken from --server, then $KV_SERVER, then defaults to localhost:50051.",
             "A protected cluster also needs --credentials or $KV_CREDENTIALS; see kv login.",
             "A FILE of - means standard input or output. KEY and VALUE are taken literally, even if they start with @.",
@@ -43,39 +37,8 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class KvMain implements Runnable, BinaryOutput {
-    /** The subcommands, in the order in which the help lists them. */
-    private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
-
-    static {
-        COMMANDS.put("get", GetCommand.class);
-        COMMANDS.put("put", PutCommand.class);
-        COMMANDS.put("delete", DeleteCommand.class);
-        COMMANDS.put("increment", IncrementCommand.class);
-        COMMANDS.put("expire", ExpireCommand.class);
-        COMMANDS.put("txn", TxnCommand.class);
-        COMMANDS.put("keys", KeysCommand.class);
-        COMMANDS.put("watch", WatchCommand.class);
-        COMMANDS.put("batch", BatchCommand.class);
-        COMMANDS.put("lock", LockCommand.class);
-        COMMANDS.put("import", ImportCommand.class);
-        COMMANDS.put("export", ExportCommand.class);
-        COMMANDS.put("verify", VerifyCommand.class);
-        COMMANDS.put("backup", BackupCommand.class);
-        COMMANDS.put("restore", RestoreCommand.class);
-        COMMANDS.put("promote", PromoteCommand.class);
-        COMMANDS.put("unlink", UnlinkCommand.class);
-        COMMANDS.put("status", StatusCommand.class);
-        COMMANDS.put("ring", RingCommand.class);
-        COMMANDS.put("nodes", NodesCommand.class);
-        COMMANDS.put("mapping", MappingCommand.class);
-        COMMANDS.put("plan", PlanCommand.class);
-        COMMANDS.put("repair", RepairCommand.class);
-        COMMANDS.put("bench", BenchCommand.class);
-        COMMANDS.put("login", LoginCommand.class);
-        COMMANDS.put("token", TokenCommand.class);
-        COMMANDS.put("local", LocalCommand.class);
-        COMMANDS.put("help", CommandLine.HelpCommand.class);
-    }
+    /** These commands take a value as an option, where other tools take it as an argument. */
+    private static final Map<String, String> VALUE_OPTIONS = Map.of("increment", "--by", "expire", "--ttl");
 
     @Spec
     private CommandSpec spec;
@@ -132,11 +95,14 @@ public final class KvMain implements Runnable, BinaryOutput {
         return run(new KvMain(null), out, err, args);
     }
 
-    static int run(KvMain main, PrintWriter out, PrintWriter err, String... args) {
+    static int run(KvMain main, PrintWriter out, PrintWriter err, String... given) {
+        String[] args = Commands.withCommandFirst(given);
         CommandLine kv = new CommandLine(main);
-        Class<?> requested = args.length == 0 ? null : COMMANDS.get(args[0]);
+        kv.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");
+        kv.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Commands::list);
+        Class<?> requested = args.length == 0 ? null : Commands.ALL.get(args[0]);
         if (requested == null || requested == CommandLine.HelpCommand.class) {
-            COMMANDS.forEach(kv::addSubcommand);
+            Commands.ALL.forEach(kv::addSubcommand);
         } else {
             // Registering all subcommands would take longer than most commands run.
             kv.addSubcommand(args[0], requested);
@@ -173,11 +139,19 @@ public final class KvMain implements Runnable, BinaryOutput {
         if (e instanceof CommandLine.UnmatchedArgumentException unmatched
                 && !unmatched.isUnknownOption()
                 && command.getParent() == null) {
-            // picocli would suggest unrelated commands, such as "delete" for "gte".
-            err.println("kv: unknown command '" + unmatched.getUnmatched().getFirst() + "'");
+            String name = unmatched.getUnmatched().getFirst();
+            err.println("kv: unknown command '" + name + "'");
+            Commands.suggest(name).ifPresent(known -> err.println("Did you mean: kv " + known));
         } else {
             err.println("kv: " + e.getMessage());
             CommandLine.UnmatchedArgumentException.printSuggestions(e, err);
+            String option = VALUE_OPTIONS.get(command.getCommandName());
+            if (option != null
+                    && e instanceof CommandLine.UnmatchedArgumentException extra
+                    && extra.getUnmatched().getFirst().matches("-?\\d.*")) {
+                err.println(
+                        "Did you mean: " + option + " " + extra.getUnmatched().getFirst());
+            }
         }
         err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");
         return ExitCode.USAGE;

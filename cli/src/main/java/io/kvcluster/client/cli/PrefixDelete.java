@@ -60,7 +60,15 @@ final class PrefixDelete {
         }
         output.result(json.put("count", count), _ -> {});
         output.hint(Units.count(count) + " keys would be deleted. Nothing was changed.");
+        explainWildcard(count);
         return ExitCode.OK;
+    }
+
+    private void explainWildcard(long found) {
+        if (found == 0 && prefix.toStringUtf8().matches("(?s).*[*?].*")) {
+            output.hint(
+                    "A prefix has no wildcards, so * and ? match only themselves. The prefix user/ matches user/1.");
+        }
     }
 
     private static String onOneLine(ByteString key) {
@@ -87,6 +95,7 @@ final class PrefixDelete {
                 Output.object().put("deleted", deleted).put("failed", failed).put("unknown", unknown),
                 out -> out.println(Units.count(deleted) + " keys deleted"));
         if (failed + unknown == 0) {
+            explainWildcard(deleted);
             return ExitCode.OK;
         }
         output.error("stopped after " + failed + " failed deletes and " + unknown + " with an unknown outcome"

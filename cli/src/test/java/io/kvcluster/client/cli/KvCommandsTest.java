@@ -128,6 +128,7 @@ class KvCommandsTest {
     @Test
     void deleteWithPrefixRemovesOnlyMatchingKeys() {
         List.of("p/1", "p/2", "q").forEach(key -> Kv.run("put", server, key, "v"));
+        assertThat(Kv.run(server, "delete", "--prefix", "p/*").err()).contains("A prefix has no wildcards");
         assertThat(Kv.run("delete", server, "--prefix", "p/").out()).contains("2 keys deleted");
         assertThat(Kv.run("keys", server).out().lines()).containsExactly("q");
     }

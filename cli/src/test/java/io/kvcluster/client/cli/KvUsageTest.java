@@ -29,6 +29,12 @@ class KvUsageTest {
                 "increment k --by 1.5                  | is not a long",
                 "increment k --min 2 --max 1           | min is 2, but must be at most max",
                 "increment k --ttl 0s                  | --ttl is 0s, but must be from 1ms to 3650d",
+                "increment k 5                         | Did you mean: --by 5",
+                "increment k -5                        | Did you mean: --by -5",
+                "expire k 60s                          | Did you mean: --ttl 60s",
+                "--timeout 2h -s status get k          | must be between 1 ms and 1 h",
+                "--server=host:port -o json status     | port 'port' is not a number",
+                "get k -s http://localhost:8080        | omit the scheme",
                 "expire k                              | --ttl or --persist is missing",
                 "expire k --ttl 1s --persist           | not both",
                 "delete --prefix p --get               | --prefix cannot be combined",
@@ -75,10 +81,27 @@ class KvUsageTest {
     }
 
     @Test
-    void unknownCommandIsNamedWithoutSuggestions() {
-        Kv kv = Kv.run("gte", "greeting");
+    void anUnrelatedCommandIsNamedWithoutSuggestions() {
+        Kv kv = Kv.run("dream", "greeting");
         assertThat(kv.code()).isEqualTo(2);
-        assertThat(kv.err().lines()).containsExactly("kv: unknown command 'gte'", "See: kv --help");
+        assertThat(kv.err().lines()).containsExactly("kv: unknown command 'dream'", "See: kv --help");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "gte,get",
+        "gett,get",
+        "GET,get",
+        "statu,status",
+        "exbort,export",
+        "del,delete",
+        "set,put",
+        "ls,keys",
+        "version,--version"
+    })
+    void aMistypedCommandGetsOneSuggestion(String typed, String meant) {
+        assertThat(Kv.run(typed, "a").err().lines())
+                .containsExactly("kv: unknown command '" + typed + "'", "Did you mean: kv " + meant, "See: kv --help");
     }
 
     @Test
@@ -89,7 +112,9 @@ class KvUsageTest {
     @Test
     void everyCommandSummaryIsACompleteSentence() {
         String help = Kv.run("--help").out();
-        String commands = help.split("Commands:\\R", 2)[1].split("\\R\\R", 2)[0];
+        assertThat(help).containsSubsequence("Data commands:", "  get", "Cluster commands:", "  local", "Example:");
+        String commands = help.split("Data commands:\\R", 2)[1].split("\\R\\RExample", 2)[0].replaceAll(
+                "\\R\\w+ commands:\\R", "");
         assertThat(commands.split("\\R(?=  \\w)"))
                 .anyMatch(summary -> summary.startsWith("  batch"))
                 .allSatisfy(summary -> assertThat(summary).endsWith("."));

@@ -54,7 +54,8 @@ final class CliReference {
         Constructor<KvMain> constructor = KvMain.class.getDeclaredConstructor(OutputStream.class);
         constructor.setAccessible(true);
         CommandLine kv = new CommandLine(constructor.newInstance((Object) null));
-        Field commands = KvMain.class.getDeclaredField("COMMANDS");
+        Field commands =
+                Class.forName(KvMain.class.getPackageName() + ".Commands").getDeclaredField("ALL");
         commands.setAccessible(true);
         ((Map<?, ?>) commands.get(null)).forEach((name, command) -> kv.addSubcommand((String) name, command));
         return kv;
