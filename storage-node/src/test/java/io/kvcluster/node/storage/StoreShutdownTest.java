@@ -74,11 +74,15 @@ class StoreShutdownTest {
     void shutdownAbandonsCompactionCopiesWaitingForSpace() throws StoreException {
         open(1);
         fill(90);
-        setFreeBytes(CONFIG.segmentBytes() - 1);
+        setFreeBytes(CONFIG.segmentBytes() * 3L / 2);
         // This also fills the preallocated segment.
         reserveUntilOneWaits(() -> {});
+        // The disk reports a free segment, so compaction starts a round, but the allocation fails.
+        disk.failForcesWithDiskFull("log/", Integer.MAX_VALUE);
         node.environment.runFor(3_000 * MILLIS);
         assertThat(queued()).as("queued compaction copies").isGreaterThan(5);
+        setFreeBytes(CONFIG.segmentBytes() - 1);
+        disk.failForcesWithDiskFull("", 0);
 
         node.close();
         assertAcknowledgedWritesSurviveRestart(true);
