@@ -244,6 +244,7 @@ final class Node {
                 new RpcBackend(
                         info, new EntriesAsJson(core.clients()), access, health::forClients, page, tracing.requests()),
                 repairs,
+                core.backups()::read,
                 Optional.of(core.links()),
                 environment.clock(),
                 rpcLimits,

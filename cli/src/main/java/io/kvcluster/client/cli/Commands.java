@@ -11,6 +11,7 @@ import io.kvcluster.client.cli.link.UnlinkCommand;
 import io.kvcluster.client.cli.lock.LockCommand;
 import io.kvcluster.client.cli.security.LoginCommand;
 import io.kvcluster.client.cli.security.TokenCommand;
+import io.kvcluster.client.cli.undo.UndoCommand;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,6 +42,7 @@ final class Commands {
                     "lock", LockCommand.class),
             "Backup",
             ImmutableMap.of(
+                    "undo", UndoCommand.class,
                     "import", ImportCommand.class,
                     "export", ExportCommand.class,
                     "verify", VerifyCommand.class,

@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 /** Runs {@code bin/kv} against a target. */
 record Kv(Target target, Path directory) {
     private static final long LIMIT_MINUTES = 30;
+    private static final String OUT = "kv.out";
+    private static final String ERR = "kv.err";
 
     /** Runs a command that uses the Kubernetes API, and returns its JSON output. */
     JsonNode manage(String... arguments) throws IOException, InterruptedException {
@@ -30,15 +32,21 @@ record Kv(Target target, Path directory) {
         return run(all);
     }
 
-    /** Asserts that the command succeeds, and returns its JSON output. */
-    JsonNode run(List<String> arguments) throws IOException, InterruptedException {
-        Path out = directory.resolve("kv.out");
-        Path err = directory.resolve("kv.err");
-        ProcessBuilder kv =
-                new ProcessBuilder("../bin/kv").redirectOutput(out.toFile()).redirectError(err.toFile());
+    Process start(List<String> arguments) throws IOException {
+        ProcessBuilder kv = new ProcessBuilder("../bin/kv")
+                .redirectOutput(directory.resolve(OUT).toFile())
+                .redirectError(directory.resolve(ERR).toFile());
         kv.command().addAll(arguments);
         kv.command().addAll(List.of("-o", "json"));
-        Process process = kv.start();
+        kv.environment().put("XDG_STATE_HOME", directory.toString());
+        return kv.start();
+    }
+
+    /** Asserts that the command succeeds, and returns its JSON output. */
+    JsonNode run(List<String> arguments) throws IOException, InterruptedException {
+        Path out = directory.resolve(OUT);
+        Path err = directory.resolve(ERR);
+        Process process = start(arguments);
         try {
             assertThat(process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES))
                     .as("kv %s exits", arguments)

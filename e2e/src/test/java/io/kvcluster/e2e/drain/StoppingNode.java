@@ -20,6 +20,7 @@ import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.SystemClock;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.proto.admin.NodeStatus;
+import io.kvcluster.proto.archive.ReadArchiveResponse;
 import io.kvcluster.proto.kv.GetMappingResponse;
 import io.kvcluster.proto.kv.NodeView;
 import io.kvcluster.proto.repair.GetRepairRequest;
@@ -79,6 +80,7 @@ final class StoppingNode implements AutoCloseable {
                         () -> new HealthView.Health(NodeStatus.Phase.SERVING, ""),
                         _ -> new MetricsView.Page("text/plain", new byte[0])),
                 new NoRepair(),
+                (_, done) -> done.accept(ReadArchiveResponse.getDefaultInstance()),
                 Optional.empty(),
                 new SystemClock(),
                 RpcLimits.of(new MemoryBudget(256L << 20, 256L << 20, new SystemClock()), new SystemClock()),

@@ -4,6 +4,8 @@ import io.kvcluster.node.seams.Archive;
 import io.kvcluster.node.seams.ArchiveBusyException;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.proto.archive.ReadArchiveRequest;
+import io.kvcluster.proto.archive.ReadArchiveResponse;
 import io.kvcluster.proto.backup.ApplyRetentionRequest;
 import io.kvcluster.proto.backup.ApplyRetentionResponse;
 import io.kvcluster.proto.backup.ArchiveProblem;
@@ -41,6 +43,7 @@ public final class Backups {
     private final BackupServices services;
     private final Optional<Source> source;
     private final Optional<Destination> destination;
+    private final Optional<ArchiveReads> reads;
 
     /** The archive from which this node restores. */
     private record Source(
@@ -81,6 +84,7 @@ public final class Backups {
                 environment.newWorker("restore-plan", 1, 1),
                 new Jobs<>(loop),
                 new Restore(services, archive)));
+        this.reads = backup.map(target -> new ArchiveReads(services, target.archive()));
         this.destination = backup.map(target -> new Destination(
                 target,
                 new Archiver(target, services, holds),
@@ -235,6 +239,22 @@ public final class Backups {
                     .ifPresent(archiver ->
                             archiver.renewSnapshots(request.getPartitionsList(), request.getDamagedBeforeMillis()));
             done.accept(RenewSnapshotsResponse.getDefaultInstance());
+        });
+    }
+
+    /** Serves {@code ReadArchive}. The request must be valid. */
+    public void read(ReadArchiveRequest request, Consumer<ReadArchiveResponse> done) {
+        services.loop().post(() -> {
+            Ring ring = services.node().rings().get();
+            if (reads.isEmpty()) {
+                done.accept(ArchiveReads.failure(
+                        "the cluster has no backups, so it has no earlier values. To undo future mistakes, set spec.backup; in local mode, run: kv backup --directory DIR",
+                        false));
+            } else if (ring == null || ring.isLoading()) {
+                done.accept(ArchiveReads.failure("the node does not serve the cluster's data yet", true));
+            } else {
+                reads.get().serve(ring, request, done);
+            }
         });
     }
 

@@ -12,6 +12,7 @@
  *       {@code PlanWalk} reads their records.
  *   <li>Restoring: {@code RestorePlanner} builds the plan, and {@code Restore} imports this node's share with a
  *       {@code PartitionLoader}.
+ *   <li>Undo: {@code ArchiveReads} sends a client the {@code ArchivePages} of a key or a prefix.
  *   <li>Maintenance: {@code BackupJob} verifies a backup, and {@code Retention} deletes old objects.
  * </ul>
  */

@@ -11,6 +11,7 @@ import io.kvcluster.node.seams.SystemClock;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.proto.admin.NodeStatus;
+import io.kvcluster.proto.archive.ReadArchiveResponse;
 import io.kvcluster.proto.kv.GetMappingResponse;
 import io.kvcluster.proto.kv.MovingTo;
 import io.kvcluster.proto.kv.NodeView;
@@ -97,6 +98,7 @@ public final class RpcFixture implements AutoCloseable {
                 eventLoops,
                 backend,
                 new FixedRepair(),
+                (_, done) -> done.accept(ReadArchiveResponse.getDefaultInstance()),
                 Optional.of(replication),
                 CLOCK,
                 limits,

@@ -167,7 +167,10 @@ public final class RestoreCommand implements Callable<Integer> {
             if (location.isEmpty()) {
                 throw new IOException(
                         "KvCluster " + sourceName + (live.isMissingNode() ? " was not found" : " has no spec.backup")
-                                + ". Specify its archive with --directory, --volume, --s3-bucket, or spec.backup in --file.");
+                                + ". Specify its archive with --directory, --volume, --s3-bucket, or spec.backup in --file."
+                                + (live.isMissingNode()
+                                        ? ""
+                                        : " If it never had backups, nothing can be restored. To enable them, set spec.backup; in local mode, run: kv backup --directory DIR"));
             }
             restore.setAll(location);
             if (location.equals(liveLocation)

@@ -6,8 +6,7 @@ import io.kvcluster.client.cli.kubernetes.KubernetesApi;
 import io.kvcluster.client.cli.kubernetes.Names;
 import io.kvcluster.client.cli.kubernetes.ObjectKind;
 import java.io.IOException;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
+import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -31,8 +30,7 @@ final class RestoreSource {
     @Option(
             names = "--time",
             paramLabel = "TIMESTAMP",
-            description =
-                    "Restore to this time, in RFC 3339 format, such as 2026-05-01T10:00:00Z. Default: the latest recovery point.")
+            description = "Restore to " + PastTime.FORMS + ". Default: the latest recovery point.")
     private @Nullable String time;
 
     @Option(
@@ -54,15 +52,7 @@ final class RestoreSource {
             throw new IllegalArgumentException("only one of --time and --backup may be set");
         }
         if (time != null) {
-            try {
-                // The shell command "date --rfc-3339" separates the date and the time with a space.
-                time = OffsetDateTime.parse(time.replace(' ', 'T')).toInstant().toString();
-            } catch (DateTimeParseException e) {
-                throw new IllegalArgumentException(
-                        "--time is '" + time
-                                + "', but must be an RFC 3339 time with a zone, such as 2026-05-01T10:00:00Z or 2026-05-01T12:00:00+02:00",
-                        e);
-            }
+            time = PastTime.parse(time, Instant.now()).toString();
         }
     }
 

@@ -6,6 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.kvcluster.node.link.ReplicationEndpoint;
 import io.kvcluster.node.rpc.AdmissionControl;
+import io.kvcluster.node.rpc.ArchiveAccess;
 import io.kvcluster.node.rpc.ClientSecurity;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.ListenAddresses;
@@ -27,7 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Logger;
 
 /**
- * The gRPC server for clients: KvService, ClusterService, RepairService, RelayService, grpc.health.v1 and reflection. It also serves ReplicationService to a linked cluster.
+ * The gRPC server for clients: KvService, ClusterService, RepairService, ArchiveService, RelayService, grpc.health.v1 and reflection. It also serves ReplicationService to a linked cluster.
  */
 public final class GrpcApiServer {
     /** At shutdown, the time for a client to read the end of its watches. */
@@ -82,6 +83,7 @@ public final class GrpcApiServer {
             EventLoops eventLoops,
             RpcBackend backend,
             RepairAccess repairs,
+            ArchiveAccess archive,
             Optional<ReplicationEndpoint> replication,
             Clock clock,
             RpcLimits limits,
@@ -91,9 +93,9 @@ public final class GrpcApiServer {
         List<ServerServiceDefinition> linkServices =
                 replication.map(endpoint -> new GrpcReplication(endpoint, security.volume()).bindService()).stream()
                         .toList();
-        started.listen(addresses.main(), backend, repairs, linkServices);
+        started.listen(addresses.main(), backend, repairs, archive, linkServices);
         if (addresses.leader().isPresent()) {
-            started.listen(addresses.leader().get(), backend.forwardingToLeader(), repairs, linkServices);
+            started.listen(addresses.leader().get(), backend.forwardingToLeader(), repairs, archive, linkServices);
         }
         return started;
     }
@@ -102,6 +104,7 @@ public final class GrpcApiServer {
             InetSocketAddress address,
             RpcBackend backend,
             RepairAccess repairs,
+            ArchiveAccess archive,
             List<ServerServiceDefinition> linkServices)
             throws IOException {
 
@@ -122,6 +125,7 @@ public final class GrpcApiServer {
                 .addService(sessions.bindInto(gate.guard(new GrpcKv(backend, deadlines, eventLoops).bindService())))
                 .addService(gate.guard(new GrpcCluster(backend.info(), backend.cluster()).bindService()))
                 .addService(gate.guard(new GrpcRepair(repairs).bindService()))
+                .addService(gate.guard(new GrpcArchive(archive).bindService()))
                 .addService(gate.guard(relay.bindService()))
                 .addServices(linkServices)
                 .addServices(health.withReflection())

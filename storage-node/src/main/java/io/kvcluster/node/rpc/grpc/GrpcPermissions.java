@@ -5,6 +5,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.kvcluster.node.access.Requirement;
+import io.kvcluster.proto.archive.ArchiveServiceGrpc;
 import io.kvcluster.proto.kv.ClusterServiceGrpc;
 import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.RelayServiceGrpc;
@@ -39,6 +40,7 @@ final class GrpcPermissions {
                     Requirement.IDENTITY),
             needs(ReplicationServiceGrpc.getHandshakeMethod(), Requirement.REPLICATE),
             needs(ReplicationServiceGrpc.getImportMethod(), Requirement.REPLICATE),
+            needs(ArchiveServiceGrpc.getReadArchiveMethod(), Requirement.ADMIN),
             needs(RepairServiceGrpc.getStartRepairMethod(), Requirement.ADMIN));
 
     private GrpcPermissions() {}

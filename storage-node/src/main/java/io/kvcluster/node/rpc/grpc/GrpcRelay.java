@@ -18,6 +18,7 @@ import io.kvcluster.node.rpc.ClusterView;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
+import io.kvcluster.proto.archive.ArchiveServiceGrpc;
 import io.kvcluster.proto.kv.GetRequest;
 import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.NodeView;
@@ -50,8 +51,11 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
     private static final int CALL_SECONDS = 5;
 
     private static final Map<String, MethodDescriptor<ByteString, ByteString>> METHODS = Stream.of(
-                    KvServiceGrpc.getGetMethod(), KvServiceGrpc.getListKeysMethod(),
-                    RepairServiceGrpc.getStartRepairMethod(), RepairServiceGrpc.getGetRepairMethod())
+                    KvServiceGrpc.getGetMethod(),
+                    KvServiceGrpc.getListKeysMethod(),
+                    RepairServiceGrpc.getStartRepairMethod(),
+                    RepairServiceGrpc.getGetRepairMethod(),
+                    ArchiveServiceGrpc.getReadArchiveMethod())
             .collect(Collectors.toMap(
                     MethodDescriptor::getFullMethodName, GrpcRelay::serialized, (first, _) -> first, TreeMap::new));
 

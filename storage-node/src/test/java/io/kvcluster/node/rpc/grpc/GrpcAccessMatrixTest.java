@@ -11,6 +11,7 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.kvcluster.node.access.TestIssuer;
 import io.kvcluster.node.security.TestVolumes;
+import io.kvcluster.proto.archive.ReadArchiveRequest;
 import io.kvcluster.proto.kv.BatchDelete;
 import io.kvcluster.proto.kv.BatchGet;
 import io.kvcluster.proto.kv.BatchOperation;
@@ -68,7 +69,7 @@ class GrpcAccessMatrixTest {
         WRITE_SHOP,
         READ_ALL,
         REPLICATE,
-        REPAIR
+        ADMIN
     }
 
     /** @param otherwise the reason for a method that needs another right */
@@ -107,7 +108,11 @@ class GrpcAccessMatrixTest {
                     Right.IDENTITY,
                     GetMappingRequest.newBuilder().setKey(KEY).build()),
             method("kvcluster.v1.RepairService/GetRepair", Right.IDENTITY, GetRepairRequest.getDefaultInstance()),
-            method("kvcluster.v1.RepairService/StartRepair", Right.REPAIR, RepairRequest.getDefaultInstance()),
+            method("kvcluster.v1.RepairService/StartRepair", Right.ADMIN, RepairRequest.getDefaultInstance()),
+            method(
+                    "kvcluster.v1.ArchiveService/ReadArchive",
+                    Right.ADMIN,
+                    ReadArchiveRequest.newBuilder().setKey(KEY).build()),
             method("kvcluster.v1.ReplicationService/Handshake", Right.REPLICATE, HandshakeRequest.getDefaultInstance()),
             method("kvcluster.v1.ReplicationService/Import", Right.REPLICATE, ImportRequest.getDefaultInstance()),
             method("kvcluster.v1.KvService/Get", Right.READ_SHOP, GET),
@@ -167,12 +172,19 @@ class GrpcAccessMatrixTest {
                     "kvcluster.v1.RelayService/Relay",
                     List.of(
                             new Case(Right.READ_SHOP, relay("KvService/Get", GET)),
+                            new Case(
+                                    Right.ADMIN,
+                                    relay(
+                                            "ArchiveService/ReadArchive",
+                                            ReadArchiveRequest.newBuilder()
+                                                    .setKey(KEY)
+                                                    .build())),
                             new Case(Right.READ_ALL, relay("KvService/ListKeys", ListKeysRequest.getDefaultInstance())),
                             new Case(
                                     Right.IDENTITY,
                                     relay("RepairService/GetRepair", GetRepairRequest.getDefaultInstance())),
                             new Case(
-                                    Right.REPAIR,
+                                    Right.ADMIN,
                                     relay("RepairService/StartRepair", RepairRequest.getDefaultInstance())))));
 
     private static final List<AccessRule> rules = new ArrayList<>();
@@ -236,7 +248,7 @@ class GrpcAccessMatrixTest {
                 server.tls(TestVolumes.issue(ProtectedServer.CA, "any", TlsNames.NODE)),
                 Right.READ_SHOP,
                 Right.READ_ALL,
-                Right.REPAIR);
+                Right.ADMIN);
         known("admin", ProtectedServer.withToken(tls, admin), Right.values());
     }
 

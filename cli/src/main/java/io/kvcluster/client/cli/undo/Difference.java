@@ -1,0 +1,72 @@
+package io.kvcluster.client.cli.undo;
+
+import io.kvcluster.client.GetOutcome;
+import io.kvcluster.client.Reading;
+import io.kvcluster.client.ValueType;
+import io.kvcluster.proto.kv.Sibling;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+
+/** How a key differs from its earlier state. */
+enum Difference {
+    /** It had a value, and has none now. */
+    DELETED,
+    /** It has another value, type or expiry time now. */
+    CHANGED,
+    /** It had no value, and has one now. */
+    CREATED,
+    /** The earlier value has reached its expiry time since. */
+    EXPIRED,
+    UNCHANGED,
+    /** It had no value, and has none now. */
+    ABSENT;
+
+    /** A version is a time in milliseconds, followed by a counter. */
+    private static final int COUNTER_BITS = 16;
+
+    /** @param earlier the archived siblings, newest first */
+    static Difference of(List<Sibling> earlier, Instant time, Reading current, Instant now) {
+        List<Sibling> then = liveAt(time, earlier);
+        List<Sibling> restorable = liveAt(now, earlier);
+        if (!(current.outcome() instanceof GetOutcome.Found found)) {
+            return then.isEmpty() ? ABSENT : restorable.isEmpty() ? EXPIRED : DELETED;
+        }
+        // Must: the recovery point can lack the last writes before the time. Such a write is the state to keep.
+        if (found.version() >>> COUNTER_BITS <= time.toEpochMilli()
+                && (earlier.isEmpty() || found.version() > earlier.getFirst().getVersion())) {
+            return UNCHANGED;
+        }
+        if (then.isEmpty()) {
+            return CREATED;
+        }
+        if (restorable.isEmpty()) {
+            return EXPIRED;
+        }
+        return isSame(restorable, found, current) ? UNCHANGED : CHANGED;
+    }
+
+    static List<Sibling> liveAt(Instant time, List<Sibling> siblings) {
+        return siblings.stream()
+                .filter(each -> !each.getDeleted()
+                        && (each.getExpiresAtMillis() == 0 || each.getExpiresAtMillis() > time.toEpochMilli()))
+                .toList();
+    }
+
+    private static boolean isSame(List<Sibling> earlier, GetOutcome.Found found, Reading current) {
+        List<?> values = found.siblings().isEmpty()
+                ? List.of(found.value())
+                : found.siblings().stream()
+                        .filter(each -> !each.deleted())
+                        .map(GetOutcome.Sibling::value)
+                        .toList();
+        return values.equals(earlier.stream().map(Sibling::getValue).toList())
+                && current.valueType() == ValueType.of(earlier.getFirst().getValueType())
+                && current.expiresAt().map(Instant::toEpochMilli).orElse(0L)
+                        == earlier.getFirst().getExpiresAtMillis();
+    }
+
+    String text() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,228 @@
+package io.kvcluster.client.cli.undo;
+
+import com.google.protobuf.ByteString;
+import io.kvcluster.client.KvClient;
+import io.kvcluster.client.Level;
+import io.kvcluster.client.cli.backup.PastTime;
+import io.kvcluster.client.cli.common.ConnectionOptions;
+import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.ProgressLine;
+import io.kvcluster.proto.archive.ArchivedRecord;
+import io.kvcluster.proto.archive.ReadArchiveRequest;
+import io.kvcluster.proto.kv.Sibling;
+import io.kvcluster.ring.Ring;
+import java.io.Console;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv undo}. */
+@Command(
+        name = "undo",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Restore a key or a prefix from the backup archive into the running cluster.",
+            "The command previews the changes, and asks before it applies them on a terminal. It restores deleted keys with their values, types and expiry times. Other keys change only with --overwrite or --delete-new.",
+            "After an interruption, repeat the command. It needs spec.backup, and on a protected cluster the permission Admin.",
+            "Example: kv undo --prefix user/ --time '10 minutes ago'"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class UndoCommand implements Callable<Integer> {
+    private static final int MAX_KEY_BYTES = 4096;
+
+    /** A recovery point can be this much earlier than the requested time. */
+    private static final Duration POINT_INTERVAL = Duration.ofSeconds(2);
+
+    private record Downloaded(ByteString key, EarlierState records, Instant time, Instant completeUntil) {}
+
+    @Parameters(paramLabel = "KEY", description = "The key, or the prefix if --prefix is set.")
+    private String keyText;
+
+    @Option(names = "--prefix", description = "Restore every key that starts with KEY. An empty KEY selects all keys.")
+    private boolean prefix;
+
+    @Option(names = "--base64", description = "Decode KEY from base64.")
+    private boolean base64;
+
+    @Option(
+            names = "--time",
+            paramLabel = "TIMESTAMP",
+            description =
+                    "Restore the state at " + PastTime.FORMS
+                            + ". Required with --prefix, --overwrite and --delete-new. Default: the last value of the deleted key.")
+    private @Nullable String timeText;
+
+    @Option(names = "--overwrite", description = "Also restore the keys that have another value now.")
+    private boolean overwrite;
+
+    @Option(names = "--delete-new", description = "Also delete the keys that had no value at that time.")
+    private boolean deleteNew;
+
+    @Option(names = "--confirm", description = "Apply the changes without a preview.")
+    private boolean confirm;
+
+    @Mixin
+    private ConnectionOptions connection;
+
+    @Mixin
+    private Output output;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        ByteString key = key();
+        Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        Instant requested = requestedTime(now);
+        try (KvClient client = connection.open();
+                EarlierState earlier = new EarlierState()) {
+            Ring ring = client.awaitRing(connection.timeout())
+                    .orElseThrow(() -> new IOException(connection.noRing(client)));
+            InterruptedUndo interrupted = InterruptedUndo.of(ring.clusterId(), key, prefix);
+            Optional<Instant> resumed = timeText == null ? Optional.empty() : interrupted.timeOf(timeText, now);
+            resumed.ifPresent(time -> output.err().println("Resuming the interrupted undo to " + time + "."));
+            Instant time = resumed.orElse(requested);
+            if (confirm) {
+                remember(interrupted, time);
+            }
+            Downloaded state;
+            try {
+                state = new Downloaded(key, earlier, time, download(client, key, time, earlier));
+            } catch (IOException e) {
+                if (confirm && resumed.isEmpty()) {
+                    interrupted.finish();
+                }
+                throw e;
+            }
+            UndoReport report = pass(client, state, confirm);
+            if (confirm) {
+                interrupted.finish();
+            } else if (report.selectedKeys() > 0 && agrees()) {
+                remember(interrupted, time);
+                report = pass(client, state, true);
+                interrupted.finish();
+            } else if (report.selectedKeys() > 0) {
+                output.hint("Nothing was changed. To apply these changes, repeat the command with "
+                        + (timeText == null ? "" : "--time " + time + " ") + "--confirm");
+            }
+            return explain(report, time);
+        }
+    }
+
+    private void remember(InterruptedUndo interrupted, Instant time) {
+        if (timeText != null && !interrupted.tryBegin(timeText, time)) {
+            output.err().println("If this command is interrupted, repeat it with --time " + time);
+        }
+    }
+
+    private UndoReport pass(KvClient client, Downloaded state, boolean apply) throws IOException, InterruptedException {
+        Set<Difference> selected = EnumSet.of(Difference.DELETED);
+        if (overwrite) {
+            selected.add(Difference.CHANGED);
+        }
+        if (deleteNew) {
+            selected.add(Difference.CREATED);
+        }
+        UndoReport report = new UndoReport(output, selected, apply);
+        // The last value of a key can be from any time.
+        Instant time = timeText == null ? Instant.EPOCH : state.time();
+        KeyUndo keyUndo = new KeyUndo(client, connection.options(Level.QUORUM), time, apply ? selected : Set.of());
+        Undo undo = new Undo(keyUndo, state.records(), report);
+        try (ProgressLine _ = ProgressLine.start(output.err(), undo::progress)) {
+            undo.run(state.key(), prefix);
+        } catch (IOException e) {
+            throw new IOException(
+                    e.getMessage() + (apply ? "\nThe undo is not complete. Repeat the command to continue." : ""), e);
+        }
+        report.print(state.time(), state.completeUntil());
+        return report;
+    }
+
+    private ByteString key() {
+        ByteString key;
+        try {
+            key = base64
+                    ? ByteString.copyFrom(
+                            Base64.getDecoder().decode(keyText.replace('-', '+').replace('_', '/')))
+                    : ByteString.copyFromUtf8(keyText);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("KEY is '" + keyText + "', but must be base64 with --base64", e);
+        }
+        if (key.size() > MAX_KEY_BYTES || (key.isEmpty() && !prefix)) {
+            throw new IllegalArgumentException("KEY has " + key.size() + " bytes, but must have 1 to " + MAX_KEY_BYTES);
+        }
+        return key;
+    }
+
+    private Instant requestedTime(Instant now) {
+        if (timeText == null) {
+            if (prefix || overwrite || deleteNew) {
+                throw new IllegalArgumentException((prefix ? "--prefix" : overwrite ? "--overwrite" : "--delete-new")
+                        + " requires a time before the mistake, such as --time '10 minutes ago'");
+            }
+            return now.plus(POINT_INTERVAL);
+        }
+        Instant time = PastTime.parse(timeText, now);
+        if (time.isAfter(now) || time.isBefore(Instant.EPOCH)) {
+            throw new IllegalArgumentException(
+                    "--time is '" + timeText + "', but must be between 1970 and now, " + now);
+        }
+        return time;
+    }
+
+    private Instant download(KvClient client, ByteString key, Instant time, EarlierState earlier)
+            throws IOException, InterruptedException {
+        ReadArchiveRequest query = ReadArchiveRequest.newBuilder()
+                .setKey(key)
+                .setPrefix(prefix)
+                .setTimeMillis(time.toEpochMilli())
+                .build();
+        ArchiveReader reader = new ArchiveReader(client);
+        try (ProgressLine _ = ProgressLine.start(output.err(), reader::progress)) {
+            return reader.read(query, record -> timeText != null || hasValue(record), earlier);
+        }
+    }
+
+    private static boolean hasValue(ArchivedRecord record) {
+        return !record.getSiblingsList().stream().allMatch(Sibling::getDeleted);
+    }
+
+    private boolean agrees() {
+        Console console = System.console();
+        if (console == null || !console.isTerminal() || !output.isHumanReadable()) {
+            return false;
+        }
+        String reply = console.readLine("Apply these changes? [y/N] ");
+        return reply != null && reply.strip().matches("(?i)y|yes");
+    }
+
+    private int explain(UndoReport report, Instant time) {
+        if (report.isEmpty()) {
+            output.error("nothing to undo: "
+                    + (timeText == null
+                            ? "the newest snapshot and the later changes have no value of this key. Check the key, or set an earlier --time"
+                            : (prefix ? "no key with this prefix had a value at " : "the key had no value at ") + time
+                                    + ". Choose a --time before the mistake, and at least 2 seconds after the write"));
+            if (keyText.matches("(?s).*[*?].*")) {
+                output.hint(
+                        "A key or a prefix has no wildcards, so * and ? match only themselves. --prefix user/ matches user/1.");
+            }
+            return ExitCode.FAILED;
+        }
+        if (report.selectedKeys() == 0) {
+            output.hint("Nothing was changed."
+                    + (timeText == null ? " To restore an earlier value, set --time and --overwrite." : ""));
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,102 @@
+package io.kvcluster.client.cli.undo;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
+import com.google.protobuf.ByteString;
+import io.kvcluster.client.bulk.KeyText;
+import io.kvcluster.client.cli.common.ListOutput;
+import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.Units;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+
+/** Counts the differences, and prints them. JSON and YAML list every key that differs; the text has the first few of each kind. */
+final class UndoReport {
+    private static final int EXAMPLES = 5;
+
+    private static final List<Difference> SHOWN = List.of(
+            Difference.DELETED, Difference.CHANGED, Difference.CREATED, Difference.EXPIRED, Difference.UNCHANGED);
+
+    private final Output output;
+    private final ListOutput list;
+    private final Set<Difference> selected;
+    private final boolean applied;
+    private final Multiset<Difference> counts = EnumMultiset.create(Difference.class);
+    private final Map<Difference, StringJoiner> examples = new EnumMap<>(Difference.class);
+
+    /** @param selected the differences that the command undoes, or would undo unless {@code applied} */
+    UndoReport(Output output, Set<Difference> selected, boolean applied) {
+        this.output = output;
+        this.list = output.list("keys");
+        this.selected = selected;
+        this.applied = applied;
+    }
+
+    void add(ByteString key, Difference difference) throws IOException {
+        counts.add(difference);
+        if (difference == Difference.UNCHANGED || difference == Difference.ABSENT) {
+            return;
+        }
+        if (!output.isHumanReadable()) {
+            ObjectNode item = Output.object();
+            KeyText.write(item, key);
+            list.add(item.put("difference", difference.text()).put("undone", applied && selected.contains(difference)));
+        } else if (counts.count(difference) <= EXAMPLES + 1) {
+            examples.computeIfAbsent(difference, _ -> new StringJoiner(", ", "  ", ""))
+                    .add(
+                            counts.count(difference) > EXAMPLES
+                                    ? "..."
+                                    : KeyText.abbreviated(key).replaceAll("\\p{Cc}", "?"));
+        }
+    }
+
+    boolean isEmpty() {
+        return counts.size() == counts.count(Difference.ABSENT);
+    }
+
+    /** The number of keys that the command undoes, or would undo. */
+    int selectedKeys() {
+        return selected.stream().mapToInt(counts::count).sum();
+    }
+
+    void print(Instant time, Instant completeUntil) throws IOException {
+        if (!output.isHumanReadable()) {
+            ObjectNode json = Output.object()
+                    .put("applied", applied)
+                    .put("time", time.toString())
+                    .put("completeUntil", completeUntil.toString());
+            SHOWN.forEach(difference -> json.put(difference.text(), counts.count(difference)));
+            list.finish(json);
+            return;
+        }
+        for (Difference difference : SHOWN) {
+            if (counts.contains(difference)) {
+                output.out()
+                        .println(
+                                Units.count(counts.count(difference), difference.text() + " key") + action(difference));
+                if (examples.containsKey(difference)) {
+                    output.out().println(examples.get(difference));
+                }
+            }
+        }
+        output.out().flush();
+    }
+
+    private String action(Difference difference) {
+        String verb = applied ? " " : " would be ";
+        boolean undone = selected.contains(difference);
+        return switch (difference) {
+            case DELETED -> verb + "restored";
+            case CHANGED -> verb + (undone ? "overwritten" : "kept; --overwrite restores the earlier values");
+            case CREATED -> verb + (undone ? "deleted" : "kept; --delete-new deletes such keys");
+            case EXPIRED -> verb + "skipped";
+            case UNCHANGED, ABSENT -> "";
+        };
+    }
+}

@@ -1,0 +1,90 @@
+package io.kvcluster.node.backup;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.kvcluster.node.coordinator.RecordImporter;
+import io.kvcluster.node.seams.Archive;
+import io.kvcluster.node.version.ConflictPolicy;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.Sibling;
+import io.kvcluster.proto.archive.ArchivePage;
+import io.kvcluster.proto.archive.ArchivedRecord;
+import io.kvcluster.proto.archive.ReadArchiveRequest;
+import io.kvcluster.proto.kv.ValueType;
+import io.kvcluster.ring.Ring;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** Reads the archived records of a key or a prefix, page by page. Hashes and sets keep their stored form. All methods block. */
+final class ArchivePages implements PlanWalk.Visitor {
+    private static final int PAGE_BYTES = 256 << 10;
+    private static final int RECORD_OVERHEAD_BYTES = 100;
+    private static final int DOT_BYTES = 2 * Long.BYTES + Integer.BYTES;
+
+    private final ReadArchiveRequest request;
+    private final ConflictPolicy policy;
+    private final PlanWalk walk;
+    private final ArchivePage.Builder page = ArchivePage.newBuilder();
+    private long pageBytes;
+
+    /** @throws PlanRefusedException if the archive has no recovery point for the time */
+    ArchivePages(Archive archive, Ring ring, ReadArchiveRequest request, long nowMillis) throws IOException {
+        List<RecoveryPoint> points = new PointSearch(archive, ring.clusterId()).at(request.getTimeMillis(), nowMillis);
+        if (!request.getPrefix()) {
+            int partition = ring.partitionOf(request.getKey().toByteArray());
+            points = points.stream()
+                    .filter(point -> point.partition() == partition)
+                    .toList();
+        }
+        RestorePlan plan = RestorePlan.of(archive, ring.clusterId(), points);
+        this.request = request;
+        this.policy = ConflictPolicy.named(plan.conflictResolution());
+        this.walk = PlanWalk.records(archive, plan.parts());
+        page.setCompleteUntilMillis(plan.completeUntilMillis()).setTotalBytes(plan.bytes());
+    }
+
+    /** @param due ends the page early, so that the client sees progress even if no key matches */
+    ArchivePage next(BooleanSupplier due) throws IOException {
+        page.clearRecords();
+        pageBytes = 0;
+        do {
+            walk.step(this);
+        } while (!walk.isFinished() && pageBytes < PAGE_BYTES && !due.getAsBoolean());
+        return page.setLast(walk.isFinished()).build();
+    }
+
+    @Override
+    public void onSection(int partition, int bytes) {
+        page.setReadBytes(page.getReadBytes() + bytes);
+    }
+
+    @Override
+    public void onRecord(RecordImporter.Item item) {
+        ByteString key = UnsafeByteOperations.unsafeWrap(item.key().bytes());
+        if (request.getPrefix() ? key.startsWith(request.getKey()) : key.equals(request.getKey())) {
+            page.addRecords(encode(key, policy.view(item.record())));
+            pageBytes += RECORD_OVERHEAD_BYTES + key.size() + item.encoded().length;
+        }
+    }
+
+    /** A write only adds a dot, or replaces dots by a higher one. So the later record has the higher list of dots. */
+    private static ArchivedRecord encode(ByteString key, KeyRecord record) {
+        ArchivedRecord.Builder encoded = ArchivedRecord.newBuilder().setKey(key);
+        ByteBuffer order = ByteBuffer.allocate(DOT_BYTES * record.siblings().size());
+        for (Sibling sibling : record.siblings()) {
+            order.putLong(sibling.dot().hlc())
+                    .putLong(sibling.dot().actor().storeId())
+                    .putInt(sibling.dot().actor().incarnation());
+            encoded.addSiblingsBuilder()
+                    .setValue(UnsafeByteOperations.unsafeWrap(sibling.value()))
+                    .setVersion(sibling.dot().hlc())
+                    .setDeleted(sibling.tombstone())
+                    .setExpiresAtMillis(sibling.expiryMillis())
+                    .setValueType(
+                            ValueType.valueOf("VALUE_TYPE_" + sibling.type().name()));
+        }
+        return encoded.setOrder(ByteString.copyFrom(order.flip())).build();
+    }
+}
