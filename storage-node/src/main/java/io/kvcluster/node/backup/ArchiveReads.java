@@ -12,14 +12,19 @@ import io.kvcluster.proto.backup.ArchiveProblem;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Serves {@code ReadArchive}: one read at a time, whose pages a worker prepares (ADR 57). Confined to one loop. */
 final class ArchiveReads {
+    private static final Logger LOG = LoggerFactory.getLogger(ArchiveReads.class);
+
     /** As for a restore, this covers a page and the compressed object that is being read. */
     private static final long MEMORY_BYTES = 8 << 20;
 
@@ -60,6 +65,7 @@ final class ArchiveReads {
             MemoryLease memory =
                     services.node().memory().account(MemoryUse.RESTORE).newLease();
             if (memory.tryAdd(MEMORY_BYTES)) {
+                LOG.info("Reading the archive as of {} for an undo", Instant.ofEpochMilli(request.getTimeMillis()));
                 current = new Read(ring, request, memory);
                 current.serve(0, done);
             } else {
