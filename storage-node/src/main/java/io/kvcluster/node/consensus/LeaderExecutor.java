@@ -560,7 +560,7 @@ final class LeaderExecutor {
                 return;
             }
             if (merged.siblings().isEmpty()) {
-                promotedAbsences.add(adopted.get().greatest().orElseThrow());
+                adopted.get().greatest().ifPresent(promotedAbsences::add);
             }
             Effect.Refused.Cause why = replica.propose(key, adopted.get(), new Proposal() {
                 @Override
