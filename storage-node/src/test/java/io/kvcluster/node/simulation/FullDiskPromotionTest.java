@@ -49,7 +49,7 @@ class FullDiskPromotionTest {
         script = StrongScript.of(
                         3, 0, NodeSetup.DEFAULT.with(GroupSettings.DEFAULT.withRetention(200, 1 << 20, 1 << 20)))
                 .script;
-        List<Key> keys = storeAndFillDisks(64, 2_000);
+        List<Key> keys = storeAndFillDisks(128, 1_500);
 
         assertThat(deleteInOneTransaction(keys, 10)).as(OUTCOME).isInstanceOf(Outcome.Committed.class);
     }
