@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "21"
+    kvcluster.io/revision: "22"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -41,6 +41,12 @@ spec:
       type: string
     - jsonPath: .status.conditions[?(@.type=="Degraded")].status
       name: DEGRADED
+      type: string
+    - jsonPath: .status.phase
+      name: PHASE
+      type: string
+    - jsonPath: .status.backupState
+      name: BACKUP
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
@@ -554,6 +560,26 @@ spec:
                         cannot both be set
                       reason: FieldValueInvalid
                       rule: '!has(self.backup) || !has(self.time)'
+                type: object
+              commonMetadata:
+                description: Labels and annotations for every object of the cluster,
+                  including existing pods and PVCs. Removing an entry removes it from
+                  the objects. Entries in podTemplate and service take precedence.
+                  No change restarts a running pod.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: Annotations to add, at most 32 KiB. Keys that start
+                      with kvcluster.io/ are reserved, as are those that bind a PVC
+                      to its volume.
+                    type: object
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: Labels to add. The labels that the operator or the
+                      StatefulSet controller sets are reserved.
+                    type: object
                 type: object
               conflictResolution:
                 default: LastWriterWins
@@ -1079,10 +1105,14 @@ spec:
               replicas:
                 default: 3
                 description: Number of storage pods. Pods are distributed round-robin
-                  across the zones.
+                  across the zones. At least 1; to stop all pods, use stopped.
                 maximum: 256.0
-                minimum: 1.0
                 type: integer
+                x-kubernetes-validations:
+                - message: spec.replicas must be at least 1; to stop all pods and
+                    keep their data, set spec.stopped to true
+                  reason: FieldValueInvalid
+                  rule: self >= 1
               replicationFactor:
                 default: 3
                 description: Number of replicas of each key. Must not exceed replicas.
@@ -1406,6 +1436,117 @@ spec:
                   reason: FieldValueInvalid
                   rule: '!has(self.clientAuth) || self.clientAuth != ''Required''
                     || !has(self.peerTls) || self.peerTls != ''Disabled'''
+              service:
+                description: Settings of the client Service, which has the name of
+                  the cluster. The Services NAME-nodes and NAME-leader always stay
+                  internal. No change restarts a pod.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: Annotations of the Service, such as the options of
+                      a cloud load balancer. They take precedence over commonMetadata.
+                    type: object
+                  externalTrafficPolicy:
+                    description: Cluster, the default, forwards outside traffic to
+                      any ready pod. Local forwards it only to pods on the Kubernetes
+                      node that received it, and preserves the client's address. Requires
+                      type NodePort or LoadBalancer.
+                    enum:
+                    - Cluster
+                    - Local
+                    type: string
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: Labels of the Service. They take precedence over
+                      commonMetadata.
+                    type: object
+                  loadBalancerClass:
+                    description: The load balancer implementation, such as service.k8s.aws/nlb.
+                      Requires type LoadBalancer, and cannot change while the Service
+                      has that type.
+                    maxLength: 317
+                    minLength: 1
+                    type: string
+                  loadBalancerSourceRanges:
+                    description: Client networks that the load balancer admits, in
+                      CIDR notation such as 203.0.113.0/24. If omitted, it admits
+                      all. Requires type LoadBalancer.
+                    items:
+                      type: string
+                    type: array
+                  nodePorts:
+                    description: Fixed node ports, from the range of the Kubernetes
+                      cluster (by default 30000 to 32767). Kubernetes allocates the
+                      omitted ones, which then stay the same. An entry has no effect
+                      while the Service lacks that port. Requires type NodePort or
+                      LoadBalancer.
+                    properties:
+                      grpc:
+                        description: Node port for gRPC, port 50051.
+                        maximum: 65535.0
+                        minimum: 1.0
+                        type: integer
+                      http:
+                        description: Node port for HTTP, port 8080.
+                        maximum: 65535.0
+                        minimum: 1.0
+                        type: integer
+                      https:
+                        description: Node port for HTTPS, port 8443.
+                        maximum: 65535.0
+                        minimum: 1.0
+                        type: integer
+                      redis:
+                        description: Node port for Redis clients, port 6379.
+                        maximum: 65535.0
+                        minimum: 1.0
+                        type: integer
+                    type: object
+                  type:
+                    default: ClusterIP
+                    description: Type of the Service. With NodePort or LoadBalancer,
+                      the operator raises a warning unless security.clientAuth is
+                      Required. If it is, the Service omits port 8080, which then
+                      serves only health checks and metrics.
+                    enum:
+                    - ClusterIP
+                    - LoadBalancer
+                    - NodePort
+                    type: string
+                type: object
+                x-kubernetes-validations:
+                - fieldPath: .loadBalancerSourceRanges
+                  message: spec.service.loadBalancerSourceRanges requires spec.service.type
+                    LoadBalancer
+                  reason: FieldValueInvalid
+                  rule: self.type == 'LoadBalancer' || !has(self.loadBalancerSourceRanges)
+                    || size(self.loadBalancerSourceRanges) == 0
+                - fieldPath: .loadBalancerClass
+                  message: spec.service.loadBalancerClass requires spec.service.type
+                    LoadBalancer
+                  reason: FieldValueInvalid
+                  rule: self.type == 'LoadBalancer' || !has(self.loadBalancerClass)
+                - fieldPath: .loadBalancerClass
+                  message: spec.service.loadBalancerClass cannot change while spec.service.type
+                    is LoadBalancer; set the type to ClusterIP first, which releases
+                    the load balancer
+                  reason: FieldValueForbidden
+                  rule: 'self.type != ''LoadBalancer'' || oldSelf.type != ''LoadBalancer''
+                    || (has(self.loadBalancerClass) ? self.loadBalancerClass : '''')
+                    == (has(oldSelf.loadBalancerClass) ? oldSelf.loadBalancerClass
+                    : '''')'
+                - fieldPath: .externalTrafficPolicy
+                  message: spec.service.externalTrafficPolicy requires spec.service.type
+                    NodePort or LoadBalancer
+                  reason: FieldValueInvalid
+                  rule: self.type != 'ClusterIP' || !has(self.externalTrafficPolicy)
+                - fieldPath: .nodePorts
+                  message: spec.service.nodePorts requires spec.service.type NodePort
+                    or LoadBalancer
+                  reason: FieldValueInvalid
+                  rule: self.type != 'ClusterIP' || !has(self.nodePorts)
               stopped:
                 default: false
                 description: If true, all storage pods are stopped. The volumes and
@@ -1556,7 +1697,7 @@ spec:
                 / 10 % 10, self.replicas / 10 % 10 + 1) : '''') + ''0123456789''.substring(self.replicas
                 % 10, self.replicas % 10 + 1))'
               reason: FieldValueInvalid
-              rule: self.replicationFactor <= self.replicas
+              rule: self.replicas < 1 || self.replicationFactor <= self.replicas
             - fieldPath: .quorums
               message: quorums.read must be at most replicationFactor
               messageExpression: '''spec.quorums.read is '' + ''0123456789''.substring(self.quorums.read,
@@ -1587,7 +1728,8 @@ spec:
                 % 10, self.replicas % 10 + 1)) + '', with spec.mode SingleLeader,
                 because every member stores every key'''
               reason: FieldValueInvalid
-              rule: self.mode != 'SingleLeader' || self.replicationFactor == self.replicas
+              rule: self.replicas < 1 || self.mode != 'SingleLeader' || self.replicationFactor
+                == self.replicas
             - fieldPath: .mode
               message: spec.mode can be SingleLeader only when spec.conflictResolution
                 is LastWriterWins, because the leader stores one value per key
@@ -1629,7 +1771,8 @@ spec:
                 % 10, self.replicas % 10 + 1)) + '': each zone needs at least one
                 pod'''
               reason: FieldValueInvalid
-              rule: '!has(self.topology) || size(self.topology.zones) <= self.replicas'
+              rule: self.replicas < 1 || !has(self.topology) || size(self.topology.zones)
+                <= self.replicas
             - fieldPath: .topology
               message: spec.topology cannot be added or removed once the cluster exists
               reason: FieldValueForbidden
@@ -1728,6 +1871,10 @@ spec:
                       when the last retention run began.
                     type: string
                 type: object
+              backupState:
+                description: 'One-word summary of the condition Recoverable: Off without
+                  spec.backup, or Starting, Current, Behind, Failing or Stopped.'
+                type: string
               blockedBy:
                 description: Problems that block the operator's progress, each with
                   a remedy.
@@ -1957,9 +2104,9 @@ spec:
                     type: string
                 type: object
               phase:
-                description: 'One-word summary: Pending, Restoring, Copying, WarmingUp,
-                  Ready, Updating, Degraded, Unavailable, Paused, Stopping, Stopped
-                  or Invalid. Automation should use conditions instead.'
+                description: 'One-word summary: Pending, Restoring, Copying, Starting,
+                  WarmingUp, Ready, Updating, Degraded, Unavailable, Paused, Stopping,
+                  Stopped or Invalid. Automation should use conditions instead.'
                 type: string
               quorums:
                 description: Read and write quorums of consistency level Eventual,

@@ -51,6 +51,8 @@ import org.jspecify.annotations.Nullable;
         name = "DEGRADED",
         type = AdditionalPrinterColumn.Type.STRING,
         jsonPath = ".status.conditions[?(@.type==\"Degraded\")].status")
+@AdditionalPrinterColumn(name = "PHASE", type = AdditionalPrinterColumn.Type.STRING, jsonPath = ".status.phase")
+@AdditionalPrinterColumn(name = "BACKUP", type = AdditionalPrinterColumn.Type.STRING, jsonPath = ".status.backupState")
 @AdditionalPrinterColumn(
         name = "AGE",
         type = AdditionalPrinterColumn.Type.DATE,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
-        value = "self.replicationFactor <= self.replicas",
+        value = "self.replicas < 1 || self.replicationFactor <= self.replicas",
         fieldPath = ".replicationFactor",
         reason = "FieldValueInvalid",
         message = "replicationFactor must be at most replicas",
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
                 "'spec.quorums.write is ' + '0123456789'.substring(self.quorums.write, self.quorums.write + 1) + ' but must be at most spec.replicationFactor, which is ' + "
                         + CelText.REPLICATION_FACTOR)
 @ValidationRule(
-        value = "self.mode != 'SingleLeader' || self.replicationFactor == self.replicas",
+        value = "self.replicas < 1 || self.mode != 'SingleLeader' || self.replicationFactor == self.replicas",
         fieldPath = ".replicationFactor",
         reason = "FieldValueInvalid",
         message = "replicationFactor must equal replicas in SingleLeader mode, because every member stores every key",
@@ -70,7 +70,7 @@ import org.jspecify.annotations.Nullable;
                 + " + ' but must be at most spec.partitions, which is ' + " + CelText.PARTITIONS
                 + " + ', because every pod needs at least one partition'")
 @ValidationRule(
-        value = "!has(self.topology) || size(self.topology.zones) <= self.replicas",
+        value = "self.replicas < 1 || !has(self.topology) || size(self.topology.zones) <= self.replicas",
         fieldPath = ".topology",
         reason = "FieldValueInvalid",
         message = "topology.zones must not name more zones than replicas",
@@ -129,9 +129,11 @@ import org.jspecify.annotations.Nullable;
         reason = "FieldValueInvalid",
         message = "spec.resp can be set only when spec.conflictResolution is LastWriterWins: a Redis key has one value")
 public record KvClusterSpec(
-        @JsonPropertyDescription("Number of storage pods. Pods are distributed round-robin across the zones.")
+        @JsonPropertyDescription(
+                "Number of storage pods. Pods are distributed round-robin across the zones. At least 1; to stop all pods, use stopped.")
         @Default("3")
-        @Min(1) @Max(256) @SpecReplicas
+        @ValidationRule(value = "self >= 1", reason = "FieldValueInvalid", message = KvClusterSpec.NO_REPLICAS)
+        @Max(256) @SpecReplicas
         Integer replicas,
 
         @JsonPropertyDescription("Number of replicas of each key. Must not exceed replicas.")
@@ -260,6 +262,14 @@ public record KvClusterSpec(
         @Nullable Resp resp,
 
         @JsonPropertyDescription(
+                "Settings of the client Service, which has the name of the cluster. The Services NAME-nodes and NAME-leader always stay internal. No change restarts a pod.")
+        @Nullable ServiceSettings service,
+
+        @JsonPropertyDescription(
+                "Labels and annotations for every object of the cluster, including existing pods and PVCs. Removing an entry removes it from the objects. Entries in podTemplate and service take precedence. No change restarts a running pod.")
+        @Nullable CommonMetadata commonMetadata,
+
+        @JsonPropertyDescription(
                 "If true, the cluster refuses all writes of clients with READ_ONLY. On a primary, the condition Linked then reports Drained once the secondary has every write.")
         @Default("false")
         Boolean readOnly,
@@ -273,6 +283,9 @@ public record KvClusterSpec(
                 "If true, all storage pods are stopped. The volumes and the ring are kept, and no member is replaced. Set it to false to restart the pods with their data.")
         @Default("false")
         Boolean stopped) {
+    public static final String NO_REPLICAS =
+            "spec.replicas must be at least 1; to stop all pods and keep their data, set spec.stopped to true";
+
     static final String NO_MULTI_WRITER_PRIMARY = "!has(self.link) || self.link.role != 'Primary'"
             + " || !has(self.link.multiWriterPrefixes) || size(self.link.multiWriterPrefixes) == 0";
 

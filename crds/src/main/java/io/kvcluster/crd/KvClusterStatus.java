@@ -17,7 +17,7 @@ public record KvClusterStatus(
         @Nullable Long observedGeneration,
 
         @JsonPropertyDescription(
-                "One-word summary: Pending, Restoring, Copying, WarmingUp, Ready, Updating, Degraded, Unavailable, Paused, Stopping, Stopped or Invalid. Automation should use conditions instead.")
+                "One-word summary: Pending, Restoring, Copying, Starting, WarmingUp, Ready, Updating, Degraded, Unavailable, Paused, Stopping, Stopped or Invalid. Automation should use conditions instead.")
         @Nullable String phase,
 
         @JsonPropertyDescription("Number of storage pods, excluding those being deleted.") @Nullable @StatusReplicas
@@ -64,7 +64,11 @@ public record KvClusterStatus(
         List<Condition> conditions,
 
         @JsonPropertyDescription("Problems that block the operator's progress, each with a remedy.")
-        List<Blocker> blockedBy) {
+        List<Blocker> blockedBy,
+
+        @JsonPropertyDescription(
+                "One-word summary of the condition Recoverable: Off without spec.backup, or Starting, Current, Behind, Failing or Stopped.")
+        @Nullable String backupState) {
 
     @SuppressWarnings("ConstantValue") // Lists may be absent from the JSON.
     public KvClusterStatus {

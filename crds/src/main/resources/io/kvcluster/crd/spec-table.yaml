@@ -73,11 +73,11 @@ cases:
 - title: "no replicas"
   spec: {replicas: 0}
   verdict: refused
-  message: ["spec.replicas", "0", "greater than or equal to 1"]
+  message: ["spec.replicas", "at least 1", "spec.stopped"]
 - title: "negative replicas"
   spec: {replicas: -1}
   verdict: refused
-  message: ["spec.replicas", "-1", "greater than or equal to 1"]
+  message: ["spec.replicas", "-1", "at least 1"]
 - title: "too many replicas"
   spec: {replicas: 257, partitions: 1024}
   verdict: refused
@@ -877,3 +877,54 @@ cases:
   spec: {security: {clientCa: a_b}}
   verdict: refused
   message: ["spec.security.clientCa", "a_b", "but must be"]
+- title: "an empty service section"
+  spec: {service: {}}
+  verdict: accepted
+  defaulted: {"service.type": "ClusterIP"}
+- title: "every service field"
+  spec: {service: {type: LoadBalancer, annotations: {example.com/internal: "true"}, labels: {tier: edge}, loadBalancerSourceRanges: [203.0.113.0/24, "2001:db8::/32"], loadBalancerClass: service.k8s.aws/nlb, externalTrafficPolicy: Local, nodePorts: {grpc: 30051, http: 30080, https: 30443, redis: 30379}}}
+  verdict: accepted
+- title: "an unknown Service type"
+  spec: {service: {type: ExternalName}}
+  verdict: refused
+  message: ["spec.service.type", "ExternalName", "LoadBalancer"]
+- title: "source ranges without a load balancer"
+  spec: {service: {type: NodePort, loadBalancerSourceRanges: [10.0.0.0/8]}}
+  verdict: refused
+  message: ["spec.service.loadBalancerSourceRanges requires spec.service.type LoadBalancer"]
+- title: "a load balancer class without a load balancer"
+  spec: {service: {loadBalancerClass: example.com/lb}}
+  verdict: refused
+  message: ["spec.service.loadBalancerClass requires spec.service.type LoadBalancer"]
+- title: "another class for an existing load balancer"
+  before: {service: {type: LoadBalancer}}
+  spec: {service: {type: LoadBalancer, loadBalancerClass: example.com/lb}}
+  verdict: refused
+  message: ["spec.service.loadBalancerClass cannot change"]
+- title: "a traffic policy for an internal Service"
+  spec: {service: {externalTrafficPolicy: Local}}
+  verdict: refused
+  message: ["spec.service.externalTrafficPolicy requires spec.service.type NodePort or LoadBalancer"]
+- title: "node ports for an internal Service"
+  spec: {service: {nodePorts: {grpc: 30051}}}
+  verdict: refused
+  message: ["spec.service.nodePorts requires spec.service.type NodePort or LoadBalancer"]
+- title: "a node port of 0 for grpc"
+  spec: {service: {type: NodePort, nodePorts: {grpc: 0}}}
+  verdict: refused
+  message: ["spec.service.nodePorts.grpc", "0"]
+- title: "a node port of 65536 for http"
+  spec: {service: {type: NodePort, nodePorts: {http: 65536}}}
+  verdict: refused
+  message: ["spec.service.nodePorts.http", "65536"]
+- title: "a node port of -1 for https"
+  spec: {service: {type: NodePort, nodePorts: {https: -1}}}
+  verdict: refused
+  message: ["spec.service.nodePorts.https", "-1"]
+- title: "a node port of 300379 for redis"
+  spec: {service: {type: NodePort, nodePorts: {redis: 300379}}}
+  verdict: refused
+  message: ["spec.service.nodePorts.redis", "300379"]
+- title: "labels and annotations for all objects"
+  spec: {commonMetadata: {labels: {team: pay, app.kubernetes.io/part-of: shop, empty: ""}, annotations: {example.com/owner: "Ada <ada@example.com>"}}}
+  verdict: accepted

@@ -45,7 +45,10 @@ final class ObjectPlan {
                 NodeServiceAccount.desired(
                         cluster, new Archives(observation).mounted().serviceAccountAnnotations()),
                 NodesService.desired(cluster, https),
-                RedisPort.addTo(ClientService.desired(cluster, https), observation.spec()),
+                ClientService.configure(
+                        RedisPort.addTo(ClientService.desired(cluster, https), observation.spec()),
+                        observation.spec().service(),
+                        observation.security()),
                 budget(observation),
                 RedisPort.addTo(
                         NodeNetworkPolicy.desired(cluster, podDefaults.operatorNamespace(), https),

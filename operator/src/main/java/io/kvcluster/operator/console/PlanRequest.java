@@ -65,6 +65,8 @@ final class PlanRequest {
                 now.link(),
                 now.security(),
                 now.resp(),
+                now.service(),
+                now.commonMetadata(),
                 now.readOnly(),
                 now.paused(),
                 now.stopped());

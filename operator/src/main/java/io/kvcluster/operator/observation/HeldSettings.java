@@ -67,6 +67,8 @@ public final class HeldSettings {
                 spec.link(),
                 spec.security(),
                 spec.resp(),
+                spec.service(),
+                spec.commonMetadata(),
                 spec.readOnly(),
                 spec.paused(),
                 spec.stopped());

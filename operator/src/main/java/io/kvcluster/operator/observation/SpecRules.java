@@ -90,6 +90,9 @@ public final class SpecRules {
             rules.problems.add("spec is required");
             return rules.problems;
         }
+        if (spec.replicas() < 1) {
+            return List.of(KvClusterSpec.NO_REPLICAS);
+        }
         rules.numbers(spec);
         rules.text("spec.image", spec.image(), IMAGE, 512, "an image reference");
         rules.topology(spec);
@@ -100,6 +103,16 @@ public final class SpecRules {
         new ArchiveRules(rules).check(spec);
         new LinkSpecRules(rules).check(spec);
         new SecuritySpecRules(rules).check(spec);
+        if (spec.service() != null) {
+            new ServiceSpecRules(rules).check(spec.service(), before == null ? null : before.service());
+        }
+        if (spec.commonMetadata() != null) {
+            new MetadataRules(rules)
+                    .check(
+                            "spec.commonMetadata",
+                            spec.commonMetadata().labels(),
+                            spec.commonMetadata().annotations());
+        }
         rules.require(
                 spec.faultInjection() == null || spec.ledByOne(),
                 "spec.faultInjection requires spec.mode SingleLeader, because it delays replication from the leader");
@@ -339,7 +352,7 @@ public final class SpecRules {
                 field + " is " + value + " but must be " + rule + " of 1 to " + most + " characters");
     }
 
-    private void range(String field, int value, int least, int most) {
+    void range(String field, int value, int least, int most) {
         require(value >= least && value <= most, field + " is " + value + " but must be from " + least + " to " + most);
     }
 

@@ -5,7 +5,12 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.ServicePortBuilder;
+import io.fabric8.kubernetes.api.model.ServiceSpec;
 import io.kvcluster.crd.KvCluster;
+import io.kvcluster.crd.ServiceSettings;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The Services for clients. They select ready pods and do not include the peer port. */
 public final class ClientService {
@@ -26,6 +31,33 @@ public final class ClientService {
         Service service =
                 service(cluster, Names.leaderService(cluster.getMetadata().getName()), "leader-");
         return https ? withTls(service, Ports.LEADER_HTTPS) : service;
+    }
+
+    /**
+     * Applies spec.service to the client Service, once it has all its ports. A node port that the spec does not fix stays
+     * unset, so that the API server keeps the one that it allocated.
+     */
+    public static Service configure(Service service, @Nullable ServiceSettings settings, SecuritySetup security) {
+        if (settings == null) {
+            return service;
+        }
+        service.getMetadata().getLabels().putAll(settings.labels());
+        service.getMetadata().setAnnotations(new LinkedHashMap<>(settings.annotations()));
+        ServiceSpec spec = service.getSpec();
+        spec.setType(settings.type().text());
+        spec.setLoadBalancerSourceRanges(settings.loadBalancerSourceRanges());
+        spec.setLoadBalancerClass(settings.loadBalancerClass());
+        if (settings.exposesCluster()) {
+            spec.setExternalTrafficPolicy(
+                    settings.externalTrafficPolicy() == ServiceSettings.TrafficPolicy.LOCAL ? "Local" : "Cluster");
+            // The port would serve no keys, but would show the metrics to callers without credentials.
+            spec.getPorts().removeIf(port -> security.requiresClientAuth() && port.getPort() == Ports.HTTP);
+        }
+        if (settings.nodePorts() != null) {
+            Map<String, Integer> fixed = settings.nodePorts().byName();
+            spec.getPorts().forEach(port -> port.setNodePort(fixed.get(port.getName())));
+        }
+        return service;
     }
 
     /** Adds the HTTPS port, and declares the gRPC port as TCP so that a service mesh passes TLS through. */

@@ -30,4 +30,9 @@ public record SecuritySetup(
     public SecuritySetup {
         annotations = ImmutableSortedMap.copyOf(annotations);
     }
+
+    /** Returns whether clientAuth is Required, by the spec or by default. The nodes may not enforce it yet. */
+    public boolean requiresClientAuth() {
+        return "Required".equals(annotations.get(CLIENT_AUTH));
+    }
 }

@@ -42,6 +42,21 @@ final class Recoverability {
         this.conditions = conditions;
     }
 
+    /** Returns status.backupState. */
+    static String state(List<Condition> conditions) {
+        return conditions.stream()
+                .filter(condition -> TYPE.equals(condition.getType()))
+                .findFirst()
+                .map(condition -> switch (condition.getReason()) {
+                    case "RpoMet" -> "Current";
+                    case SNAPSHOT_PENDING, "Starting" -> "Starting";
+                    case "Stopped" -> "Stopped";
+                    case "ArchiveDenied", "ArchiveUnreachable" -> "Failing";
+                    default -> "Behind";
+                })
+                .orElse("Off");
+    }
+
     Condition condition(List<MemberStatus> members) {
         if (observation.spec().stopped()) {
             return conditions.make(

@@ -119,7 +119,8 @@ public final class StatusCalculator {
                 security.state(),
                 members,
                 all,
-                blockers(before, waits, observation.now()));
+                blockers(before, waits, observation.now()),
+                Recoverability.state(all));
     }
 
     /** Returns the status of a cluster that has never had a valid spec. */
@@ -156,7 +157,8 @@ public final class StatusCalculator {
                         degraded,
                         conditions.warning(effectiveSpec.problems(), Optional.empty(), List.of()),
                         conditions.secured(security)),
-                blockers(before, waits, now));
+                blockers(before, waits, now),
+                null);
     }
 
     /** Whether the Available condition has the reason RecoveryRequired. */

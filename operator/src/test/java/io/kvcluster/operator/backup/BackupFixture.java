@@ -129,7 +129,8 @@ final class BackupFixture {
                 null,
                 List.of(),
                 List.of(recoverable),
-                List.of());
+                List.of(),
+                null);
     }
 
     void create(String name) {

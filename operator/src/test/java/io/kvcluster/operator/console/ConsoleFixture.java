@@ -123,7 +123,8 @@ final class ConsoleFixture implements AutoCloseable {
                         null,
                         s.members(),
                         conditions,
-                        s.blockedBy()),
+                        s.blockedBy(),
+                        s.backupState()),
                 now);
         backups = List.of(
                 backup("new", null),
