@@ -4,6 +4,7 @@ import io.kvcluster.crd.KvBackup;
 import io.kvcluster.crd.KvBackupStatus;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.RingStatus;
+import io.kvcluster.crd.SecurityState;
 import io.kvcluster.operator.console.Problem.Reason;
 import io.kvcluster.operator.console.Responses.Seen;
 import io.kvcluster.operator.moves.Forecast;
@@ -38,6 +39,9 @@ public final class ClusterViews {
 
     static final int MOVES_SHOWN = 64;
     static final int BACKUPS_SHOWN = 50;
+
+    private static final String OPERATOR_VERSION =
+            Objects.requireNonNullElse(ClusterViews.class.getPackage().getImplementationVersion(), "development");
 
     private final LatestReconciliations lastPasses;
     private final Function<ClusterKey, Map<String, WatchState>> states;
@@ -92,6 +96,7 @@ public final class ClusterViews {
         Optional<Observation> world = found.lastPass().observation();
         List<Responses.Move> moves =
                 world.flatMap(Observation::ring).map(ClusterViews::moves).orElse(List.of());
+        Optional<SecurityState> security = status.map(KvClusterStatus::security);
         List<KvBackup> ownBackups = backups.apply(found.key());
         return ConsoleResponse.json(new Responses.Cluster(
                 found.seen(),
@@ -119,7 +124,24 @@ public final class ClusterViews {
                         .limit(BACKUPS_SHOWN)
                         .map(ClusterViews::backup)
                         .toList(),
-                ownBackups.size()));
+                ownBackups.size(),
+                status.map(KvClusterStatus::version).orElse(null),
+                OPERATOR_VERSION,
+                security.map(SecurityState::peerTls).orElse(null),
+                security.map(SecurityState::clientAuth).orElse(null)));
+    }
+
+    ConsoleResponse traffic(Optional<ClusterKey> name, TrafficMonitor monitor) {
+        ObservedCluster found = find(name, "/traffic");
+        return ConsoleResponse.json(monitor.traffic(found.key(), found.seen()));
+    }
+
+    /** Returns a monitor of these clusters that has not been started. */
+    TrafficMonitor trafficMonitor(TrafficMonitor.Reader reader) {
+        return new TrafficMonitor(
+                key -> Optional.ofNullable(lastPasses.latest().get(key)).flatMap(Reconciliation::observation),
+                reader,
+                clock);
     }
 
     ConsoleResponse nodes(Optional<ClusterKey> name) {

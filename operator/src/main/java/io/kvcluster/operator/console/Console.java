@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.kvcluster.operator.console.Problem.Reason;
 import io.kvcluster.operator.console.Routes.Route;
+import io.kvcluster.operator.resources.Ports;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
@@ -35,6 +36,7 @@ public final class Console implements AutoCloseable {
     private final Semaphore permits = new Semaphore(MAX_REQUESTS);
     private final Access access;
     private final Routes routes;
+    private final TrafficMonitor traffic;
 
     /**
      * Bind address and access rules. Health and metrics are always open.
@@ -54,10 +56,11 @@ public final class Console implements AutoCloseable {
      */
     public record Probes(BooleanSupplier live, BooleanSupplier ready) {}
 
-    private Console(HttpServer server, Access access, Routes routes) {
+    private Console(HttpServer server, Access access, Routes routes, TrafficMonitor traffic) {
         this.server = server;
         this.access = access;
         this.routes = routes;
+        this.traffic = traffic;
     }
 
     /**
@@ -67,8 +70,18 @@ public final class Console implements AutoCloseable {
      */
     public static Console start(Access access, Probes probes, ClusterViews views, PrometheusRegistry registry)
             throws IOException {
+        TrafficMonitor traffic = views.trafficMonitor(new MetricsClient(Ports.HTTP, TrafficMonitor.READ_TIMEOUT));
+        Console console = start(access, probes, views, traffic, registry);
+        traffic.start();
+        return console;
+    }
+
+    /** Leaves it to the caller to make {@code traffic} sample. */
+    static Console start(
+            Access access, Probes probes, ClusterViews views, TrafficMonitor traffic, PrometheusRegistry registry)
+            throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(access.address(), access.port()), BACKLOG);
-        Console console = new Console(server, access, routes(access, probes, views, registry));
+        Console console = new Console(server, access, routes(access, probes, views, traffic, registry), traffic);
         server.setExecutor(console.requests);
         // The OpenTelemetry agent adds filters that trace every probe and export the query of /mapping, which contains
         // a key.
@@ -85,6 +98,7 @@ public final class Console implements AutoCloseable {
     public void close() {
         server.stop(0);
         requests.shutdownNow();
+        traffic.close();
     }
 
     private void serve(HttpExchange exchange) throws IOException {
@@ -152,13 +166,14 @@ public final class Console implements AutoCloseable {
         }
     }
 
-    private static Routes routes(Access access, Probes probes, ClusterViews views, PrometheusRegistry registry) {
+    private static Routes routes(
+            Access access, Probes probes, ClusterViews views, TrafficMonitor traffic, PrometheusRegistry registry) {
         List<Route> all = new ArrayList<>();
         if (access.showsClusters()) {
             ConsoleResponse page = Page.load().answer();
             ConsoleResponse document = ConsoleResponse.text("application/json", Page.resource("openapi.json"));
             all.add(route("/console", "web console", _ -> page));
-            all.addAll(Routes.ofClusters(views));
+            all.addAll(Routes.ofClusters(views, traffic));
             all.add(route("/openapi", "OpenAPI 3.1 specification of this API", _ -> document));
         }
         all.add(route(

@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The web console as a single HTML document with inline style and script. Its Content-Security-Policy allows only that
@@ -18,7 +20,9 @@ record Page(byte[] html, String policy) {
 
     static Page load() {
         String style = text("console.css");
-        String script = text("console.js");
+        String script = Stream.of("text.js", "answers.js", "charts.js", "console.js")
+                .map(Page::text)
+                .collect(Collectors.joining("\n"));
         String html = text("console.html").replace("/*style*/", style).replace("/*script*/", script);
         String policy = DENY_ALL_POLICY + "; base-uri 'none'; form-action 'none'; connect-src 'self'; img-src data:"
                 + "; style-src '" + hash(style) + "'; script-src '" + hash(script) + "'";

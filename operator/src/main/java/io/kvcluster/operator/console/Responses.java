@@ -9,7 +9,10 @@ import io.kvcluster.crd.KvBackupStatus;
 import io.kvcluster.crd.LinkState;
 import io.kvcluster.crd.Operation;
 import io.kvcluster.crd.RestoreStatus;
+import io.kvcluster.crd.Security;
+import io.kvcluster.crd.SecurityState;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,6 +138,7 @@ final class Responses {
      * @param restore status.restore of the KvCluster
      * @param link status.link of the KvCluster
      * @param backups the newest KvBackups, at most {@link ClusterViews#BACKUPS_SHOWN}
+     * @param version status.version of the KvCluster, which remains while no node runs
      */
     @JsonInclude(Include.NON_NULL)
     record Cluster(
@@ -156,7 +160,48 @@ final class Responses {
             @Nullable RestoreStatus restore,
             @Nullable LinkState link,
             List<Backup> backups,
-            int backupsInAll) {}
+            int backupsInAll,
+            @Nullable String version,
+            String operatorVersion,
+            SecurityState.@Nullable PeerTlsStage peerTls,
+            Security.@Nullable ClientAuth clientAuth) {}
+
+    /**
+     * The client requests of a period, as {@link Counts} describes them.
+     *
+     * @param time the end of the period
+     * @param nodesMeasured the nodes whose requests are included; without any, the counts mean nothing
+     * @param medianMillis absent without requests
+     */
+    @JsonInclude(Include.NON_NULL)
+    record Sample(
+            String time,
+            double seconds,
+            int nodes,
+            int nodesMeasured,
+            long reads,
+            long writes,
+            long failed,
+            long overloaded,
+            long denied,
+            @Nullable Double medianMillis,
+            @Nullable Double p99Millis) {}
+
+    /**
+     * The figures that the operator samples from the nodes.
+     *
+     * @param now the operator's time
+     * @param recent the sum of the samples of the last seconds
+     * @param requestsPerSecond by node, in the last sample
+     */
+    @JsonInclude(Include.NON_NULL)
+    record Traffic(
+            @JsonUnwrapped Seen seen,
+            String now,
+            @Nullable Sample recent,
+            List<Sample> samples,
+            Map<String, Double> requestsPerSecond,
+            @Nullable String newestRecoveryPoint) {}
 
     /** A KvBackup with its status, which is empty until the operator has written it. */
     record Backup(

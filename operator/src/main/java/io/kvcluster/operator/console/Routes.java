@@ -66,7 +66,7 @@ final class Routes {
         this.routes = routes;
     }
 
-    static List<Route> ofClusters(ClusterViews views) {
+    static List<Route> ofClusters(ClusterViews views, TrafficMonitor monitor) {
         Endpoint nodes = call -> views.nodes(call.cluster());
         Endpoint mapping = call -> views.mapping(call.cluster(), call.query());
         Endpoint ring = call -> views.ring(call.cluster());
@@ -75,6 +75,10 @@ final class Routes {
                 route("/clusters", "list the clusters that this operator manages", _ -> views.clusters()),
                 route(CLUSTER_PATH, "get a cluster's state, without its ring", call -> views.cluster(call.cluster())),
                 route(CLUSTER_PATH + "/nodes", "list a cluster's members", nodes),
+                route(
+                        CLUSTER_PATH + "/traffic",
+                        "get a cluster's recent requests, errors, latency and recovery point",
+                        call -> views.traffic(call.cluster(), monitor)),
                 new Route(CLUSTER_PATH + "/mapping", "get the partition and replicas of a key (?key=)", KEY, mapping),
                 route(CLUSTER_PATH + "/ring", "get a cluster's ring in canonical form", ring),
                 new Route(CLUSTER_PATH + "/plan", "preview the moves of a spec change (?replicas=)", CHANGE, plan),

@@ -1,17 +1,14 @@
-'use strict';
-// Polls the operator every second and renders the response. All text is inserted as text nodes, never as markup.
+// Polls the operator, and shows its members, ring, moves and backups.
 
 const POLL_INTERVAL_MS = 1000;
 const REQUEST_TIMEOUT_MS = 4000;
-const MOVES_LISTED = 24;
-
-const $ = id => document.getElementById(id);
-const SVG = 'http://www.w3.org/2000/svg';
+const MOVES_LISTED = 8;
 
 let chosen = clusterFromUrl(); // namespace/name
 let ring = null; // ring of the selected cluster: {key, epoch, table}
 let drawn = ''; // state of the last ring drawing, to skip unchanged redraws
-let listedBackups = ''; // state of the table of backups, to skip unchanged redraws
+let traffic = null; // the last response about the traffic: {key, body}
+let clockOffset = 0; // the operator's clock minus the browser's, which would distort every age
 let found = null; // {partition} of the key that was looked up
 let lastGood = null; // time of the last successful poll
 
@@ -56,7 +53,9 @@ async function fetchCluster() {
     $('clusters').value = chosen;
   }
   const key = chosen;
-  const cluster = await getJson(path(key));
+  const [cluster, body] = await Promise.all([getJson(path(key)), getJson(path(key) + '/traffic')]);
+  traffic = { key, body };
+  clockOffset = Date.parse(body.now) - Date.now();
   if (cluster.ringEpoch === 0) {
     ring = null;
   } else if (ring === null || ring.key !== key || ring.epoch !== cluster.ringEpoch) {
@@ -87,7 +86,7 @@ async function poll() {
 
 function setStatus(kind, text) {
   document.body.className = kind;
-  $('lifeText').textContent = text;
+  fill($('lifeText'), text);
 }
 
 function notice(text, mild) {
@@ -111,14 +110,15 @@ function showError(problem) {
   }
   setStatus('away', problem.away ? 'operator unreachable' : 'no response');
   notice((problem.away ? 'The operator is not responding' : problem.detail || String(problem))
-    + (lastGood ? '; showing data from ' + lastGood.toLocaleTimeString() + '.' : '.')
+    + (lastGood ? '; showing data from ' + clockTime(lastGood) + '.' : '.')
     + (problem.away ? ' Storage nodes keep serving without it.' : ''), false);
 }
 
 function updateClusterList(list) {
   const select = $('clusters');
   const had = [...select.options].map(option => option.value);
-  $('which').hidden = list.length < 2;
+  $('clusters').hidden = list.length < 2;
+  $('name').hidden = list.length !== 1;
   if (had.join() === list.join()) return;
   select.replaceChildren(...list.map(key => {
     const option = make('option', '', key);
@@ -130,77 +130,27 @@ function updateClusterList(list) {
 
 // --- rendering
 
-function make(tag, className, ...inside) {
-  const element = document.createElement(tag);
-  if (className) element.className = className;
-  element.append(...inside);
-  return element;
-}
-
-function ago(since, now) {
-  if (!since) return '–';
-  const seconds = Math.max(0, (now - Date.parse(since)) / 1000);
-  if (seconds < 60) return Math.round(seconds) + ' s';
-  if (seconds < 3600) return Math.round(seconds / 60) + ' min';
-  return seconds < 172800 ? Math.round(seconds / 3600) + ' h' : Math.round(seconds / 86400) + ' d';
-}
-
-function size(bytes) {
-  if (bytes === undefined) return '–';
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  let unit = 0;
-  let n = bytes;
-  while (n >= 1024 && unit < units.length - 1) { n /= 1024; unit++; }
-  return (n < 10 && unit > 0 ? n.toFixed(1) : Math.round(n)) + ' ' + units[unit];
-}
+const trafficOfChosen = () => traffic?.key === chosen ? traffic.body : null;
 
 function show(cluster) {
-  const now = Date.now();
+  const now = Date.now() + clockOffset;
   $('main').hidden = false;
-  document.title = cluster.cluster + ': ' + cluster.phase + ' – kvcluster';
+  fill($('name'), cluster.namespace + '/' + cluster.cluster);
   if (cluster.stale) {
     setStatus('old', 'stale');
     notice('This data may be out of date: ' + cluster.staleBecause + '. Last observed at '
-      + new Date(cluster.observedAt).toLocaleTimeString() + '.', true);
+      + clockTime(cluster.observedAt) + '.', true);
   } else {
-    setStatus('live', 'live, ' + new Date(now).toLocaleTimeString());
+    setStatus('live', 'live');
     notice('', true);
   }
-  facts(cluster);
-  blockers(cluster.blockedBy, now);
+  showAnswers(cluster, trafficOfChosen(), now);
+  showTraffic(trafficOfChosen());
   const colours = colouring(cluster.nodes);
   members(cluster, colours, now);
-  operation(cluster.operation, now);
   moves(cluster);
-  restore(cluster.restore);
-  link(cluster);
-  recovery(cluster);
-  conditions(cluster.conditions, now);
+  backups(cluster);
   draw(cluster, colours);
-}
-
-function facts(cluster) {
-  const members = cluster.nodes.filter(node => node.state !== 'PENDING');
-  const up = members.filter(node => node.status === 'UP').length;
-  const fact = (name, value, kind) => make('div', '', make('b', kind || '', String(value)), make('span', '', name));
-  $('facts').replaceChildren(
-    fact(cluster.namespace + '/' + cluster.cluster, cluster.phase, cluster.phase === 'Ready' ? 'good' : 'warn'),
-    fact('members up', up + ' of ' + members.length, up === members.length ? 'good' : 'bad'),
-    fact('ring epoch', cluster.ringEpoch),
-    fact('partitions', cluster.partitions),
-    fact('replication factor', cluster.replicationFactor ?? '–'),
-    fact('read/write quorum', cluster.quorums ?? '–'),
-    fact('under-replicated', cluster.underReplicatedPartitions, cluster.underReplicatedPartitions ? 'bad' : 'good'),
-    fact('moving', cluster.movesInAll),
-    ...cluster.conditions.filter(each => health(each) !== 'good')
-      .map(each => fact(each.reason, each.type + ' ' + each.status, health(each))));
-}
-
-function blockers(list, now) {
-  $('blocked').hidden = list.length === 0;
-  $('blockers').replaceChildren(...list.map(each => make('li', '',
-    make('b', '', each.check), each.object + ': ' + each.message,
-    make('div', 'quiet', (each.since ? 'for ' + ago(each.since, now) + '; ' : '') + 'remedy: ' + each.remedy))));
 }
 
 /** One hue for each zone, shades of it for its members; without zones a hue for each member. */
@@ -226,23 +176,43 @@ function cell(name, className, ...inside) {
   return td;
 }
 
+/** Returns a node's status as [class, words]. */
+function nodeStatus(node, cluster) {
+  if (node.state === 'LOST_STORE') return ['bad', 'Data lost'];
+  if (node.state === 'REPLACED') return ['warn', 'Being replaced'];
+  if (node.status === 'UNKNOWN') return ['busy', 'Connecting'];
+  if (node.status === 'DOWN') {
+    if (cluster.phase === 'Stopped' || cluster.phase === 'Stopping') return ['quiet', 'Stopped'];
+    if (node.state === 'PENDING') return ['quiet', 'Not running'];
+    return condition(cluster, 'Available')?.reason === 'Starting' ? ['busy', 'Starting'] : ['bad', 'Down'];
+  }
+  if (node.phase === 'FAILED') return ['bad', 'Failed'];
+  if (node.phase === 'DRAINING') return ['busy', 'Stopping'];
+  if (node.phase === 'RECOVERING') return ['busy', 'Starting'];
+  if (node.state === 'PENDING') return ['busy', 'Not a member'];
+  if (node.state !== 'NORMAL') return ['busy', node.state === 'JOINING' ? 'Joining' : 'Leaving'];
+  if (node.phase !== 'SERVING') return ['busy', 'Starting'];
+  return node.warmingUp ? ['busy', 'Warming up'] : ['good', 'Serving'];
+}
+
 function members(cluster, colours, now) {
-  const kinds = { UP: 'good', DOWN: 'bad', UNKNOWN: 'warn' };
-  $('members').tBodies[0].replaceChildren(...cluster.nodes.map(node => {
+  const rates = trafficOfChosen()?.requestsPerSecond || {};
+  const mixed = new Set(cluster.nodes.map(node => node.version).filter(Boolean)).size > 1;
+  const detail = (...parts) => make('small', '', parts.filter(Boolean).join(' · '));
+  fill($('members').tBodies[0], ...cluster.nodes.map(node => {
     const swatch = make('span', 'swatch');
     swatch.style.background = colours.get(node.name);
-    const behind = node.ringEpoch < cluster.ringEpoch;
+    const up = node.status === 'UP';
+    const [tone, words] = nodeStatus(node, cluster);
     const row = make('tr', '',
-      cell('', '', swatch, node.name, make('small', '', [node.zone, node.address].filter(Boolean).join(' · '))),
-      cell('', kinds[node.status], node.status, make('small', '', node.since ? 'for ' + ago(node.since, now) : '')),
-      cell('State', node.state === 'NORMAL' ? '' : 'warn', node.state,
-        make('small', '', node.phase && node.phase !== 'SERVING' ? node.phase + (node.phaseMessage ? ': ' + node.phaseMessage : '') : node.warmingUp ? 'warming up' : '')),
-      cell('Partitions', 'n', String(node.partitions), make('small', '', 'primary for ' + node.primaryPartitions)),
-      cell('Leads', 'n', node.leads === undefined ? '–' : String(node.leads),
-        make('small', '', node.lag ? node.lag + ' entries behind' : '')),
-      cell('Epoch', 'n' + (behind ? ' warn' : ''), String(node.ringEpoch)),
-      cell('Last heartbeat', 'n', ago(node.lastHeartbeat, now)),
-      cell('Keys', 'n', node.keys === undefined ? '–' : node.keys.toLocaleString()),
+      cell('', '', swatch, node.name, detail(node.zone, node.address, mixed && node.version)),
+      cell('', tone, words, detail(node.since && (up ? 'reachable' : 'silent') + ' for ' + ago(up ? node.since : node.lastHeartbeat || node.since, now),
+        up && node.phase !== 'SERVING' && node.phaseMessage,
+        up && node.state !== 'PENDING' && node.ringEpoch < cluster.ringEpoch - 1 && 'has the old ring ' + node.ringEpoch)),
+      cell('Requests', 'n', up && node.state !== 'REPLACED' && Object.hasOwn(rates, node.name) ? rate(rates[node.name]) : '–'),
+      cell('Partitions', 'n', String(node.partitions),
+        detail(up && node.leads && 'leads ' + node.leads, up && node.lag && 'lag ' + node.lag)),
+      cell('Keys', 'n', node.keys === undefined ? '–' : node.keys.toLocaleString('en')),
       cell('Disk free', 'n', size(node.diskFreeBytes)));
     row.dataset.member = node.name;
     row.dataset.status = node.status;
@@ -258,117 +228,30 @@ function describeMove(move) {
   return (leave.join(', ') || 'added') + ' → ' + (join.join(', ') || 'removed');
 }
 
-function operation(under, now) {
-  const box = $('operation');
-  box.hidden = !under;
-  if (!under) return;
-  box.querySelector('b').textContent = under.type;
-  box.querySelector('span').textContent = 'to ' + under.goal;
-  const bar = box.querySelector('progress');
-  bar.max = Math.max(1, under.copiesTotal);
-  bar.value = under.copiesDone;
-  box.querySelector('p').textContent = under.copiesDone + ' of ' + under.copiesTotal + ' replicas copied, about ' + size(under.bytesLeft) + ' left'
-    + (under.since ? '; for ' + ago(under.since, now) : '') + (under.blockedBy ? '; waiting for: ' + under.blockedBy : '');
-}
+const MOVE_PHASES = { COPY: 'copying', READ_NEW: 'switching over', BACK: 'rolling back' };
 
 function moves(cluster) {
   const all = cluster.movesInAll;
-  const phases = {};
-  cluster.moves.forEach(move => { phases[move.phase] = (phases[move.phase] || 0) + 1; });
-  const counted = Object.entries(phases).map(([phase, n]) => n + ' ' + phase).join(', ');
-  $('movesText').textContent = all === 0 ? 'No partitions are moving.'
-    : all + (all === 1 ? ' partition is moving' : ' partitions are moving')
-      + (all > cluster.moves.length ? '; of the first ' + cluster.moves.length : '') + ': ' + counted + '.';
+  $('moving').hidden = all === 0;
+  fill($('movesTitle'), count(all, 'partition') + (all === 1 ? ' is moving' : ' are moving'));
   const listed = cluster.moves.slice(0, MOVES_LISTED).map(move => make('li', '',
-    make('b', '', move.partition), move.phase, make('div', 'quiet', describeMove(move))));
-  if (all > listed.length) listed.push(make('li', 'quiet', 'and ' + (all - listed.length) + ' more'));
-  $('moves').replaceChildren(...listed);
+    make('b', '', 'Partition ' + move.partition), MOVE_PHASES[move.phase], make('div', 'quiet', describeMove(move))));
+  fill($('moves'), ...listed, all > listed.length && make('li', 'quiet', 'and ' + (all - listed.length) + ' more'));
 }
 
-function restore(status) {
-  const box = $('restore');
-  box.hidden = !status;
-  if (!status) return;
-  const phase = box.querySelector('b');
-  phase.textContent = status.phase;
-  phase.className = { Completed: 'good', Failed: 'bad' }[status.phase] || 'warn';
-  box.querySelector('span').textContent = status.message || '';
-  const bar = box.querySelector('progress');
-  bar.hidden = status.percent === undefined || status.phase === 'Completed';
-  bar.value = status.percent ?? 0;
-  box.querySelector('p').textContent = [
-    status.partitions && (status.loadedPartitions ?? 0) + ' of ' + status.partitions + ' partitions',
-    status.completeUntil && 'complete until ' + status.completeUntil,
-    status.sourceClusterId && 'source cluster ' + status.sourceClusterId].filter(Boolean).join('; ');
-}
-
-/** The condition exists without status.link while a requested link is pending or refused. */
-function link(cluster) {
-  const box = $('link');
-  const linked = cluster.conditions.find(each => each.type === 'Linked');
-  box.hidden = !linked;
-  if (!linked) return;
-  const state = box.querySelector('b');
-  state.textContent = linked.reason;
-  state.className = { InSync: 'good', Drained: 'good', Disconnected: 'bad', Refused: 'bad' }[linked.reason] || 'warn';
-  box.querySelector('span').textContent = linked.message;
-  box.querySelector('p').textContent = cluster.link ? describeLink(cluster.link) : '';
-}
-
-/** The lag is rounded down, and its first step is 5 seconds. */
-function describeLink(status) {
-  const other = status.remoteCluster ? status.remoteCluster + ' at ' + status.address : status.address;
-  return [status.role + ' of ' + other,
-    status.lagSeconds !== undefined && (status.lagSeconds ? 'lag at least ' + status.lagSeconds + ' s' : 'lag below 5 s'),
-    'replication ' + status.replication,
-    status.id && 'link ' + status.id].filter(Boolean).join('; ');
-}
-
-/** Times stay in RFC 3339 format, so that they can be copied into a restore. */
-function describeWindow(status, recoverable) {
-  if (!recoverable) return 'The cluster has no archive now.';
-  const current = recoverable.status === 'True';
-  const range = status.earliestRecoveryTime
-    ? 'Point-in-time recovery from ' + status.earliestRecoveryTime + (current ? ' until now.' : '.')
-    : 'The earliest recovery point is not known yet.';
-  return range + (current ? '' : ' Recent writes may not be archived (' + recoverable.reason + ').')
-    + (status.nextScheduleTime ? ' Next scheduled backup: ' + status.nextScheduleTime + '.' : '');
-}
-
-function recovery(cluster) {
-  const recoverable = cluster.conditions.find(each => each.type === 'Recoverable');
-  $('recovery').hidden = !recoverable && cluster.backupsInAll === 0;
-  // Unchanged text is left in place, which keeps a selection.
-  const text = describeWindow(cluster.recovery || {}, recoverable);
-  if ($('window').textContent !== text) $('window').textContent = text;
+function backups(cluster) {
+  $('named').hidden = cluster.backupsInAll === 0;
   const more = cluster.backupsInAll - cluster.backups.length;
-  $('backupsText').textContent = cluster.backupsInAll === 0 ? 'There are no KvBackups.' : more ? 'and ' + more + ' older ones' : '';
-  $('backups').hidden = cluster.backupsInAll === 0;
-  const state = JSON.stringify([cluster.backups, cluster.clusterId]);
-  if (state === listedBackups) return;
-  listedBackups = state;
+  fill($('backupsText'), more > 0 && 'and ' + more + ' older ones');
   const kinds = { Completed: 'good', Failed: 'bad', Damaged: 'bad' };
-  $('backups').tBodies[0].replaceChildren(...cluster.backups.map(backup => make('tr', '',
+  fill($('backups').tBodies[0], ...cluster.backups.map(backup => make('tr', '',
     cell('', '', backup.name, make('small', '',
       backup.clusterId && backup.clusterId !== cluster.clusterId ? 'of the earlier cluster ' + backup.clusterId : '')),
-    cell('', kinds[backup.state] || 'warn', (backup.state || 'Pending') + (backup.state === 'Verifying' ? ' ' + backup.percent + '%' : ''),
+    cell('', kinds[backup.state] || 'busy', (backup.state || 'Pending') + (backup.state === 'Verifying' ? ' ' + backup.percent + '%' : ''),
       make('small', '', backup.state === 'Completed' ? '' : backup.message || '')),
     cell('Recovery point', '', backup.time || '–'),
     cell('Size', 'n', size(backup.bytes)),
     cell('Expires', 'n', backup.expires || '–'))));
-}
-
-/** Returns the class that colours a condition. */
-function health({ type, status, reason }) {
-  const fine = ['Progressing', 'Degraded', 'Warning'].includes(type) ? 'False' : 'True';
-  if (status === fine) return reason === 'Lagging' ? 'warn' : 'good';
-  return type === 'Available' ? 'bad' : 'warn';
-}
-
-function conditions(list, now) {
-  $('conditions').replaceChildren(...list.map(each => make('li', '',
-    make('b', health(each), each.type + ' ' + each.status),
-    each.reason, make('div', 'quiet', each.message + (each.since ? ' · for ' + ago(each.since, now) : '')))));
 }
 
 // --- the ring: one sector for each partition, one band for each replica, the primary outside
@@ -404,7 +287,7 @@ function titled(element, text) {
 
 function draw(cluster, colours) {
   const status = new Map(cluster.nodes.map(node => [node.name, node.status]));
-  const state = JSON.stringify([ring && ring.key, ring && ring.epoch, found, [...status], [...colours]]);
+  const state = JSON.stringify([ring && ring.key, ring && ring.epoch, found, [...status], [...colours], cluster.quorums, cluster.replicationFactor]);
   if (state === drawn) return;
   drawn = state;
   if (ring === null) {
@@ -425,17 +308,18 @@ function draw(cluster, colours) {
     let text = 'partition ' + p + ': ' + holders.join(', ');
     if (partition.move) {
       group.append(sector(p * sectorAngle, (p + 1) * sectorAngle, R_OUT + 3, R_OUT + 11, 'move'));
-      text += '; ' + partition.move.phase + ' to ' + partition.move.replicas.map(index => names.get(index)).join(', ');
+      text += '; ' + MOVE_PHASES[partition.move.phase] + ' to ' + partition.move.replicas.map(index => names.get(index)).join(', ');
     }
     parts.push(titled(group, text));
   });
   if (found && found.key === ring.key && found.partition < partitions.length) {
     parts.push(sector(found.partition * sectorAngle, (found.partition + 1) * sectorAngle, R_IN, R_OUT + 12, 'found'));
   }
-  parts.push(label(String(ring.epoch), 4), label('epoch', 26, 'small'), label(partitions.length + ' partitions', -34, 'small'));
+  parts.push(label(String(partitions.length), -6), label('partitions', 20, 'small'), label('epoch ' + ring.epoch, 44, 'small'));
   $('ring').replaceChildren(...parts);
   const down = [...status].filter(([, each]) => each !== 'UP').map(([name]) => name);
-  $('ringText').textContent = 'Each sector is a partition and each band is a replica; the primary is outermost.'
+  $('ringText').textContent = 'Each sector is a partition, and each band a replica.'
+    + (cluster.quorums ? ' Replication factor ' + cluster.replicationFactor + ', read/write quorum ' + cluster.quorums + '.' : '')
     + (down.length ? ' Not up (grey with a red edge): ' + down.join(', ') + '.' : '')
     + (cluster.movesInAll ? ' Outer marks: moving partitions.' : '');
 }
@@ -453,15 +337,29 @@ addEventListener('hashchange', () => {
   $('found').textContent = '';
 });
 
+for (const chart of document.querySelectorAll('.plot')) {
+  const point = position => {
+    pointed = position;
+    showTraffic(trafficOfChosen());
+  };
+  const follow = event => {
+    const box = chart.getBoundingClientRect();
+    point((event.clientX - box.left) / box.width);
+  };
+  chart.addEventListener('pointerdown', follow);
+  chart.addEventListener('pointermove', follow);
+  chart.addEventListener('pointerleave', () => point(null));
+}
+
 $('find').addEventListener('submit', async event => {
   event.preventDefault();
   const key = chosen;
   try {
     const mapping = await getJson(path(key) + '/mapping?key=' + encodeURIComponent($('key').value));
     found = { key, partition: mapping.partition };
-    const names = list => list.map(node => node.name + (node.status === 'UP' ? '' : ' (' + node.status + ')')).join(', ');
+    const names = list => list.map(node => node.name + (node.status === 'UP' ? '' : ' (' + node.status.toLowerCase() + ')')).join(', ');
     $('found').textContent = 'Partition ' + mapping.partition + ': ' + names(mapping.replicas)
-      + (mapping.move ? '; ' + mapping.move.phase + ' to ' + names(mapping.move.replicas) : '')
+      + (mapping.move ? '; ' + MOVE_PHASES[mapping.move.phase] + ' to ' + names(mapping.move.replicas) : '')
       + (mapping.leader ? '; ' + mapping.leader + ' is the leader in term ' + mapping.term : '');
   } catch (problem) {
     found = null;

@@ -63,23 +63,23 @@ class ConsoleCheck {
         console.publishObservation();
         publishStatus();
         visit();
-        assertThat(browser.evaluate("document.title").asText()).isEqualTo("demo: Ready – kvcluster");
+        assertThat(browser.evaluate("document.title").asText()).isEqualTo("demo: Healthy – kvcluster");
         assertThat(browser.count("#members tbody tr")).isEqualTo(6);
-        assertThat(browser.text("#members tbody")).contains("zone-a · 10.0.0.1", "UP", "NORMAL");
+        assertThat(browser.text("#members tbody")).contains("zone-a · 10.0.0.1", "Serving");
         assertThat(browser.count("#ring g")).isEqualTo(64);
         assertThat(browser.count("#ring g path")).isEqualTo(3 * 64);
         assertThat(browser.count("#ring path.down, #ring path.move")).isZero();
         assertThat(browser.text("#ring g title")).isEqualTo("partition 0: " + replicas(0));
-        assertThat(browser.text("#facts")).contains("6 of 6", "Ready");
-        assertThat(browser.text("#movesText")).isEqualTo("No partitions are moving.");
-        assertThat(browser.text("#conditions")).contains("Available True");
-        assertThat(browser.evaluate("document.getElementById('blocked').hidden").asBoolean())
-                .isTrue();
+        assertThat(browser.text("#health")).contains("Healthy", "All 6 members are up");
+        assertThat(browser.text("#activity")).contains("No changes in progress");
+        assertThat(browser.text("#recovery")).contains("Backups are off");
+        assertThat(browser.text("#version")).contains("1.0", "On all 6 nodes");
+        assertThat(browser.count("#warnings[hidden], #moving[hidden]")).isEqualTo(2);
         assertThat(browser.evaluate("getComputedStyle(document.querySelector('.swatch')).backgroundColor")
                         .asText())
                 .as("the Content Security Policy allows the page's styles")
                 .startsWith("rgb(");
-        browser.screenshot(SCREENSHOTS.resolve("healthy.png"));
+        browser.screenshot(SCREENSHOTS.resolve("idle.png"));
         assertThat(browser.errors()).isEmpty();
         assertThat(browser.requestedUris())
                 .extracting(URI::getAuthority)
@@ -101,7 +101,7 @@ class ConsoleCheck {
     private void publishStatus(MoveProgress progress, Wait... waits) {
         var look = console.world.observe();
         console.reconciliations.reported(
-                look.key(), Statuses.of(look, List.of(waits), waits.length > 0, progress), FakeKubernetes.NOW);
+                look.key(), Statuses.of(look, List.of(waits), waits.length > 0, progress), console.now);
     }
 
     @Test
@@ -109,12 +109,12 @@ class ConsoleCheck {
         console.publishObservation();
         publishStatus();
         visit();
-        assertThat(browser.count("#recovery[hidden], #restore[hidden]")).isEqualTo(2);
+        assertThat(browser.count("#named[hidden], #restore[hidden]")).isEqualTo(2);
 
         console.publishBackups();
         soon().until(() -> browser.count("#backups tbody tr") == 3);
-        assertThat(browser.text("#window"))
-                .contains("2026-02-22T12:00:00Z", "Next scheduled backup: 2026-03-02T03:00:00Z");
+        assertThat(browser.text("#recovery"))
+                .contains("2026-02-22T12:00:00Z", "Next scheduled backup 2026-03-02T03:00:00Z");
         assertThat(browser.text("#backups tbody")).contains("Pending", "<b>access</b> denied", "Completed", "1.5 MiB");
         assertThat(browser.text("#restore")).contains("Loading", "16 of 64 partitions");
         assertThat(browser.evaluate("document.querySelector('#restore progress').value")
@@ -139,24 +139,102 @@ class ConsoleCheck {
     }
 
     @Test
-    void theSummaryShowsEachUnhealthyCondition() throws Exception {
+    void eachUnhealthyConditionAppearsInWords() {
         console.publishObservation();
         publishStatus();
-        browser.screen(1300, 1000, false);
         visit();
-        assertThat(browser.count("#facts .bad, #facts .warn")).isZero();
-
-        for (List<String> condition : List.of(
-                List.of("Warning", "True", "WeakQuorums"),
-                List.of("Secured", "False", "SecretUnusable"),
-                List.of("Linked", "True", "Lagging"),
-                List.of("Restored", "Unknown", "Planning"),
-                List.of("Recoverable", "False", "ArchiveUnreachable"))) {
-            console.publishCondition(condition.get(0), condition.get(1), condition.get(2));
-            soon().untilAsserted(() -> assertThat(browser.text("#facts")).contains(condition));
-            assertThat(browser.count("#facts .bad, #facts .warn")).isEqualTo(1);
+        for (List<String> row : List.of(
+                List.of("Warning", "True", "WeakQuorums", "#warnings", "Needs attention"),
+                List.of("Secured", "False", "InvalidReference", "#security", "Needs attention"),
+                List.of("Linked", "False", "Disconnected", "#link", "Disconnected"),
+                List.of("Recoverable", "False", "ArchiveUnreachable", "#recovery", "Archive unreachable"),
+                List.of("Recoverable", "False", "RpoExceeded", "#recovery", "Backups are behind"),
+                List.of("Progressing", "True", "NoRoom", "#activity", "Waiting"),
+                List.of("Degraded", "True", "RingFork", "#health", "Degraded"),
+                List.of("Available", "False", "Starting", "#health[data-tone=busy]", "Starting"),
+                List.of("Available", "False", "QuorumLost", "#health[data-tone=bad]", "Unavailable"))) {
+            console.publishCondition(row.get(0), row.get(1), row.get(2));
+            soon().untilAsserted(() -> assertThat(browser.text(row.get(3) + ":not([hidden])"))
+                    .contains(row.get(4), "The cause in words."));
         }
-        browser.screenshot(SCREENSHOTS.resolve("unrecoverable.png"));
+        assertThat(browser.text("main")).doesNotContain("True", "False", "undefined");
+    }
+
+    /** Lets every reachable node serve 600 reads and 200 writes per second, on average, for two minutes. */
+    private void load(int failuresPerSample) {
+        for (int i = 0; i < 60; i++) {
+            int wave = new int[] {0, 80, 120, 40, -240}[i % 5];
+            for (String pod : console.world.observe().pods().keySet()) {
+                console.metrics(pod)
+                        .serve(1200 + wave, "get", "ok", 0.7)
+                        .serve(400 - failuresPerSample, "put", "ok", 4)
+                        .serve(failuresPerSample, "put", "unknown", 80);
+            }
+            console.sample();
+        }
+    }
+
+    /** Takes screenshots of a desktop and a phone, on both of which the answers precede the ring. */
+    private void look(String name) throws Exception {
+        for (int width : new int[] {1300, 400}) {
+            browser.screen(width, 900, false);
+            assertThat(browser.evaluate("document.documentElement.scrollWidth").asInt())
+                    .isLessThanOrEqualTo(width);
+            assertThat(top("#ring")).isGreaterThan(top(width == 400 ? "#members tr:last-child td" : "#security"));
+            browser.screenshot(SCREENSHOTS.resolve(name + "-" + width + ".png"));
+        }
+        assertThat(browser.text("main")).doesNotContain("True", "False", "undefined", "NaN", "null");
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    private double top(String selector) {
+        return browser.evaluate("document.querySelector('" + selector + "').getBoundingClientRect().top")
+                .asDouble();
+    }
+
+    @Test
+    void chartsAHealthyClusterAndThenADegradedOne() throws Exception {
+        console.close();
+        console = new ConsoleFixture(ZONES.replace("6,", "6, backup: {volume: {claimName: backups}},"));
+        console.archive(3, 7, 5);
+        publishStatus();
+        console.publishCondition("Recoverable", "True", "RpoMet");
+        visit();
+        assertThat(browser.text("#requests")).contains("Measuring");
+        console.sample();
+        console.sample();
+        soon().until(() -> browser.text("#requests .title").equals("No requests"));
+        assertThat(browser.text("#latency .title")).isEqualTo("–");
+
+        load(0);
+        console.world.setTime(console.now);
+        console.publishObservation();
+        soon().until(() -> browser.text("#errors .lines").equals("None in the last 2 min."));
+        assertThat(browser.text("#requests")).contains("4,800 per second", "3,600 reads and 1,200 writes");
+        assertThat(browser.text("#latency")).contains("4.9 ms", "half take under 0.83 ms");
+        assertThat(browser.text("#recovery .title")).isEqualTo("7 s ago");
+        assertThat(browser.count("#coverage[hidden]")).isEqualTo(1);
+        look("healthy");
+
+        String pod = console.world.expectedPods().getLast();
+        console.world.dead(pod);
+        console.publishObservation();
+        load(8);
+        console.world.setTime(console.now);
+        console.publishObservation();
+        publishStatus();
+        soon().until(() -> browser.text("#errors .title").equals("2,400 errors")
+                && browser.text("#lifeText").equals("live"));
+        soon().untilAsserted(() -> assertThat(browser.text("#health"))
+                .contains("Degraded", "5 of 6 members are up", pod + " is down", "32 of 64 partitions"));
+        assertThat(browser.text("#activity")).contains("Waiting for 1 member");
+        assertThat(browser.text("#coverage")).contains("The figures cover 5 of 6 nodes");
+        assertThat(browser.count("#requests .partial")).isEqualTo(60);
+        look("degraded");
+
+        console.world.observe().pods().keySet().forEach(each -> console.metrics(each).responds = false);
+        console.sample();
+        soon().until(() -> browser.text("#requests .title").equals("Not known"));
     }
 
     @Test
@@ -197,7 +275,7 @@ class ConsoleCheck {
         console.world.liveness(pod, Liveness.DOWN);
         await().atMost(Duration.ofSeconds(5))
                 .until(() -> browser.count(row + "[data-status=DOWN]") == 1 && browser.count("#ring path.down") > 0);
-        assertThat(browser.text("#facts")).contains("5 of 6");
+        assertThat(browser.text("#health")).contains("Degraded", "5 of 6");
         assertThat(browser.text("#ringText")).contains("Not up (grey with a red edge): " + pod);
         console.world.liveness(pod, Liveness.UP);
         soon().until(() -> browser.count("#ring path.down") == 0);
@@ -220,25 +298,27 @@ class ConsoleCheck {
                         "the pod starts"));
         visit();
         assertThat(browser.count("#ring path.move")).isEqualTo(moving.length);
-        assertThat(browser.text("#movesText")).isEqualTo("8 partitions are moving: 8 COPY.");
-        assertThat(browser.text("#operation"))
-                .startsWith("ScaleUp to 6 members")
-                .contains("0 of 40 replicas copied, about 3.0 MiB left", "waiting for: a proof");
+        assertThat(browser.text("#movesTitle")).isEqualTo("8 partitions are moving");
+        assertThat(browser.text("#activity"))
+                .contains(
+                        "Scaling up",
+                        "To 6 members",
+                        "0 of 40 replicas copied",
+                        "about 3.0 MiB left",
+                        "Waiting for: a proof");
         assertThat(browser.count("#moves li")).isEqualTo(moving.length);
         String joining = console.world.ring().members().getLast().getName();
-        assertThat(browser.text("#moves li:first-child")).startsWith("3").endsWith(" → " + joining);
-        assertThat(browser.text("#members tr[data-member='" + joining + "']")).contains("JOINING");
-        assertThat(browser.text("#blockers"))
+        assertThat(browser.text("#moves li:first-child"))
+                .startsWith("Partition 3")
+                .endsWith(" → " + joining);
+        assertThat(browser.text("#members tr[data-member='" + joining + "']")).contains("Joining");
+        assertThat(browser.text(".waits"))
                 .as("cluster messages are rendered as text, never as markup")
-                .contains("WaitingForMembers", "<img src=x onerror=alert(1)>", "remedy: the pod starts");
-        assertThat(browser.count("#blockers img")).isZero();
-        for (boolean dark : new boolean[] {false, true}) {
-            browser.screen(1280, 1000, dark);
-            browser.screenshot(SCREENSHOTS.resolve(dark ? "moves-dark.png" : "moves.png"));
-            browser.screen(NARROW, 844, dark);
-            browser.screenshot(SCREENSHOTS.resolve(dark ? "phone-dark.png" : "phone.png"));
-        }
-        assertThat(browser.errors()).isEmpty();
+                .contains("WaitingForMembers", "<img src=x onerror=alert(1)>", "Next: the pod starts");
+        assertThat(browser.count(".waits img")).isZero();
+        look("scaling");
+        browser.screen(1300, 900, true);
+        browser.screenshot(SCREENSHOTS.resolve("dark.png"));
     }
 
     @Test
@@ -297,15 +377,16 @@ class ConsoleCheck {
         publishStatus();
         console.publishOtherCluster("other", "second");
         visit();
-        assertThat(browser.evaluate("document.getElementById('which').hidden").asBoolean())
+        assertThat(browser.evaluate("document.getElementById('clusters').hidden")
+                        .asBoolean())
                 .isFalse();
-        assertThat(browser.text("#facts")).contains("ns/demo");
+        assertThat(browser.text("#name")).contains("ns/demo");
         browser.evaluate("const s = document.getElementById('clusters'); s.value = 'other/second';"
                 + " s.dispatchEvent(new Event('change'))");
-        soon().until(() -> browser.text("#facts").contains("other/second"));
+        soon().until(() -> browser.text("#name").contains("other/second"));
         assertThat(browser.text("#ring")).contains("no ring yet");
         browser.open(console.uri("/console#ns%2Fdemo"));
-        soon().until(() -> browser.text("#facts").contains("ns/demo"));
+        soon().until(() -> browser.text("#name").contains("ns/demo"));
     }
 
     @Test
@@ -324,7 +405,7 @@ class ConsoleCheck {
             assertThat(contrast(".quiet", "main section"))
                     .as("contrast of quiet text, dark " + dark)
                     .isGreaterThan(4.5);
-            for (String status : List.of(".good", ".warn")) {
+            for (String status : List.of(".good", "#recovery .title")) {
                 assertThat(contrast(status, "main section")).as(status).isGreaterThan(4.5);
             }
         }

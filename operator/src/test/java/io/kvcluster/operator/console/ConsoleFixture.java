@@ -17,6 +17,7 @@ import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.LatestReconciliations;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.status.Statuses;
+import io.kvcluster.proto.backup.ArchiveStatus;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +27,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the console on a loopback port, backed by a mutable {@link FakeKubernetes}. */
@@ -44,6 +50,9 @@ final class ConsoleFixture implements AutoCloseable {
     volatile OperatorRole role = new OperatorRole.Leading(true);
     volatile Instant now = FakeKubernetes.NOW;
     private final HttpClient http = HttpClient.newHttpClient();
+    final AtomicInteger metricsReads = new AtomicInteger();
+    private final Map<String, FakeMetrics> metricsByAddress = new HashMap<>();
+    private final TrafficMonitor traffic;
     private final Console console;
 
     /** @param spec the spec of the settled cluster ns/demo */
@@ -57,16 +66,60 @@ final class ConsoleFixture implements AutoCloseable {
 
     ConsoleFixture(FakeKubernetes world, boolean showsClusters, int port) {
         this.world = world;
+        ClusterViews views = new ClusterViews(
+                reconciliations, key -> world.nodes().states(key), _ -> backups, () -> role, () -> now);
+        traffic = views.trafficMonitor(this::readMetrics);
         try {
             console = Console.start(
                     new Console.Access("127.0.0.1", port, showsClusters, false),
                     new Console.Probes(() -> live, () -> ready),
-                    new ClusterViews(
-                            reconciliations, key -> world.nodes().states(key), _ -> backups, () -> role, () -> now),
+                    views,
+                    traffic,
                     registry);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private CompletableFuture<Optional<NodeReading>> readMetrics(String address) {
+        metricsReads.incrementAndGet();
+        FakeMetrics node = metricsByAddress.computeIfAbsent(address, _ -> new FakeMetrics(1));
+        return CompletableFuture.completedFuture(
+                node.responds ? Optional.of(NodeReading.parse(node.page())) : Optional.empty());
+    }
+
+    FakeMetrics metrics(String pod) {
+        return metricsByAddress.computeIfAbsent(address(pod), _ -> new FakeMetrics(1));
+    }
+
+    FakeMetrics restartMetrics(String pod) {
+        metricsByAddress.put(address(pod), new FakeMetrics((double) now.getEpochSecond()));
+        return metrics(pod);
+    }
+
+    private String address(String pod) {
+        return world.observe().pod(pod).orElseThrow().address().orElseThrow();
+    }
+
+    /** Lets one interval pass, and samples the nodes of a cluster whose traffic has been requested. */
+    void sample() {
+        now = now.plus(TrafficMonitor.INTERVAL);
+        traffic.sample();
+    }
+
+    /** Shares the archiving of the partitions among the first pods, which have these lags. */
+    void archive(int... lagSeconds) {
+        for (int i = 0; i < lagSeconds.length; i++) {
+            ArchiveStatus.Builder status = ArchiveStatus.newBuilder();
+            for (int partition = i; partition < world.ring().partitions(); partition += lagSeconds.length) {
+                status.addCurrent(partition);
+            }
+            String pod = world.expectedPods().get(i);
+            world.edit(pod, report -> report.archive = Optional.of(status.build()));
+            metrics(pod).rpo.set(30);
+            metrics(pod).archiveLag.set(lagSeconds[i]);
+        }
+        publishObservation();
     }
 
     /** Publishes the current observation to the console, as a reconciliation does. */
@@ -163,14 +216,15 @@ final class ConsoleFixture implements AutoCloseable {
         return this;
     }
 
-    /** Replaces the conditions of the published status. */
+    /** Adds a condition to the published status, in place of one with that type. */
     void publishCondition(String type, String value, String reason) {
         ClusterKey key = new ClusterKey("ns", "demo");
         ObjectNode status =
                 JSON.valueToTree(reconciliations.latest().get(key).status().orElseThrow());
-        status.set(
-                "conditions",
-                JSON.valueToTree(List.of(new Condition(now.toString(), "details", 1L, reason, value, type))));
+        status.withArray("conditions")
+                .removeIf(old -> old.get("type").textValue().equals(type))
+                .add(JSON.<JsonNode>valueToTree(
+                        new Condition(now.toString(), "the cause in words", 1L, reason, value, type)));
         reconciliations.reported(key, JSON.convertValue(status, KvClusterStatus.class), now);
     }
 

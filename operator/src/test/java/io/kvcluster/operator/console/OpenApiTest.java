@@ -81,6 +81,9 @@ class OpenApiTest {
         assertDocumented("/metrics", console.request("GET", "/metrics", "Accept", "application/openmetrics-text"));
         console.publishObservation();
         paths().forEach(path -> assertDocumented(path, requestPath(path)));
+        console.sample();
+        console.metrics("demo-3").serve(1, "get", "ok", 1);
+        console.sample();
         populateOptionalFields();
         console.publishBackups().publishLink();
         paths().forEach(path -> assertDocumented(path, requestPath(path)));
