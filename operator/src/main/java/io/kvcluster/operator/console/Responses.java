@@ -192,7 +192,7 @@ final class Responses {
      *
      * @param now the operator's time
      * @param recent the sum of the samples of the last seconds
-     * @param requestsPerSecond by node, in the last sample
+     * @param requestsPerSecond by node, in the period of {@code recent}
      */
     @JsonInclude(Include.NON_NULL)
     record Traffic(

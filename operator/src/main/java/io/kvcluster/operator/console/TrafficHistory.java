@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,9 +22,14 @@ final class TrafficHistory {
     /** The current figures cover this time, which steadies them. */
     private static final Duration RECENT = Duration.ofSeconds(10);
 
-    private record Interval(Instant from, Instant to, int nodes, int measured, Counts counts) {
+    /** @param requests by node */
+    private record Interval(
+            Instant from, Instant to, int nodes, int measured, Counts counts, Map<String, Long> requests) {
         Interval plus(Interval next) {
-            return new Interval(from, next.to, next.nodes, Math.min(measured, next.measured), counts.plus(next.counts));
+            Map<String, Long> sums = new HashMap<>(requests);
+            next.requests.forEach((node, count) -> sums.merge(node, count, Long::sum));
+            return new Interval(
+                    from, next.to, next.nodes, Math.min(measured, next.measured), counts.plus(next.counts), sums);
         }
 
         double seconds() {
@@ -48,7 +54,6 @@ final class TrafficHistory {
 
     private final Deque<Interval> intervals = new ArrayDeque<>();
     private Map<String, NodeReading> previous = Map.of();
-    private Map<String, Double> ratesByNode = Map.of();
     private @Nullable Instant previousAt;
 
     /**
@@ -56,27 +61,25 @@ final class TrafficHistory {
      * @param readings by pod name
      */
     void add(Instant at, int nodes, Map<String, NodeReading> readings) {
-        Map<String, Double> rates = new TreeMap<>();
-        if (previousAt == null || at.toEpochMilli() <= previousAt.toEpochMilli()) {
+        if (previousAt == null || Duration.between(previousAt, at).toMillis() <= 0) {
             intervals.clear(); // The clock was set back, if there are any.
         } else {
-            double seconds = (at.toEpochMilli() - previousAt.toEpochMilli()) / 1e3;
+            Map<String, Long> requests = new HashMap<>();
             Counts sum = Counts.NONE;
             for (Map.Entry<String, NodeReading> node : readings.entrySet()) {
                 Optional<Counts> rise =
                         Optional.ofNullable(previous.get(node.getKey())).flatMap(node.getValue()::since);
                 if (rise.isPresent()) {
                     sum = sum.plus(rise.get());
-                    rates.put(node.getKey(), (rise.get().reads() + rise.get().writes()) / seconds);
+                    requests.put(node.getKey(), rise.get().reads() + rise.get().writes());
                 }
             }
-            intervals.addLast(new Interval(previousAt, at, nodes, rates.size(), sum));
+            intervals.addLast(new Interval(previousAt, at, nodes, requests.size(), sum, requests));
         }
         intervals.removeIf(interval -> interval.from().isBefore(at.minus(KEPT)));
         if (intervals.size() > MAX_INTERVALS) {
             intervals.removeFirst();
         }
-        ratesByNode = rates;
         previous = Map.copyOf(readings);
         previousAt = at;
     }
@@ -88,6 +91,17 @@ final class TrafficHistory {
 
     /** Returns the sum of the last seconds, back to the last interval in which no node was measured. */
     Optional<Responses.Sample> recent() {
+        return recentSum().map(Interval::sample);
+    }
+
+    /** Returns the requests per second of each node that was measured in the period of {@link #recent}. */
+    Map<String, Double> ratesByNode() {
+        Map<String, Double> rates = new TreeMap<>();
+        recentSum().ifPresent(sum -> sum.requests().forEach((node, count) -> rates.put(node, count / sum.seconds())));
+        return rates;
+    }
+
+    private Optional<Interval> recentSum() {
         Interval sum = null;
         for (Interval interval : intervals.reversed()) {
             if (interval.measured() == 0 || (sum != null && sum.seconds() >= RECENT.toSeconds())) {
@@ -95,11 +109,6 @@ final class TrafficHistory {
             }
             sum = sum == null ? interval : interval.plus(sum);
         }
-        return Optional.ofNullable(sum).map(Interval::sample);
-    }
-
-    /** Returns the requests per second of each node that was measured in the last interval. */
-    Map<String, Double> ratesByNode() {
-        return ratesByNode;
+        return Optional.ofNullable(sum);
     }
 }

@@ -5,6 +5,8 @@ const condition = (cluster, type) => cluster.conditions.find(each => each.type =
 const holds = (cluster, type) => condition(cluster, type)?.status === 'True';
 const membersOf = cluster => cluster.nodes.filter(node => node.state !== 'PENDING' && node.state !== 'REPLACED');
 const downMembers = cluster => membersOf(cluster).filter(node => node.status === 'DOWN').map(node => node.name);
+/** Whether the members that do not serve are only starting or restarting. */
+const membersStart = cluster => condition(cluster, 'Available')?.reason === 'Starting' || (cluster.phase === 'Updating' && holds(cluster, 'Degraded'));
 const answer = (tone, title, ...lines) => ({ tone, title, lines });
 
 function showAnswer(id, { tone, title, lines }) {
@@ -48,6 +50,7 @@ function health(cluster) {
   }
   const degraded = condition(cluster, 'Degraded');
   const down = downMembers(cluster);
+  if (membersStart(cluster)) return answer('busy', 'Serving', census + '.', sentence(degraded.message));
   if (degraded?.status === 'True' && (degraded.reason !== 'MembersMissing' || down.length === 0)) {
     return answer('warn', 'Degraded', census + '.', sentence(degraded.message));
   }
@@ -55,7 +58,7 @@ function health(cluster) {
     const short = cluster.underReplicatedPartitions;
     return answer('warn', 'Degraded', census + ', and requests are still served.',
       some(down) + (down.length === 1 ? ' is down' : ' are down')
-        + (short ? ', so ' + short + ' of ' + cluster.partitions + ' partitions are short of replicas.' : '.'));
+        + (short ? ', so ' + (short === cluster.partitions ? 'all ' : short + ' of ') + cluster.partitions + ' partitions are short of replicas.' : '.'));
   }
   return answer('good', 'Healthy', census + ', and every partition has all its replicas.');
 }
@@ -75,14 +78,17 @@ const ROUTINE = {
   Restoring: 'Restoring a backup', InitialCopy: 'Copying from the primary', LinkPending: 'Creating the link',
 };
 
+/** The start of the remedy of a wait that is normal for now. */
+const NO_ACTION = 'no action';
+
 /** Leaves out the waits that the health or the warnings already quote. */
 function waits(cluster, now) {
   const quoted = ['Warning', 'Degraded'].filter(type => holds(cluster, type)).map(type => condition(cluster, type).message).join();
   const listed = cluster.blockedBy.filter(each => each.check !== 'Stopped' && !quoted.includes(each.message));
   return listed.length > 0 && make('ul', 'waits', ...listed.map(each => make('li', '',
     make('p', '', sentence(each.message)),
-    make('p', 'quiet', 'Next: ' + each.remedy + '.'),
-    make('p', 'quiet small', [each.object, each.since && 'for ' + ago(each.since, now), 'check ' + each.check].filter(Boolean).join(' · ')))));
+    make('p', 'quiet', each.remedy.startsWith(NO_ACTION) ? sentence(each.remedy) : 'Remedy: ' + each.remedy + '.'),
+    make('p', 'quiet small', [each.object, each.since && 'for ' + ago(each.since, now), 'reason ' + each.check].filter(Boolean).join(' · ')))));
 }
 
 function activity(cluster, now) {
@@ -99,12 +105,13 @@ function activity(cluster, now) {
       make('p', 'quiet', [under.copiesTotal > 0 && under.copiesDone + ' of ' + count(under.copiesTotal, 'replica') + ' copied',
         under.bytesLeft > 0 && 'about ' + size(under.bytesLeft) + ' left',
         under.since && 'started ' + ago(under.since, now) + ' ago'].filter(Boolean).join(' · ')),
-      under.blockedBy && make('p', 'quiet', 'Waiting for: ' + under.blockedBy + '.'), waiting);
+      under.blockedBy && make('p', 'quiet', 'Waiting: ' + under.blockedBy + '.'), waiting);
   }
   if (progressing?.status === 'True') {
-    const routine = ROUTINE[progressing.reason];
+    const routine = ROUTINE[progressing.reason] || (progressing.message.includes(NO_ACTION) && 'Waiting');
     return answer(routine ? 'busy' : 'warn', routine || 'Waiting', waiting || sentence(progressing.message));
   }
+  if (membersStart(cluster)) return answer('busy', 'Starting pods', waiting || 'No action is needed.');
   const down = downMembers(cluster);
   if (down.length > 0 && cluster.phase !== 'Stopped') {
     return answer('busy', 'Waiting for ' + count(down.length, 'member'), 'The operator waits for ' + some(down) + ' to return.', waiting);
@@ -120,7 +127,8 @@ function warnings(cluster) {
 // --- When is the last recovery point?
 
 const NOT_RECOVERABLE = {
-  SnapshotPending: ['busy', 'First snapshots under way'],
+  SnapshotPending: ['busy', 'Taking snapshots'],
+  Starting: ['busy', 'Resuming'],
   Stopped: ['idle', 'Not archiving'],
   ArchiveDenied: ['bad', 'Archive denies access'],
   ArchiveUnreachable: ['bad', 'Archive unreachable'],
@@ -138,10 +146,12 @@ function recovery(cluster, traffic, now) {
   const time = (name, value) => value && make('p', 'quiet', name + ' ', make('time', '', value));
   const times = [time('Newest', point), time('Earliest', earliestRecoveryTime), time('Next scheduled backup', nextScheduleTime)];
   if (recoverable.status === 'True') {
-    return answer('good', point ? ago(point, now) + ' ago' : 'Up to date', 'Continuous backups are on.', ...times);
+    // A node that did not report may have archived more.
+    const bound = traffic?.samples.slice(-1).some(isPartial) ? 'At most ' : '';
+    return answer('good', point ? bound + ago(point, now) + ' ago' : 'Up to date', 'Continuous backups are on.', ...times);
   }
   const [tone, title] = NOT_RECOVERABLE[recoverable.reason] || ['warn', 'Backups are behind'];
-  return answer(tone, title, point && 'The last recovery point was ' + ago(point, now) + ' ago.', sentence(recoverable.message), ...times);
+  return answer(tone, title, point && 'The last known recovery point was ' + ago(point, now) + ' ago.', sentence(recoverable.message), ...times);
 }
 
 // --- Which version runs?

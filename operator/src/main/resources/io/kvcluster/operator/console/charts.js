@@ -4,6 +4,7 @@ const MIN_SPAN_MS = 60000;
 
 const requestsOf = sample => sample.reads + sample.writes;
 const errorsOf = sample => sample.failed + sample.overloaded + sample.denied;
+const isPartial = sample => sample.nodesMeasured < sample.nodes;
 const perSecond = counted => sample => counted(sample) / sample.seconds;
 const rate = n => rounded(n) + '/s';
 const endOf = sample => Date.parse(sample.time);
@@ -18,10 +19,10 @@ const CHARTS = {
 
 let pointed = null; // position of the pointer in any chart, from 0 to 1
 
-/** Rounds up to 1, 2, 3, 4, 5, 6 or 8 times a power of ten. */
+/** Rounds up to a plain number. */
 function axisTop(value) {
   const power = 10 ** Math.floor(Math.log10(value));
-  return power * [1, 2, 3, 4, 5, 6, 8, 10].find(step => step * power >= value);
+  return power * [1, 1.5, 2, 3, 4, 5, 6, 8, 10].find(step => step * power >= value || step === 10);
 }
 
 /** Splits the samples into runs of consecutive [sample, value] pairs. */
@@ -44,7 +45,7 @@ function plot(id, samples) {
   const x = millis => (100 - 100 * (end - millis) / span).toFixed(2);
   const y = value => (100 - 100 * value / top).toFixed(2);
 
-  const shapes = samples.filter(sample => sample.nodesMeasured < sample.nodes).map(sample =>
+  const shapes = samples.filter(isPartial).map(sample =>
     shape('rect', { class: 'partial', x: x(startOf(sample)), y: 0, width: (1e5 * sample.seconds / span).toFixed(2), height: 100 }));
   series.forEach(([, className], i) => runs[i].forEach(run => {
     const left = x(startOf(run[0][0]));
@@ -68,16 +69,22 @@ function plot(id, samples) {
 }
 
 function requestRate(recent) {
-  return requestsOf(recent) === 0 ? answer('idle', 'No requests', 'None in the last ' + duration(recent.seconds * 1000) + '.')
-    : answer('idle', rounded(requestsOf(recent) / recent.seconds) + ' per second',
-      rounded(recent.reads / recent.seconds) + ' reads and ' + rounded(recent.writes / recent.seconds) + ' writes per second.');
+  const period = 'the last ' + duration(recent.seconds * 1000);
+  if (requestsOf(recent) === 0) return answer('idle', 'No requests', 'None in ' + period + '.');
+  if (requestsOf(recent) < recent.seconds) {
+    return answer('idle', count(requestsOf(recent), 'request'), count(recent.reads, 'read') + ' and ' + count(recent.writes, 'write') + ' in ' + period + '.');
+  }
+  return answer('idle', rounded(requestsOf(recent) / recent.seconds) + ' per second',
+    rounded(recent.reads / recent.seconds) + ' reads and ' + rounded(recent.writes / recent.seconds) + ' writes per second.');
 }
 
 function errorCount(samples, recent) {
   const measured = samples.filter(sample => sample.nodesMeasured > 0);
   const sum = counted => measured.reduce((total, sample) => total + counted(sample), 0);
   const period = 'the last ' + duration(endOf(samples.at(-1)) - startOf(samples[0]));
-  if (sum(errorsOf) === 0) return answer('idle', 'No errors', 'None in ' + period + '.');
+  if (sum(errorsOf) === 0) {
+    return answer('idle', 'No errors', 'None in ' + period + (samples.some(isPartial) ? ', on the nodes that reported.' : '.'));
+  }
   const failed = sum(sample => sample.failed);
   const causes = [[failed, 'failed (' + rounded(Math.max(0.001, 100 * failed / Math.max(1, sum(requestsOf)))) + '%)'],
     [sum(sample => sample.overloaded), 'rejected for overload'], [sum(sample => sample.denied), 'denied access']];
@@ -102,8 +109,8 @@ function showTraffic(traffic) {
   showAnswer('errors', errors && (recent || samples.some(errorsOf)) ? errors : unknown);
   showAnswer('latency', recent ? requestTime(recent) : unknown);
   Object.keys(CHARTS).forEach(id => plot(id, samples));
-  $('coverage').hidden = !samples.some(sample => sample.nodesMeasured < sample.nodes);
-  fill($('coverage'), make('i'), (last && last.nodesMeasured < last.nodes
+  $('coverage').hidden = !samples.some(isPartial);
+  fill($('coverage'), make('i'), (last && isPartial(last)
     ? 'The figures cover ' + last.nodesMeasured + ' of ' + count(last.nodes, 'node') + '. ' : '')
     + 'In the shaded periods, some nodes were down, starting or did not report.');
 }

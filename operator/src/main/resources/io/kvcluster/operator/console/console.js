@@ -184,7 +184,7 @@ function nodeStatus(node, cluster) {
   if (node.status === 'DOWN') {
     if (cluster.phase === 'Stopped' || cluster.phase === 'Stopping') return ['quiet', 'Stopped'];
     if (node.state === 'PENDING') return ['quiet', 'Not running'];
-    return condition(cluster, 'Available')?.reason === 'Starting' ? ['busy', 'Starting'] : ['bad', 'Down'];
+    return membersStart(cluster) ? ['busy', 'Starting'] : ['bad', 'Down'];
   }
   if (node.phase === 'FAILED') return ['bad', 'Failed'];
   if (node.phase === 'DRAINING') return ['busy', 'Stopping'];

@@ -305,7 +305,7 @@ class ConsoleCheck {
                         "To 6 members",
                         "0 of 40 replicas copied",
                         "about 3.0 MiB left",
-                        "Waiting for: a proof");
+                        "Waiting: a proof");
         assertThat(browser.count("#moves li")).isEqualTo(moving.length);
         String joining = console.world.ring().members().getLast().getName();
         assertThat(browser.text("#moves li:first-child"))
@@ -314,7 +314,7 @@ class ConsoleCheck {
         assertThat(browser.text("#members tr[data-member='" + joining + "']")).contains("Joining");
         assertThat(browser.text(".waits"))
                 .as("cluster messages are rendered as text, never as markup")
-                .contains("WaitingForMembers", "<img src=x onerror=alert(1)>", "Next: the pod starts");
+                .contains("WaitingForMembers", "<img src=x onerror=alert(1)>", "Remedy: the pod starts");
         assertThat(browser.count(".waits img")).isZero();
         look("scaling");
         browser.screen(1300, 900, true);
