@@ -43,12 +43,16 @@ final class Columns {
                 Column.NAME,
                 Column.field("Type", "spec", "type"),
                 Column.text("Cluster-IP", o -> Column.orNone(Json.text(o, "spec", "clusterIP"))),
-                Column.text("External-IP", o -> "<none>"),
+                Column.text(
+                        "External-IP",
+                        o -> Json.text(o, "spec", "type").equals("LoadBalancer") ? "<pending>" : "<none>"),
                 Column.text(
                         "Port(s)",
                         o -> Column.orNone(join(
                                 Json.at(o, "spec", "ports"),
-                                port -> Json.text(port, "port") + "/" + Json.text(port, "protocol")))),
+                                port -> Json.text(port, "port")
+                                        + (port.has("nodePort") ? ":" + Json.text(port, "nodePort") : "") + "/"
+                                        + Json.text(port, "protocol")))),
                 Column.AGE,
                 Column.wide("Selector", o -> selector(Json.at(o, "spec", "selector"))));
     }

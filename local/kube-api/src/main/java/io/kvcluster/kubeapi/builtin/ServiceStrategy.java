@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Assigns a Service's cluster IP and default target ports. Cluster IPs are not routable in local mode. */
+/** Assigns a Service's cluster IP, node ports and default target ports. Neither address is routable in local mode. */
 final class ServiceStrategy implements KindStrategy {
     private static final int MAX_ADDRESSES = 250 * 250;
 
@@ -24,6 +24,7 @@ final class ServiceStrategy implements KindStrategy {
                 ((ObjectNode) port).set("targetPort", port.path("port"));
             }
         }
+        NodePorts.assign(object, old, tx);
         if (Json.text(spec, "type").equals("ExternalName")) {
             return;
         }

@@ -133,6 +133,10 @@ public final class ApiServer implements AutoCloseable {
     }
 
     private static void openApi(ApiExchange call, Catalog catalog, List<String> path) throws IOException {
+        if (path.equals(List.of("openapi", "v2"))) {
+            call.respond(200, OpenApi.V2_TYPE, OpenApi.emptyV2());
+            return;
+        }
         if (path.size() < 2 || !path.get(1).equals("v3")) {
             throw ApiError.noSuchPath();
         }

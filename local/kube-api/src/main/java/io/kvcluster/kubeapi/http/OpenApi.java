@@ -12,7 +12,17 @@ import io.kvcluster.kubeapi.kind.ResourceKind;
  * kinds.
  */
 final class OpenApi {
+    static final String V2_TYPE = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
+
     private OpenApi() {}
+
+    /**
+     * Returns a version 2 document in protobuf that has only its first field, {@code swagger}. kubectl downloads it for
+     * a kind that version 3 lacks, and reports that kind as unknown only if the download succeeds.
+     */
+    static byte[] emptyV2() {
+        return new byte[] {0x0a, 3, '2', '.', '0'};
+    }
 
     static ObjectNode index(Catalog catalog) {
         ObjectNode paths = Json.object();

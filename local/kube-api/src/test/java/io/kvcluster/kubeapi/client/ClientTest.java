@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,6 +74,37 @@ class ClientTest {
                 .containsExactly("2");
         client.configMaps().withName("a").delete();
         assertThat(client.configMaps().withName("a").get()).isNull();
+    }
+
+    @Test
+    void anExposedServiceKeepsItsNodePortsUntilItIsInternalAgain() {
+        assertThat(applyService("a", "NodePort", 30000)).containsExactly(30001, 30000);
+        assertThat(applyService("b", "LoadBalancer", null)).containsExactly(30002, 30003);
+        assertThat(applyService("a", "LoadBalancer", null)).containsExactly(30001, 30000);
+        assertThat(applyService("a", "ClusterIP", null)).containsOnlyNulls();
+    }
+
+    private List<Integer> applyService(String name, String type, @Nullable Integer fixed) {
+        Service service = new ServiceBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .endMetadata()
+                .withNewSpec()
+                .withType(type)
+                .addNewPort()
+                .withName("x")
+                .withPort(1)
+                .endPort()
+                .addNewPort()
+                .withName("y")
+                .withPort(2)
+                .withNodePort(fixed)
+                .endPort()
+                .endSpec()
+                .build();
+        return client.resource(service).serverSideApply().getSpec().getPorts().stream()
+                .map(ServicePort::getNodePort)
+                .toList();
     }
 
     @Test

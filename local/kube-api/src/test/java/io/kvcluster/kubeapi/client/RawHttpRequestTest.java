@@ -87,6 +87,15 @@ class RawHttpRequestTest {
     }
 
     @Test
+    void servesTheOpenApiV2DocumentThatKubectlNeedsToNameAnUnknownKind() throws Exception {
+        try (TestApi api = TestApi.start(folder)) {
+            assertThat(send(api, "GET /openapi/v2", host(api)))
+                    .startsWith("HTTP/1.1 200")
+                    .contains("v2.v1.0+protobuf");
+        }
+    }
+
+    @Test
     void rejectsProtobufAndSuggestsAlternative() throws Exception {
         try (TestApi api = TestApi.start(folder)) {
             assertThat(send(
