@@ -48,7 +48,8 @@ public record LocalConfig(
                     resp == 0 ? 0 : resp + index);
         }
 
-        private static void check(String name, int port) {
+        /** @throws IllegalArgumentException if the port is out of range */
+        public static void check(String name, int port) {
             if (port < 0 || port > 65535) {
                 throw new IllegalArgumentException(
                         name + " port " + port + " is invalid: must be between 0 and 65535 (0 selects a free port)");

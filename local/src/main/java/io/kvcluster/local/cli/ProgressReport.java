@@ -12,11 +12,15 @@ import io.kvcluster.local.LocalException;
 import io.kvcluster.local.kubelet.RunningPod;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Prints startup progress while waiting for a KvCluster to become available. */
 final class ProgressReport {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(5);
+    /** The reasons of the Available condition during a normal start. A new cluster has no condition. */
+    private static final Set<String> STARTING = Set.of("", "NoRing", "Starting");
 
     private final LocalCluster cluster;
     private final PrintWriter out;
@@ -64,12 +68,16 @@ final class ProgressReport {
             if (isAvailable && Math.min(ready, reportedReady) >= wanted) {
                 ports.refresh();
                 print(name.name() + ": available");
+                awaitSettled(name);
                 return;
             }
             boolean onlyWarmsUp = warming > 0
                     && ready + warming >= wanted
                     && (isAvailable || Json.text(available, "reason").equals("WarmingUp"));
             String reason = isAvailable ? "" : Json.text(available, "message");
+            if (ready + warming < wanted && (isAvailable || STARTING.contains(Json.text(available, "reason")))) {
+                reason = "pods are starting";
+            }
             if (onlyWarmsUp) {
                 reason = "requests are served, nodes warm up"
                         + ports.portsOf(name)
@@ -84,6 +92,18 @@ final class ProgressReport {
                 throw new LocalException("the cluster is not available after " + timeout.toSeconds() + " s: " + lastLine
                         + ". See the pod logs in " + cluster.kubeconfig().resolveSibling("logs")
                         + ", or allow more time with --wait SECONDS.");
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    /** The status of the last member lags behind its pod, which would make a normal start look degraded. */
+    private void awaitSettled(ClusterName name) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
+        while (System.nanoTime() - deadlineNanos < 0) {
+            ObjectNode found = cluster.resources().get(cluster.kvClusterKind(), name.namespace(), name.name());
+            if (!Json.text(condition(found, "Degraded"), "status").equals("True")) {
+                return;
             }
             Thread.sleep(POLL_INTERVAL);
         }

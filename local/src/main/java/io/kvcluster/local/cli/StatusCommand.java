@@ -11,7 +11,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
-        description = "List the KvClusters, their ports and the pods of the local cluster.")
+        description =
+                "List the KvClusters, their ports and the pods of the local cluster, and print the URL of its console.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class StatusCommand implements Callable<Integer> {
     @Spec
@@ -29,6 +30,7 @@ final class StatusCommand implements Callable<Integer> {
             out.print(TextTable.of(api.table("/api/v1/pods")));
         }
         out.println();
+        ConsolePort.print(folder, out);
         out.println("export KUBECONFIG=" + ShellWord.quote(folder.kubeconfig()));
         return 0;
     }

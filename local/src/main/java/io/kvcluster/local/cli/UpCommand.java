@@ -15,7 +15,9 @@ import io.kvcluster.local.StorageNodes;
 import io.kvcluster.local.kubelet.ImageCommand;
 import io.kvcluster.operator.Operator;
 import io.kvcluster.operator.OperatorConfig;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -97,6 +99,14 @@ final class UpCommand implements Callable<Integer> {
     private int apiPort;
 
     @Option(
+            names = "--console-port",
+            paramLabel = "PORT",
+            defaultValue = "18080",
+            description =
+                    "Localhost port for the web console of all KvClusters. If it is in use, or 0, a free port is selected (default: ${DEFAULT-VALUE}).")
+    private int consolePort;
+
+    @Option(
             names = "--node-class-path",
             paramLabel = "PATH",
             description =
@@ -118,7 +128,7 @@ final class UpCommand implements Callable<Integer> {
                     "Maximum time to wait for each KvCluster to become available, in seconds or as a duration such as 5m (default: ${DEFAULT-VALUE}).")
     private Duration maxWait = Duration.ZERO;
 
-    private volatile String consoleUrl = "";
+    private volatile int operatorPort;
 
     /** Creates the nodes' AOT cache for later starts. It begins once the clusters are ready, so that it delays nothing. */
     private final Thread training =
@@ -135,9 +145,11 @@ final class UpCommand implements Callable<Integer> {
         LocalCluster cluster = LocalCluster.start(config);
         Thread hook = new Thread(() -> stop(cluster, out, closed), "stop");
         Runtime.getRuntime().addShutdownHook(hook);
+        ConsolePort.open(folder, consolePort, new InetSocketAddress("127.0.0.1", operatorPort), out);
         folder.markUp();
         ProgressReport progress = new ProgressReport(cluster, out);
         progress.print("Kubernetes API at " + cluster.url() + ", state directory " + folder.path());
+        ConsolePort.print(folder, out);
         Optional<ExampleFile> file = Optional.ofNullable(example).map(ExampleFile::new);
         List<ClusterName> first =
                 new ArrayList<>(file.map(ExampleFile::clusters).orElse(List.of()));
@@ -169,6 +181,7 @@ final class UpCommand implements Callable<Integer> {
 
     private LocalConfig.Ports ports() {
         try {
+            LocalConfig.Ports.check("console", consolePort);
             return new LocalConfig.Ports(apiPort, httpPort, grpcPort, httpsPort, respPort);
         } catch (IllegalArgumentException e) {
             throw new LocalException(String.valueOf(e.getMessage()), e);
@@ -186,7 +199,7 @@ final class UpCommand implements Callable<Integer> {
 
     private AutoCloseable startOperator(io.fabric8.kubernetes.client.KubernetesClient client) {
         Operator operator = Operator.start(OperatorConfig.inProcess(StorageNodes.IMAGE), client);
-        consoleUrl = "http://localhost:" + operator.httpPort() + "/console";
+        operatorPort = operator.httpPort();
         return operator;
     }
 
@@ -194,7 +207,8 @@ final class UpCommand implements Callable<Integer> {
         return cluster.resources().list(cluster.kvClusterKind(), "");
     }
 
-    private void printNextSteps(LocalCluster cluster, Optional<PortTable.Pair> first, PrintWriter out) {
+    private void printNextSteps(LocalCluster cluster, Optional<PortTable.Pair> first, PrintWriter out)
+            throws IOException {
         ResourceKind kind = cluster.kvClusterKind();
         out.println();
         out.println("$ kubectl get kvclusters");
@@ -218,7 +232,7 @@ final class UpCommand implements Callable<Integer> {
             out.println(
                     "  " + kv + " local kill NODE" + folder.option() + "      # the node restarts and keeps its data");
         }
-        out.println("Web console: " + consoleUrl);
+        ConsolePort.print(folder, out);
         out.println("Ctrl-C stops everything. Data is kept for the next start.");
         out.flush();
     }

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.File;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +71,7 @@ class LocalMainTest {
         assertThat(answer.code()).isEqualTo(1);
         assertThat(answer.err())
                 .contains("http port 99999 is invalid: must be between 0 and 65535 (0 selects a free port)");
+        assertThat(kvLocal("up", dir(), "--console-port", "-1").err()).contains("console port -1 is invalid");
     }
 
     @Test
@@ -96,7 +99,7 @@ class LocalMainTest {
         Path example = Files.writeString(
                 folder.resolve("bad.yaml"),
                 "apiVersion: kvcluster.io/v1beta1\nkind: KvCluster\nmetadata: {name: x}\nspec: {replicas: 99}\n");
-        Process up = up("--example", example.toString());
+        Process up = up("--example", example.toString(), "--console-port=0");
         assertThat(up.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(up.exitValue()).isEqualTo(1);
         assertThat(new String(up.getErrorStream().readAllBytes()))
@@ -106,13 +109,20 @@ class LocalMainTest {
     @Test
     @Tag("tier2")
     void upRunsUntilDownAndLeavesNoProcesses() throws Exception {
-        Process up = up("--empty");
+        int consolePort;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            consolePort = free.getLocalPort();
+        }
+        Process up = up("--empty", "--console-port=" + consolePort);
         try {
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> kvLocal("status", dir()).code() == 0);
             assertThat(kvLocal("status", dir()).out()).contains("NAME   READY   RF", "KUBECONFIG=" + folder);
             assertThat(kvLocal("logs", dir(), "none").err()).contains("pods \"none\" not found");
+            assertThat(workingConsole().getPort()).isEqualTo(consolePort);
+            assertThat(kubectlApply("{apiVersion: kvcluster.io/v1beta1, kind: KVCluster, metadata: {name: x}}"))
+                    .contains("no matches for kind \"KVCluster\"");
 
             CommandResult down = kvLocal("down", dir());
             assertThat(down.out()).contains("Stopped. Data is kept in " + folder);
@@ -124,6 +134,57 @@ class LocalMainTest {
             assertThat(folder.resolve("objects.journal")).isNotEmptyFile();
         } finally {
             up.destroyForcibly();
+        }
+    }
+
+    /** Returns the URL that "kv local status" prints, after checking that it serves the console. */
+    private URI workingConsole() throws Exception {
+        URI url = URI.create(kvLocal("status", dir()).out().replaceFirst("(?s).*Web console: (\\S+).*", "$1"));
+        try (InputStream page = url.toURL().openStream()) {
+            assertThat(page).asString(StandardCharsets.UTF_8).contains("<title>kvcluster</title>");
+        }
+        return url;
+    }
+
+    private String kubectlApply(String manifest) throws Exception {
+        Path file = Files.writeString(folder.resolve("manifest.yaml"), "---\n" + manifest);
+        Process kubectl = new ProcessBuilder(
+                        "kubectl",
+                        "--kubeconfig=" + folder.resolve("kubeconfig"),
+                        "--cache-dir=" + folder.resolve("cache"),
+                        "apply",
+                        "-f",
+                        file.toString())
+                .redirectErrorStream(true)
+                .start();
+        return new String(kubectl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    @Tag("tier2")
+    void theDefaultClusterStartsWithBackupsAndAConsoleEvenIfItsPortIsBusy() throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            Process up =
+                    up("--example=../examples/local.yaml", "--resp-port=0", "--console-port=" + taken.getLocalPort());
+            try {
+                Awaitility.await()
+                        .atMost(Duration.ofSeconds(60))
+                        .untilAsserted(() ->
+                                assertThat(folder.resolve("up.out")).content().contains("pods are starting"));
+                assertThat(folder.resolve("up.out"))
+                        .content()
+                        .contains(
+                                "port " + taken.getLocalPort() + " on localhost is not available",
+                                "Web console: " + workingConsole());
+                Awaitility.await()
+                        .ignoreExceptions()
+                        .atMost(Duration.ofSeconds(60))
+                        .untilAsserted(() -> assertThat(folder.resolve("volumes"))
+                                .isDirectoryContaining("glob:**/default.demo-backups.*"));
+            } finally {
+                kvLocal("down", dir());
+                up.destroyForcibly();
+            }
         }
     }
 
