@@ -7,6 +7,9 @@ const membersOf = cluster => cluster.nodes.filter(node => node.state !== 'PENDIN
 const downMembers = cluster => membersOf(cluster).filter(node => node.status === 'DOWN').map(node => node.name);
 /** Whether the members that do not serve are only starting or restarting. */
 const membersStart = cluster => condition(cluster, 'Available')?.reason === 'Starting' || (cluster.phase === 'Updating' && holds(cluster, 'Degraded'));
+/** A newly started operator keeps the previous conditions until it has tried to reach every member. */
+const isUnconfirmed = cluster => holds(cluster, 'Available') && (membersOf(cluster).every(node => node.status !== 'UP')
+  || (!holds(cluster, 'Degraded') && membersOf(cluster).some(node => node.status === 'UNKNOWN')));
 const answer = (tone, title, ...lines) => ({ tone, title, lines });
 
 function showAnswer(id, { tone, title, lines }) {
@@ -48,6 +51,7 @@ function health(cluster) {
     const [tone, title, text] = NOT_SERVING[available.reason] || ['bad', 'Unavailable', null];
     return answer(tone, title, tone === 'bad' && census + '. Some or all requests fail.', text || sentence(available.message));
   }
+  if (isUnconfirmed(cluster)) return answer('busy', 'Checking', 'The operator has reached ' + up + ' of ' + count(members.length, 'member') + ' so far.');
   const degraded = condition(cluster, 'Degraded');
   const down = downMembers(cluster);
   if (membersStart(cluster)) return answer('busy', 'Serving', census + '.', sentence(degraded.message));
@@ -56,7 +60,7 @@ function health(cluster) {
   }
   if (down.length > 0) {
     const short = cluster.underReplicatedPartitions;
-    return answer('warn', 'Degraded', census + ', and requests are still served.',
+    return answer('warn', 'Degraded', census + (holds(cluster, 'Degraded') ? ', and requests are still served.' : '.'),
       some(down) + (down.length === 1 ? ' is down' : ' are down')
         + (short ? ', so ' + (short === cluster.partitions ? 'all ' : short + ' of ') + cluster.partitions + ' partitions are short of replicas.' : '.'));
   }
@@ -81,13 +85,19 @@ const ROUTINE = {
 /** The start of the remedy of a wait that is normal for now. */
 const NO_ACTION = 'no action';
 
+/** A routine wait needs a remedy only if it lasts. */
+function remedy(wait, now) {
+  if (wait.remedy.startsWith(NO_ACTION)) return sentence(wait.remedy);
+  return ROUTINE[wait.check] && now - Date.parse(wait.since) < 60000 ? '' : 'Remedy: ' + wait.remedy + '.';
+}
+
 /** Leaves out the waits that the health or the warnings already quote. */
 function waits(cluster, now) {
   const quoted = ['Warning', 'Degraded'].filter(type => holds(cluster, type)).map(type => condition(cluster, type).message).join();
   const listed = cluster.blockedBy.filter(each => each.check !== 'Stopped' && !quoted.includes(each.message));
   return listed.length > 0 && make('ul', 'waits', ...listed.map(each => make('li', '',
     make('p', '', sentence(each.message)),
-    make('p', 'quiet', each.remedy.startsWith(NO_ACTION) ? sentence(each.remedy) : 'Remedy: ' + each.remedy + '.'),
+    make('p', 'quiet', remedy(each, now)),
     make('p', 'quiet small', [each.object, each.since && 'for ' + ago(each.since, now), 'reason ' + each.check].filter(Boolean).join(' · ')))));
 }
 
@@ -111,6 +121,7 @@ function activity(cluster, now) {
     const routine = ROUTINE[progressing.reason] || (progressing.message.includes(NO_ACTION) && 'Waiting');
     return answer(routine ? 'busy' : 'warn', routine || 'Waiting', waiting || sentence(progressing.message));
   }
+  if (isUnconfirmed(cluster)) return answer('busy', 'Connecting to the members', waiting);
   if (membersStart(cluster)) return answer('busy', 'Starting pods', waiting || 'No action is needed.');
   const down = downMembers(cluster);
   if (down.length > 0 && cluster.phase !== 'Stopped') {

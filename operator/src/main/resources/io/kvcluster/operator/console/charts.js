@@ -94,7 +94,7 @@ function errorCount(samples, recent) {
 
 function requestTime(recent) {
   return recent.p99Millis === undefined ? answer('idle', '–', 'There were no requests to time.')
-    : answer('idle', latency(recent.p99Millis), '99% are faster, and half take under ' + latency(recent.medianMillis) + '.');
+    : answer('idle', '≈ ' + latency(recent.p99Millis), '99% are faster, and half take under ' + latency(recent.medianMillis) + '.');
 }
 
 /** @param traffic null while the operator has not responded */

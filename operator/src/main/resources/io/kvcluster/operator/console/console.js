@@ -180,7 +180,7 @@ function cell(name, className, ...inside) {
 function nodeStatus(node, cluster) {
   if (node.state === 'LOST_STORE') return ['bad', 'Data lost'];
   if (node.state === 'REPLACED') return ['warn', 'Being replaced'];
-  if (node.status === 'UNKNOWN') return ['busy', 'Connecting'];
+  if (node.status === 'UNKNOWN' || (node.status === 'DOWN' && isUnconfirmed(cluster))) return ['busy', 'Connecting'];
   if (node.status === 'DOWN') {
     if (cluster.phase === 'Stopped' || cluster.phase === 'Stopping') return ['quiet', 'Stopped'];
     if (node.state === 'PENDING') return ['quiet', 'Not running'];
@@ -206,7 +206,7 @@ function members(cluster, colours, now) {
     const [tone, words] = nodeStatus(node, cluster);
     const row = make('tr', '',
       cell('', '', swatch, node.name, detail(node.zone, node.address, mixed && node.version)),
-      cell('', tone, words, detail(node.since && (up ? 'reachable' : 'silent') + ' for ' + ago(up ? node.since : node.lastHeartbeat || node.since, now),
+      cell('', tone, words, detail(node.since && (up || tone === 'bad') && (up ? 'reachable' : 'silent') + ' for ' + ago(up ? node.since : node.lastHeartbeat || node.since, now),
         up && node.phase !== 'SERVING' && node.phaseMessage,
         up && node.state !== 'PENDING' && node.ringEpoch < cluster.ringEpoch - 1 && 'has the old ring ' + node.ringEpoch)),
       cell('Requests', 'n', up && node.state !== 'REPLACED' && Object.hasOwn(rates, node.name) ? rate(rates[node.name]) : '–'),

@@ -279,6 +279,10 @@ class ConsoleCheck {
         assertThat(browser.text("#ringText")).contains("Not up (grey with a red edge): " + pod);
         console.world.liveness(pod, Liveness.UP);
         soon().until(() -> browser.count("#ring path.down") == 0);
+
+        // After a restart of the operator, the status is still that of its predecessor.
+        console.world.liveness(pod, Liveness.UNKNOWN);
+        soon().until(() -> browser.text("#health .title").equals("Checking"));
     }
 
     @Test
@@ -314,9 +318,13 @@ class ConsoleCheck {
         assertThat(browser.text("#members tr[data-member='" + joining + "']")).contains("Joining");
         assertThat(browser.text(".waits"))
                 .as("cluster messages are rendered as text, never as markup")
-                .contains("WaitingForMembers", "<img src=x onerror=alert(1)>", "Remedy: the pod starts");
+                .contains("WaitingForMembers", "<img src=x onerror=alert(1)>");
+        assertThat(browser.text(".waits")).as("a routine wait has just begun").doesNotContain("Remedy");
         assertThat(browser.count(".waits img")).isZero();
         look("scaling");
+        console.now = console.now.plusSeconds(61);
+        soon().until(() -> browser.text(".waits").contains("Remedy: the pod starts"));
+        console.now = FakeKubernetes.NOW;
         browser.screen(1300, 900, true);
         browser.screenshot(SCREENSHOTS.resolve("dark.png"));
     }
