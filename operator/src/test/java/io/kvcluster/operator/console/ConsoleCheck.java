@@ -215,6 +215,12 @@ class ConsoleCheck {
         assertThat(browser.text("#recovery .title")).isEqualTo("7 s ago");
         assertThat(browser.count("#coverage[hidden]")).isEqualTo(1);
         look("healthy");
+        browser.screen(1300, 900, true);
+        browser.screenshot(SCREENSHOTS.resolve("dark.png"));
+        browser.evaluate(
+                "document.querySelector('#errors .plot').dispatchEvent(new PointerEvent('pointermove', {clientX: 650}))");
+        assertThat(browser.text("#requests .legend")).contains("writes 1,200/s");
+        browser.evaluate("document.querySelector('#errors .plot').dispatchEvent(new PointerEvent('pointerleave'))");
 
         String pod = console.world.expectedPods().getLast();
         console.world.dead(pod);
@@ -324,9 +330,6 @@ class ConsoleCheck {
         look("scaling");
         console.now = console.now.plusSeconds(61);
         soon().until(() -> browser.text(".waits").contains("Remedy: the pod starts"));
-        console.now = FakeKubernetes.NOW;
-        browser.screen(1300, 900, true);
-        browser.screenshot(SCREENSHOTS.resolve("dark.png"));
     }
 
     @Test
