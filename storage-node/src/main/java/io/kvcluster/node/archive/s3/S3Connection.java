@@ -89,7 +89,8 @@ final class S3Connection {
             try {
                 client = new Client(credentials, certificates, newClient(credentials, httpClient(certificates)));
             } catch (RuntimeException failure) {
-                throw new IOException("cannot create a client for " + bucket.server() + ": " + failure, failure);
+                throw new IOException(
+                        "cannot create a client for " + bucket.server() + ": " + failure.getMessage(), failure);
             }
         }
         return client;

@@ -120,8 +120,7 @@ record S3Failure(S3Bucket bucket, S3Action action, String name, AwsCredentials c
         List<Throwable> causes = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
                 .toList();
-        String detail = quote(Objects.requireNonNullElse(
-                causes.getLast().getMessage(), causes.getLast().toString()));
+        String detail = quote(Objects.requireNonNullElse(causes.getLast().getMessage(), "no details"));
         String server = bucket.server();
         if (has(causes, AbortedException.class)) {
             return new InterruptedIOException(message("the request was interrupted"));

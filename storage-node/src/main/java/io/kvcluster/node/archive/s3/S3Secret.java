@@ -60,8 +60,7 @@ record S3Secret(Path directory) {
             return "";
         } catch (IOException failure) {
             throw new ArchiveDeniedException(
-                    "cannot read " + file + " (" + failure + "). Check that the pod's user may read the Secret's files",
-                    failure);
+                    "cannot read " + file + ". Check that the pod's user may read the Secret's files", failure);
         }
     }
 }
