@@ -1,6 +1,7 @@
 package io.kvcluster.node;
 
 import io.kvcluster.node.config.NodeConfig;
+import io.kvcluster.node.seams.NativeLibraries;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.telemetry.Logging;
 import io.kvcluster.node.warmup.Training;
@@ -46,7 +47,7 @@ public final class NodeMain {
         } catch (StoreException refused) {
             LOG.error("event=start-failed kind={} reason=\"{}\"", refused.kind(), refused.getMessage());
             System.exit(exitCode(refused.kind()));
-        } catch (IOException failed) {
+        } catch (IOException | NativeLibraries.Unavailable failed) {
             LOG.error("event=start-failed reason=\"{}\"", failed.getMessage());
             System.exit(EXIT_FAILED);
         } catch (InterruptedException interrupted) {
@@ -58,9 +59,10 @@ public final class NodeMain {
 
     private static int train(Path directory) {
         try {
+            NativeLibraries.requireTls();
             Training.run(directory, ScratchMember.starter(2, Optional.of(Training.REDIS)));
             return 0;
-        } catch (Exception failed) {
+        } catch (Exception | NativeLibraries.Unavailable failed) {
             LOG.error("event=training-failed", failed);
             return EXIT_FAILED;
         }
@@ -88,6 +90,7 @@ public final class NodeMain {
         Thread.UncaughtExceptionHandler original = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler(NodeMain::uncaughtDuringStart);
         Optional.ofNullable(config.securityDir()).ifPresent(TlsPreload::start);
+        NativeLibraries.epollProblem().ifPresent(problem -> LOG.warn("event=epoll-unavailable reason=\"{}\"", problem));
         Node node = Node.start(config);
         Thread.setDefaultUncaughtExceptionHandler(original);
         CountDownLatch stopped = new CountDownLatch(1);

@@ -8,6 +8,7 @@ import io.kvcluster.node.peer.PeerPortListener;
 import io.kvcluster.node.rpc.ClientSecurity;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.NativeLibraries;
 import io.kvcluster.node.security.MountedSecurity;
 import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.node.telemetry.SecurityMetrics;
@@ -68,6 +69,7 @@ final class SecurityComponents {
         MountedSecurity mounted = new MountedSecurity(
                 () -> MountedFiles.read(directory, SecurityVolume.FILES), environment.clock(), metrics::reloadFailed);
         Optional<SecurityVolume> first = mounted.load();
+        NativeLibraries.requireTls();
         return new SecurityComponents(
                 NodeSecurity.of(first.isPresent() ? first.get() : awaitValid(mounted, health, probes)),
                 Optional.of(mounted),

@@ -3,6 +3,9 @@ package io.kvcluster.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.security.TestVolumes;
+import io.kvcluster.proto.security.ClientAuthMode;
+import io.kvcluster.proto.security.PeerTlsStage;
 import io.kvcluster.resolver.ConflictResolver;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,8 +90,48 @@ class StartupFailureIT {
         assertThat(runUntilExit("-XX:MaxDirectMemorySize=1m")).contains("event=start-failed", "OutOfMemoryError");
     }
 
-    /** Returns the log. */
+    @ParameterizedTest
+    @CsvSource({
+        "TLS, file, it is not a directory",
+        "Lua scripts, file/below, it is not a directory",
+        "Lua scripts, /proc, it is not writable"
+    })
+    void anUnusableDirectoryForNativeLibrariesIsExplained(String feature, String name, String cause) throws Exception {
+        Files.createFile(directory.resolve("file"));
+        Path unusable = directory.resolve(name);
+
+        assertThat(runUntilExit("-Dio.netty.native.workdir=" + unusable, enable(feature)))
+                .contains("event=start-failed reason=\"cannot load the native library for " + feature + " from "
+                        + unusable + ": " + cause)
+                .contains("-Dio.netty.native.workdir=DIRECTORY", "event=epoll-unavailable")
+                .doesNotContain("\tat ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TLS", "Lua scripts"})
+    void aPlatformWithoutNativeLibrariesIsExplained(String feature) throws Exception {
+        assertThat(runUntilExit("-Dos.arch=s390x", enable(feature)))
+                .contains("event=start-failed reason=\"cannot load the native library for " + feature)
+                .contains("Linux on amd64 or arm64", "s390x")
+                .doesNotContain("\tat ");
+    }
+
+    private Map<String, String> enable(String feature) throws IOException {
+        if (!feature.equals("TLS")) {
+            return Map.of("KV_RESP_PORT", "0", "KV_RESP_SCRIPTS", "true");
+        }
+        Path security = directory.resolve("security");
+        TestVolumes.write(
+                TestVolumes.volume(TestVolumes.newCa(), PeerTlsStage.STRICT, ClientAuthMode.REQUIRED), security);
+        return Map.of("KV_SECURITY_DIR", security.toString());
+    }
+
     private String runUntilExit(String flag) throws IOException, InterruptedException {
+        return runUntilExit(flag, Map.of());
+    }
+
+    /** Returns the log. */
+    private String runUntilExit(String flag, Map<String, String> variables) throws IOException, InterruptedException {
         Path log = directory.resolve("node.log");
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
@@ -105,6 +148,7 @@ class StartupFailureIT {
                         "KV_PARTITIONS", "8",
                         "KV_DATA_DIR", directory.resolve("data").toString(),
                         "KV_RESOLVER_DIR", directory.toString()));
+        builder.environment().putAll(variables);
         Process node = builder.start();
         try {
             boolean exited = node.waitFor(60, TimeUnit.SECONDS);
