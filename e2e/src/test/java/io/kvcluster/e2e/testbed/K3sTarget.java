@@ -36,7 +36,10 @@ final class K3sTarget extends KubernetesTarget {
                 "--disable=traefik",
                 "--disable=metrics-server",
                 "--disable-network-policy",
-                "--kubelet-arg=sync-frequency=15s");
+                "--kubelet-arg=sync-frequency=15s",
+                // The kubelet measures the host's disk, and would delete the imported images once it is 85% full.
+                "--kubelet-arg=image-gc-high-threshold=100",
+                "--kubelet-arg=eviction-hard=imagefs.available<1Gi,nodefs.available<1Gi");
         container.start();
         load(container, Settings.operatorImage());
         load(container, Settings.nodeImage());
