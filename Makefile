@@ -35,6 +35,9 @@ NGINX ?= $(shell command -v nginx || command -v /usr/sbin/nginx)
 PROMETHEUS ?= $(shell command -v prometheus)
 REDIS_SERVER ?= $(shell command -v valkey-server || command -v redis-server)
 need = @test -n "$($(1))" || { echo "make $(MAKECMDGOALS) needs $(2): run apt-get install $(2), or set $(1)=/path" >&2; exit 1; }
+# Fails before a long build if one of the target's TOOLS is missing.
+tools:
+	@for tool in $(TOOLS); do command -v $$tool > /dev/null || { echo "make $(MAKECMDGOALS) needs $$tool, which is not installed or not on the PATH" >&2; exit 1; }; done
 # Fails if the caller has set one of these variables, which the target would ignore.
 reject = $(foreach name,$(1),$(if $(filter command line,$(origin $(name))),$(error $(name) is "$($(name))", but make $(MAKECMDGOALS) does not accept it)))
 
@@ -88,7 +91,7 @@ PREFIX ?= /usr/local
 install: stamped-programs ## Install kv and local mode under PREFIX
 #> PREFIX=/usr/local  installation directory
 	@build/dist "$(DESTDIR)$(PREFIX)/lib/kvcluster"
-	@mkdir -p "$(DESTDIR)$(PREFIX)/bin"
+	@umask 022 && mkdir -p "$(DESTDIR)$(PREFIX)/bin"
 	@for command in bin/*; do ln -sf "../lib/kvcluster/$$command" "$(DESTDIR)$(PREFIX)/$$command"; done
 	@echo "installed; try: $(PREFIX)/bin/kv local up"
 
@@ -172,6 +175,9 @@ IMAGE_TAG ?= dev
 # Unless the caller names the images, they also get the tag that the chart uses by default.
 chart_tag = $(if $(filter kvcluster/$(1):dev,$(2)),-t kvcluster/$(1):$(VERSION:-SNAPSHOT=))
 IMAGE_BUILD ?= docker build
+# The Dockerfiles need BuildKit, which is not the default before Docker 23.
+override DOCKER_BUILDKIT = 1
+export DOCKER_BUILDKIT
 OPERATOR_IMAGE ?= kvcluster/operator:$(IMAGE_TAG)
 NODE_IMAGE ?= kvcluster/storage-node:$(IMAGE_TAG)
 TAG_VALUES = --set image.tag=$(IMAGE_TAG),nodeImage.tag=$(IMAGE_TAG)
@@ -186,13 +192,20 @@ image-inputs: jdk
 	@for program in storage-node operator; do \
 	  $(JAVA_HOME)/bin/java build/Licences.java "$${MAVEN_REPOSITORY:-$$HOME/.m2/repository}" $$program/target/{lib,agent} > $$program/target/NOTICE || exit 1; done
 
-images: image-inputs ## Build the operator and storage node images
+image-builder:
+	@build/image-builder $(IMAGE_BUILD)
+
+images: image-builder image-inputs ## Build the operator and storage node images
 #> IMAGE_TAG=next  tag of both images, instead of dev and the chart's version
 #> IMAGE_BUILD="docker build"  or buildah bud, podman build, nerdctl build
 #> BASE_IMAGE=IMAGE  replaces the JRE base image
 	$(IMAGE_BUILD) $(IMAGE_ARGS) -f Dockerfile.operator -t $(OPERATOR_IMAGE) $(call chart_tag,operator,$(OPERATOR_IMAGE)) .
 	$(IMAGE_BUILD) $(IMAGE_ARGS) -f Dockerfile.node -t $(NODE_IMAGE) $(call chart_tag,storage-node,$(NODE_IMAGE)) .
 	@echo "next: helm install kv helm/kvcluster$(if $(filter-out dev,$(IMAGE_TAG)), $(TAG_VALUES))"
+
+image-check: TOOLS = docker
+image-check: tools images ## Build both images, and start them as their own user (needs Docker)
+	@build/image-check $(OPERATOR_IMAGE) $(NODE_IMAGE)
 
 aot-check: package ## Test the AOT cache on an emulated older CPU (needs qemu-user-static)
 #> CPU=Westmere  QEMU CPU model
@@ -208,20 +221,28 @@ version: ## Set the version of the JARs, the chart and the images
 #> NEW=1.0.0  the new version
 	@build/set-version '$(NEW)'
 
-release-files: image-inputs dist ## Build the archive, the chart, the client and their checksums (target/release)
+release-images: override OPERATOR_IMAGE = kvcluster/operator:release
+release-images: override NODE_IMAGE = kvcluster/storage-node:release
+release-images: image-check ## Build, start and save both images for this machine's architecture (target/images)
+	@mkdir -p target/images
+	docker save -o target/images/$(COMMIT)-$$(docker image inspect --format '{{.Architecture}}' $(NODE_IMAGE)).tar $(OPERATOR_IMAGE) $(NODE_IMAGE)
+
+release-files: TOOLS = helm
+release-files: tools image-inputs dist ## Build the archive, the chart, the client and their checksums (target/release)
 #> REGISTRY=HOST/PATH  the chart defaults to the images there
 	@rm -rf target/client-repository
 	$(MVN) -q deploy -Dmaven.test.skip=true -Dmaven.install.skip=true -Pjavadoc -pl client -am -DaltDeploymentRepository=release::file://$(CURDIR)/target/client-repository
 	@build/release-files $(VERSION) '$(REGISTRY)'
 
-publish: ## Push and sign the images and the chart of a tagged commit, and draft its GitHub release
+publish: ## Push and sign the saved images and the chart of a tagged commit, and draft its GitHub release
 #> REGISTRY=HOST/PATH  receives operator, storage-node and charts/kvcluster
 	@build/publish --check $(VERSION) '$(REGISTRY)'
 	@$(MAKE) --no-print-directory release-files
 	build/publish $(VERSION) '$(REGISTRY)'
 
 GRYPE ?= grype
-scan: images ## Check both images for known vulnerabilities (needs Docker and Grype)
+scan: TOOLS = $(GRYPE)
+scan: tools images ## Check both images for known vulnerabilities (needs Docker and Grype)
 	$(GRYPE) sbom:storage-node/target/sbom.cdx.json --fail-on high
 	$(GRYPE) sbom:operator/target/sbom.cdx.json --fail-on high
 	$(GRYPE) $(NODE_IMAGE) --only-fixed --fail-on high
@@ -296,10 +317,12 @@ e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
 	  -De2e.s3.host=$(S3_HOST) $(S3) -De2e.sharedStorageClass=$(SHARED_STORAGE_CLASS) \
 	  -De2e.sizedStorageClass=$(SIZED_STORAGE_CLASS) -De2e.earlierTag=$(EARLIER_TAG) -De2e.curlImage=$(CURL_IMAGE)
 
-e2e-k3d: linux images ## Run e2e-k8s on a new k3d cluster (needs Docker, k3d, kubectl and helm)
+e2e-k3d: TOOLS = docker k3d helm kubectl
+e2e-k3d: linux tools images ## Run e2e-k8s on a new k3d cluster (needs Docker, k3d, kubectl and helm)
 	OPERATOR_IMAGE=$(OPERATOR_IMAGE) NODE_IMAGE=$(NODE_IMAGE) e2e/k3d
 
-e2e-k3s: linux images ## Run the scenarios on k3s in a container (needs Docker and helm)
+e2e-k3s: TOOLS = docker helm
+e2e-k3s: linux tools images ## Run the scenarios on k3s in a container (needs Docker and helm)
 	$(K8S_scenarios) -De2e.target=k3s $(IMAGES)
 
 ##@ Experiments and chaos tests
