@@ -17,8 +17,10 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25", cache: maven}
-      # Each run simulates the next 1,000 seeds.
+      - uses: ./.github/actions/free-disk
+      # Each run simulates the next 1,000 seeds. The step ends before the job's limit, so that its log is still uploaded.
       - run: make release-check STAGES=${{ matrix.stage }} FIRST=${{ github.run_number }}000
+        timeout-minutes: 340
       - uses: actions/upload-artifact@v7
         if: always()
         with:
@@ -33,6 +35,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25", cache: maven}
+      - uses: ./.github/actions/free-disk
       - uses: anchore/scan-action/download-grype@v7
         id: grype
       - run: make scan GRYPE=${{ steps.grype.outputs.cmd }}
