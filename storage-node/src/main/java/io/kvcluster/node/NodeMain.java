@@ -62,7 +62,10 @@ public final class NodeMain {
             NativeLibraries.requireTls();
             Training.run(directory, ScratchMember.starter(2, Optional.of(Training.REDIS)));
             return 0;
-        } catch (Exception | NativeLibraries.Unavailable failed) {
+        } catch (NativeLibraries.Unavailable failed) {
+            LOG.error("event=training-failed reason=\"{}\"", failed.getMessage());
+            return EXIT_FAILED;
+        } catch (Exception failed) {
             LOG.error("event=training-failed", failed);
             return EXIT_FAILED;
         }
