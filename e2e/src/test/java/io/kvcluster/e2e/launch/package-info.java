@@ -1,4 +1,4 @@
-/** The shell scripts that start the programs: the entrypoints of the images, and {@code bin/kv}. */
+/** The shell scripts that build and start the programs: the Makefile, the entrypoints of the images, and {@code bin/kv}. */
 @NullMarked
 package io.kvcluster.e2e.launch;
 
