@@ -82,11 +82,28 @@ record CallFailure(
     static CallFailure of(Status status, Metadata trailers, boolean reachedTransport, String node) {
         return errorInfo(status, trailers)
                 .map(info -> fromErrorInfo(status, info))
-                .orElseGet(() -> fromStatus(status, reachedTransport, node));
+                .orElseGet(() -> TransportFailures.of(status, reachedTransport, node));
     }
 
     static CallFailure ofTimeout(boolean sent, String node) {
-        return fromStatus(Status.DEADLINE_EXCEEDED.withDescription("the request timed out"), sent, node);
+        return unanswered(sent, node, sent ? "the request timed out" : "the connection timed out");
+    }
+
+    /** The failure of a request that got no response. It may have been applied if it was sent. */
+    static CallFailure unanswered(boolean sent, String node, String cause) {
+        return sent
+                ? new CallFailure(
+                        ClientReason.NO_ANSWER.name(), "no response from " + node + ": " + cause, false, true, true)
+                : new CallFailure(
+                        ClientReason.NODE_UNREACHABLE.name(), "cannot reach " + node + ": " + cause, true, true, true);
+    }
+
+    /** Converts the end of a stream. Its status says nothing about the requests that were sent before it. */
+    static CallFailure ofStream(Status status, Metadata trailers, String node) {
+        CallFailure failure = TransportFailures.of(status, true, node);
+        return errorInfo(status, trailers).isPresent()
+                ? failure.withMessage(node + " ended the session: " + status.getDescription())
+                : failure;
     }
 
     /** Converts the failure of one operation in a batch. */
@@ -254,46 +271,6 @@ record CallFailure(
         } catch (IllegalArgumentException e) {
             return ByteString.EMPTY; // The context is only a hint about the versions that this client has seen.
         }
-    }
-
-    private static CallFailure fromStatus(Status status, boolean reachedTransport, String node) {
-        Optional<String> handshake = reachedTransport ? Optional.empty() : TlsFailures.explain(status.getCause());
-        if (handshake.isPresent()) {
-            return of(ClientReason.TLS_FAILED, "the TLS handshake with " + node + " failed: " + handshake.get());
-        }
-        String cause = status.getCause() == null || status.getCause().getMessage() == null
-                ? ""
-                : " (" + status.getCause().getMessage() + ")";
-        String detail =
-                status.getCode() + (status.getDescription() == null ? "" : ": " + status.getDescription()) + cause;
-        return switch (status.getCode()) {
-            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED ->
-                reachedTransport
-                        ? new CallFailure(
-                                ClientReason.NO_ANSWER.name(),
-                                "no response from " + node + ": " + detail,
-                                false,
-                                true,
-                                true)
-                        : new CallFailure(
-                                ClientReason.NODE_UNREACHABLE.name(),
-                                "cannot reach " + node + ": " + detail,
-                                true,
-                                true,
-                                true);
-            case UNIMPLEMENTED ->
-                new CallFailure(
-                        ClientReason.PROTOCOL.name(),
-                        node
-                                + " does not implement this service; check that the address is the gRPC port of a kvcluster node. "
-                                + detail,
-                        true,
-                        false,
-                        true);
-            default ->
-                new CallFailure(
-                        ClientReason.PROTOCOL.name(), node + " returned " + detail, !reachedTransport, true, true);
-        };
     }
 
     /** Infers retryability for an error without that metadata. Reasons numbered below NO_RING are permanent. */

@@ -33,6 +33,8 @@ final class ChannelSecurity {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final String UNUSABLE = "a certificate or key has an unsupported type; use P-256, P-384 or RSA";
+
     private record Settings(SslContext tls, String serverName, Optional<String> authorization) {
         static Settings of(Credentials credentials) throws SSLException {
             SslContextBuilder tls = GrpcSslContexts.forClient().trustManager(new ServerVerifier(credentials));
@@ -56,7 +58,7 @@ final class ChannelSecurity {
         try {
             this.current = Settings.of(credentials);
         } catch (SSLException e) {
-            throw new IllegalArgumentException("cannot use the credentials for TLS: " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot use the credentials for TLS: " + UNUSABLE, e);
         }
     }
 
@@ -66,7 +68,8 @@ final class ChannelSecurity {
             current = Settings.of(credentials);
             return true;
         } catch (SSLException | IllegalStateException e) {
-            LOG.warn("cannot use the new credentials for TLS; the previous ones remain in use: {}", e.getMessage());
+            LOG.warn("cannot use the new credentials for TLS; the previous ones remain in use: {}", UNUSABLE);
+            LOG.debug("the TLS library rejected the credentials", e);
             return false;
         }
     }

@@ -18,5 +18,7 @@ public enum ClientReason {
     /** The client was closed before the operation completed. */
     CLIENT_CLOSED,
     /** The request was not sent because the TLS handshake failed. The message names the setting to correct. */
-    TLS_FAILED
+    TLS_FAILED,
+    /** The request was not sent because the address serves another protocol, such as HTTP or Redis. */
+    WRONG_PORT
 }

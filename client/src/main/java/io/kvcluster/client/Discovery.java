@@ -12,6 +12,7 @@ import io.kvcluster.proto.kv.GetResponse;
 import io.kvcluster.proto.kv.GetRingRequest;
 import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.NodeView;
+import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.ring.RingTable;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
@@ -50,6 +51,7 @@ final class Discovery {
     private volatile boolean refreshRequested = true;
     private volatile long lastRefreshNanos;
     private volatile @Nullable AccessError accessError;
+    private volatile @Nullable CallFailure lastFailure;
 
     /** The rejection of a refresh because of the client's credentials or permissions. */
     record AccessError(CallFailure failure, long atNanos) {}
@@ -85,6 +87,11 @@ final class Discovery {
         return Optional.ofNullable(accessError);
     }
 
+    /** Returns the failure of the latest refresh, if it failed. */
+    Optional<CallFailure> lastFailure() {
+        return Optional.ofNullable(lastFailure);
+    }
+
     /** Requests a refresh at the next tick. */
     void requestRefresh() {
         refreshRequested = true;
@@ -92,6 +99,7 @@ final class Discovery {
 
     private void tick() {
         nodes.forgetDisconnectedLeaders();
+        nodes.seeds().stream().filter(nodes::isOnlyRoute).forEach(Node::reconnectEagerly);
         nodes.all().forEach(Node::reconnect);
         nodes.all().stream().filter(Node::beginProbe).forEach(this::probe);
         Topology known = nodes.topology();
@@ -117,12 +125,19 @@ final class Discovery {
     private void probe(Node node) {
         node.send(HealthCheck.METHOD, Empty.getDefaultInstance(), TIMEOUT_NANOS, response -> {
             switch (response) {
-                case UnaryCall.CallResult.Success(Int32Value status, Node unused) ->
+                case UnaryCall.CallResult.Success(Int32Value status, Node unused) -> {
                     node.setServing(HealthCheck.isServing(status));
+                    if (!HealthCheck.isServing(status)) {
+                        tryAnotherMember(node);
+                    }
+                }
                 // A proxy may not offer the health service.
                 case UnaryCall.CallResult.Failed(CallFailure failure, Node unused)
                 when !failure.retryable() -> node.setServing(true);
-                case UnaryCall.CallResult.Failed<Int32Value> unused -> node.markSuspect();
+                case UnaryCall.CallResult.Failed<Int32Value> unused -> {
+                    node.markSuspect();
+                    tryAnotherMember(node);
+                }
             }
             if (node.isSuspect()) {
                 probeWithRead(node);
@@ -143,16 +158,24 @@ final class Discovery {
                 .setKey(ByteString.copyFromUtf8("kvcluster.probe." + nanoTime.getAsLong()))
                 .setConsistency(Consistency.QUORUM)
                 .build();
-        node.send(
-                KvServiceGrpc.getGetMethod(),
-                read,
-                TIMEOUT_NANOS,
-                response -> node.onProbeResult(
-                        switch (response) {
-                            case UnaryCall.CallResult.Success<GetResponse> unused -> true;
-                            case UnaryCall.CallResult.Failed<GetResponse>(CallFailure failure, Node unused) ->
-                                failure.isNotFound() || failure.isAccessError();
-                        }));
+        node.send(KvServiceGrpc.getGetMethod(), read, TIMEOUT_NANOS, response -> {
+            boolean serves = true;
+            if (response instanceof UnaryCall.CallResult.Failed<GetResponse>(CallFailure failure, Node unused)) {
+                serves = failure.isNotFound() || failure.isAccessError();
+                // New connections would add to an overload.
+                if (!serves && !failure.reason().equals(Reason.OVERLOADED.name())) {
+                    tryAnotherMember(node);
+                }
+            }
+            node.onProbeResult(serves);
+        });
+    }
+
+    /** A load balancer keeps a connection with its member, even after it has stopped choosing that member. */
+    private void tryAnotherMember(Node node) {
+        if (node.isReady() && nodes.isOnlyRoute(node)) {
+            node.redial();
+        }
     }
 
     private void refresh(Node node) {
@@ -174,6 +197,7 @@ final class Discovery {
                     switch (answer) {
                         case UnaryCall.CallResult.Success(GetNodesResponse response, Node at) -> {
                             accessError = null;
+                            lastFailure = null;
                             updateTopology(table, response, at);
                             failed.clear();
                             finishRefresh();
@@ -216,6 +240,7 @@ final class Discovery {
 
     private void onRefreshFailure(CallFailure failure, Node node) {
         LOG.debug("failed to fetch the ring from {}: {}", node, failure.message());
+        lastFailure = failure;
         boolean rejected = failure.isAccessError() && !nodes.mayRetry(failure, node, failed);
         if (rejected) {
             accessError = new AccessError(failure, nanoTime.getAsLong());

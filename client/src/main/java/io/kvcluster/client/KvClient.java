@@ -428,6 +428,11 @@ public final class KvClient implements AutoCloseable {
                         error.failure().reason(), error.failure().message()));
     }
 
+    /** Returns why the latest request for the ring failed, or empty if it succeeded or none has ended yet. */
+    public Optional<Answer.Failed<Ring>> discoveryError() {
+        return engine.discovery().lastFailure().map(error -> new Answer.Failed<>(error.reason(), error.message()));
+    }
+
     private boolean awaitTopology(Predicate<Topology> condition, Duration timeout) {
         long startNanos = engine.nanoTime();
         // An earlier error may be outdated, so only a new one ends the wait.

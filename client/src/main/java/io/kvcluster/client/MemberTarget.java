@@ -47,7 +47,8 @@ final class MemberTarget implements RetryingCall.Target {
             Consumer<UnaryCall.CallResult<R>> callback) {
         Node member = choose(tried);
         Node relay = member.isReady() ? member : nodes.chooseAny(Set.of());
-        if (relay.equals(member) || !relay.isReady()) {
+        // A member that was never connected is probably on another network, so the request waits for the relay.
+        if (relay.equals(member) || (!relay.isReady() && member.wasConnected())) {
             member.send(method, request, timeoutNanos, traceparent, callback);
             return;
         }

@@ -3,6 +3,7 @@ package io.kvcluster.client;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
@@ -35,6 +36,9 @@ final class NettyConnector implements Function<Address, Connection>, AutoCloseab
      */
     private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(5);
 
+    /** A load balancer may choose a member that is gone, and only a new attempt can reach another one. */
+    private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
+
     private final boolean sessions;
     private final @Nullable ChannelSecurity security;
     private final EventLoopGroup threads;
@@ -63,6 +67,7 @@ final class NettyConnector implements Function<Address, Connection>, AutoCloseab
         ManagedChannel channel = (security == null ? builder.usePlaintext() : security.secure(builder))
                 .eventLoopGroup(eventLoop)
                 .channelType(channelType, InetSocketAddress.class)
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .directExecutor()
                 .disableRetry()
                 .keepAliveTime(KEEPALIVE_TIME.toSeconds(), TimeUnit.SECONDS)

@@ -35,6 +35,9 @@ final class Node {
     private static final long MAX_RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final long MIN_RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long REDIAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long EAGER_RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(8);
+
     private final Address address;
     private final List<NodeChannel> channels;
     private final LongSupplier nanoTime;
@@ -51,6 +54,7 @@ final class Node {
     private volatile boolean serving = true;
     private volatile boolean everConnected;
     private volatile long reconnectAtNanos;
+    private volatile long redialAtNanos;
     private volatile long reconnectDelayNanos = MIN_RECONNECT_NANOS;
 
     Node(Address address, List<Connection> connections, CredentialChanges credentials, LongSupplier nanoTime) {
@@ -63,6 +67,7 @@ final class Node {
         this.lastActivityNanos = nanoTime.getAsLong();
         this.reconnectAtNanos = lastActivityNanos;
         this.unreachableFrom = lastActivityNanos;
+        this.redialAtNanos = lastActivityNanos;
     }
 
     Address address() {
@@ -208,6 +213,10 @@ final class Node {
         return ready;
     }
 
+    boolean wasConnected() {
+        return everConnected;
+    }
+
     /** Returns whether the node was never connected, or has been disconnected for longer than a failover takes. */
     boolean isUnreachable() {
         return !isReady() && nanoTime.getAsLong() - unreachableFrom >= 0;
@@ -293,6 +302,22 @@ final class Node {
         } else if (due) {
             reconnectAtNanos = now + reconnectDelayNanos;
             reconnectDelayNanos = Math.min(2 * reconnectDelayNanos, MAX_RECONNECT_NANOS);
+        }
+    }
+
+    /** Makes the next {@link #reconnect} try at once, if the connection was lost within the last 10 s. */
+    void reconnectEagerly() {
+        if (everConnected && nanoTime.getAsLong() - unreachableFrom < EAGER_RECONNECT_NANOS) {
+            resetReconnectDelay();
+        }
+    }
+
+    /** Opens new connections, at most every 2 s. Calls in flight finish on the previous ones. */
+    void redial() {
+        long now = nanoTime.getAsLong();
+        if (now - redialAtNanos >= 0) {
+            redialAtNanos = now + REDIAL_NANOS;
+            channels.forEach(lane -> lane.renew(true));
         }
     }
 

@@ -65,8 +65,8 @@ final class NodeChannel {
     }
 
     /** Applies new credentials. Calls in flight finish on the previous session and connection. */
-    void renew(boolean newCertificate) {
-        if (newCertificate || channel().getState(false) != ConnectivityState.READY) {
+    void renew(boolean newConnection) {
+        if (newConnection || channel().getState(false) != ConnectivityState.READY) {
             pendingResets.incrementAndGet();
             channel().enterIdle();
             // gRPC runs both calls in order, possibly later and on another thread. A live channel calls back at once.

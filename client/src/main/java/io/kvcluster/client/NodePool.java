@@ -83,16 +83,32 @@ final class NodePool implements AutoCloseable {
     }
 
     /**
-     * Returns whether another attempt may succeed. A failed TLS handshake is final only if no other node is left,
-     * because one address may lead to another cluster or to a pod that has no certificate yet.
+     * Returns whether another attempt may succeed. A failed TLS handshake or a wrong port is final only if no other node
+     * is left, because one address may lead to another cluster or to a pod that has no certificate yet. A port that has
+     * worked before is not wrong: a proxy may respond in HTTP while it has no backend.
      */
     boolean mayRetry(CallFailure failure, Node failed, Set<Node> tried) {
-        return failure.retryable()
-                || (failure.reason().equals(ClientReason.TLS_FAILED.name())
-                        && all().stream()
-                                .anyMatch(node -> !node.equals(failed)
-                                        && !tried.contains(node)
-                                        && (node.isReady() || seeds.contains(node))));
+        boolean wrongPort = failure.reason().equals(ClientReason.WRONG_PORT.name());
+        if (failure.retryable() || (wrongPort && failed.wasConnected())) {
+            return true;
+        }
+        return (wrongPort || failure.reason().equals(ClientReason.TLS_FAILED.name()))
+                && all().stream()
+                        .anyMatch(node -> !node.equals(failed)
+                                && !tried.contains(node)
+                                && (node.isReady() || seeds.contains(node)));
+    }
+
+    /**
+     * Returns whether the client depends on this seed, which is not a member's own address. It may then be a load balancer,
+     * whose next connection leads to another member.
+     */
+    boolean isOnlyRoute(Node node) {
+        Topology known = topology.get();
+        return seeds.contains(node)
+                && known.nodesByStore().size() > 1
+                && !known.nodesByStore().containsValue(node)
+                && all().stream().noneMatch(other -> !other.equals(node) && other.isResponsive());
     }
 
     List<Node> seeds() {

@@ -310,16 +310,16 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        if (!eventLoop.inEventLoop() && onNetworkThread(() -> handleClose(status))) {
+        if (!eventLoop.inEventLoop() && onNetworkThread(() -> handleClose(status, trailers))) {
             return;
         }
-        handleClose(status);
+        handleClose(status, trailers);
     }
 
-    private void handleClose(Status status) {
+    private void handleClose(Status status, Metadata trailers) {
         state = State.ENDED;
         channel.onSessionClosed(this, status.getCode() == Status.Code.UNIMPLEMENTED);
-        Status cause = status.isOk() ? Status.UNAVAILABLE.withDescription("the session ended") : status;
+        Status cause = status.isOk() ? Status.UNAVAILABLE : status;
         accessEnded = switch (status.getCode()) {
             case UNAUTHENTICATED, PERMISSION_DENIED, FAILED_PRECONDITION -> true;
             default -> false;
@@ -332,7 +332,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
                         false,
                         true,
                         false)
-                : CallFailure.of(cause, new Metadata(), true, node.toString());
+                : CallFailure.ofStream(cause, trailers, node.toString());
         pending.removeAll(lost -> lost.fail(failure, node));
         flush();
     }

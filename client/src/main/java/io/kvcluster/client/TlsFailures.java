@@ -1,16 +1,16 @@
 package io.kvcluster.client;
 
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 
 /** Recognizes the handshake failures that persist until a setting changes. */
 final class TlsFailures {
-    private static final int MAX_CAUSES = 16;
+    private static final String NOT_GRPC =
+            "it does not serve gRPC on this port; use the gRPC port (50051 by default) instead of the HTTPS or Redis port";
     /** The TLS alerts about a client certificate, as BoringSSL and the JDK name them. */
     private static final Pattern CERTIFICATE_ALERT =
             Pattern.compile("(?i)alert[_:] ?(unknown_ca|certificate_\\w+|(?:bad|unsupported)_certificate)");
@@ -18,10 +18,13 @@ final class TlsFailures {
     private TlsFailures() {}
 
     /** Returns the cause and the fix, or empty for any other error, such as a connection that broke. */
-    static Optional<String> explain(@Nullable Throwable error) {
+    static Optional<String> explain(Status status) {
+        // A server that knows none of the offered protocols may complete the handshake without one.
+        if (String.valueOf(status.getDescription()).startsWith("Failed ALPN negotiation")) {
+            return Optional.of(NOT_GRPC);
+        }
         Optional<String> explanation = Optional.empty();
-        Throwable cause = error;
-        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
+        for (Throwable cause : NetworkErrors.causes(status.getCause())) {
             if (cause instanceof ServerVerifier.Rejection) {
                 return Optional.ofNullable(cause.getMessage());
             }
@@ -39,14 +42,11 @@ final class TlsFailures {
                     "it does not use TLS on this port; check that this is the gRPC port (50051 by default). If it is, connect without credentials, or set spec.security.clientAuth in the KvCluster");
         }
         if (message.toLowerCase(Locale.ROOT).contains("no_application_protocol")) {
-            return Optional.of(
-                    "it does not serve gRPC on this port; use the gRPC port (50051 by default) instead of the HTTPS port");
+            return Optional.of(NOT_GRPC);
         }
-        Matcher alert = CERTIFICATE_ALERT.matcher(message);
-        return alert.find()
-                ? Optional.of("it rejected the client certificate ("
-                        + alert.group(1).toLowerCase(Locale.ROOT)
-                        + "); tls.crt must be unexpired and issued by a CA in spec.security.clientCa")
+        return CERTIFICATE_ALERT.matcher(message).find()
+                ? Optional.of(
+                        "it rejected the client certificate; tls.crt must be unexpired and issued by a CA in spec.security.clientCa")
                 : Optional.empty();
     }
 }

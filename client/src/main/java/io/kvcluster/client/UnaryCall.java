@@ -72,7 +72,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
             node.onRequestFinished(true);
             callback.accept(new CallResult.Success<>(message, node));
         } else {
-            Status error = status.isOk() ? Status.INTERNAL.withDescription("the response has no message") : status;
+            Status error = status.isOk() ? Status.INTERNAL : status;
             CallFailure failure = CallFailure.of(error, trailers, mayHaveBeenSent(error), node.toString());
             node.onRequestFinished(!failure.nodeSuspect());
             callback.accept(new CallResult.Failed<>(failure, node));

@@ -83,12 +83,11 @@ final class WatchCall {
     /** Describes a call that has been silent for too long. */
     CallFailure timedOut(long waitedNanos) {
         String waited = String.format(Locale.ROOT, "no message for %.1f s", waitedNanos / 1e9);
-        return CallFailure.of(
-                Status.DEADLINE_EXCEEDED.withDescription(waited), new Metadata(), headersSent, node.toString());
+        return CallFailure.unanswered(headersSent, node.toString(), headersSent ? waited : "the connection timed out");
     }
 
     private CallFailure failure(Status status, Metadata trailers) {
-        Status error = status.isOk() ? Status.UNAVAILABLE.withDescription("the watch ended") : status;
+        Status error = status.isOk() ? Status.UNAVAILABLE : status;
         CallFailure failure = CallFailure.of(error, trailers, headersSent, node.toString());
         if (status.getCode() == Status.Code.UNIMPLEMENTED && failure.reason().equals(ClientReason.PROTOCOL.name())) {
             return new CallFailure(

@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class BlackholeProxy implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Flow> flows = new CopyOnWriteArrayList<>();
-    private final Address server;
+    private volatile Address server;
 
     BlackholeProxy(Address server) throws IOException {
         this.server = server;
@@ -29,6 +29,11 @@ final class BlackholeProxy implements AutoCloseable {
         return flows.size();
     }
 
+    /** Sends new connections to another server, as a load balancer does. */
+    void routeTo(Address next) {
+        server = next;
+    }
+
     void blackholeOpenConnections() {
         flows.forEach(flow -> flow.blackholed = true);
     }
@@ -36,7 +41,9 @@ final class BlackholeProxy implements AutoCloseable {
     private void accept() {
         try {
             while (true) {
-                Flow flow = new Flow(listener.accept(), new Socket(server.host(), server.port()));
+                Socket client = listener.accept();
+                Address chosen = server;
+                Flow flow = new Flow(client, new Socket(chosen.host(), chosen.port()));
                 flows.add(flow);
                 Thread.ofVirtual().start(() -> flow.forward(flow.client, flow.node));
                 Thread.ofVirtual().start(() -> flow.forward(flow.node, flow.client));

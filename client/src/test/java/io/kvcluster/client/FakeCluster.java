@@ -44,6 +44,7 @@ public final class FakeCluster implements AutoCloseable {
     private final AtomicLong versions = new AtomicLong(1000);
     private final List<FakeNode> nodes = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
+    private final FakeRelay relay = new FakeRelay(this);
     private final FakeWatches watches = new FakeWatches();
     private final Map<Integer, String> relocated = new ConcurrentHashMap<>();
     private final int replicationFactor;
@@ -114,6 +115,11 @@ public final class FakeCluster implements AutoCloseable {
 
     public List<FakeNode> nodes() {
         return nodes;
+    }
+
+    /** Makes the nodes relay reads. Until then, they behave like releases without RelayService. */
+    void relayReads() {
+        relay.enable();
     }
 
     public FakeWatches watches() {
@@ -218,6 +224,7 @@ public final class FakeCluster implements AutoCloseable {
                     .addService(fake.cluster)
                     .addService(fake.repair)
                     .addService(fake.health())
+                    .addService(relay)
                     .directExecutor()
                     .build();
             servers.set(node, server.start());

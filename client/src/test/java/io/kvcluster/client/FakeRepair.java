@@ -13,6 +13,7 @@ import io.kvcluster.proto.repair.RepairStatus;
 import io.kvcluster.proto.repair.ScrubStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The repair service of a fake node. Each status request that includes partitions completes eight more of them. */
 public final class FakeRepair extends RepairServiceGrpc.RepairServiceImplBase {
@@ -26,6 +27,7 @@ public final class FakeRepair extends RepairServiceGrpc.RepairServiceImplBase {
     private int exchanges;
     private boolean stalled;
     private long root = 1;
+    private Consumer<RepairStatus.Builder> edit = _ -> {};
 
     FakeRepair(FakeNode node) {
         this.node = node;
@@ -39,6 +41,11 @@ public final class FakeRepair extends RepairServiceGrpc.RepairServiceImplBase {
     /** Makes this node report Merkle roots that differ from those of the other nodes. */
     public synchronized void diverge() {
         root = 2;
+    }
+
+    /** Changes every status that this node reports. */
+    public synchronized void edit(Consumer<RepairStatus.Builder> change) {
+        edit = change;
     }
 
     public synchronized List<RepairRequest> requests() {
@@ -96,6 +103,7 @@ public final class FakeRepair extends RepairServiceGrpc.RepairServiceImplBase {
                                 .setPartitionsLeft(full ? waiting.size() : 0)
                                 .setPartitionsDone(scrubbed)
                                 .setRecords(10L * scrubbed)));
+        edit.accept(response.getRepairBuilder());
         if (request.getWithPartitions()) {
             node.partitions().forEach((partition, others) -> {
                 PartitionRepair.Builder partitionRepair = PartitionRepair.newBuilder()

@@ -47,7 +47,7 @@ public final class ServerMetrics {
                 ServerUsage _ = ServerUsage.of(http, endpoint);
             } catch (IOException e) {
                 throw new IOException(
-                        "--servers: the metrics of " + endpoint + " cannot be read: " + e
+                        "--servers: the metrics of " + endpoint + " cannot be read: " + e.getMessage()
                                 + "\nSpecify HTTP addresses that are reachable from this machine: --servers=HOST:PORT,…",
                         e);
             }

@@ -1,6 +1,7 @@
 package io.kvcluster.client.bench;
 
 import io.kvcluster.client.Address;
+import io.kvcluster.client.NetworkErrors;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,12 +23,17 @@ public record ServerUsage(double cpuSeconds, OptionalDouble residentBytes) {
     /** @throws IOException if the request fails or the CPU metric is missing */
     public static ServerUsage of(HttpClient http, Address node) throws IOException, InterruptedException {
         URI page = URI.create("http://" + node + "/metrics");
-        HttpResponse<String> response = http.send(
-                HttpRequest.newBuilder(page)
-                        .timeout(TIMEOUT)
-                        .header("Accept", "text/plain")
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response;
+        try {
+            response = http.send(
+                    HttpRequest.newBuilder(page)
+                            .timeout(TIMEOUT)
+                            .header("Accept", "text/plain")
+                            .build(),
+                    HttpResponse.BodyHandlers.ofString());
+        } catch (IOException e) {
+            throw new IOException(NetworkErrors.describe(e), e);
+        }
         if (response.statusCode() != 200) {
             throw new IOException(page + " returned HTTP " + response.statusCode());
         }

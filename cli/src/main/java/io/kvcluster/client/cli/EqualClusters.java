@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.Address;
+import io.kvcluster.client.ClientReason;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.PrefixReadException;
@@ -104,10 +105,15 @@ final class EqualClusters {
     private Ring servingRing(KvClient of, String option, String credentialsOption) throws IOException {
         Ring ring = of.awaitRing(connection.timeout())
                 .orElseThrow(() -> new IOException(of.accessError()
-                        .map(error -> "no access to " + option + ": " + error.message() + " [" + error.reason()
-                                + "]\nCheck " + credentialsOption)
+                        .map(error -> "no access to " + option + ": " + error.message() + " [" + error.reason() + "]"
+                                + (error.reason().equals(ClientReason.WRONG_PORT.name())
+                                        ? ""
+                                        : "\nCheck " + credentialsOption))
                         .orElse("no ring received from " + option + " within " + Units.duration(connection.timeout())
-                                + ": check that the cluster is running and has a ring, or increase --timeout")));
+                                + ": check that the cluster is running and has a ring, or increase --timeout"
+                                + of.discoveryError()
+                                        .map(error -> "\n" + error.message() + " [" + error.reason() + "]")
+                                        .orElse(""))));
         if (ring.isLoading()) {
             throw new IOException(ring.cluster() + " (" + option + ") is still loading its "
                     + (ring.link().isSecondary() ? "initial copy" : "restore") + " and serves no reads yet");

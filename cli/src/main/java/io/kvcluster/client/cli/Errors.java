@@ -1,15 +1,18 @@
 package io.kvcluster.client.cli;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.kvcluster.client.bench.Bench;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Remedies;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
+import java.util.Objects;
 
 /** Maps the exception that aborted a command to an error message and an exit code. */
 final class Errors {
@@ -35,6 +38,10 @@ final class Errors {
             case FileNotFoundException file -> err.println("kv: " + file.getMessage());
             case AccessDeniedException file -> err.println("kv: permission denied: " + file.getFile());
             case FileAlreadyExistsException file -> err.println("kv: " + file.getFile() + " already exists");
+            case JsonProcessingException _ -> err.println("kv: a file or a response is not valid JSON or YAML");
+            case UncheckedIOException unchecked -> {
+                return report(Objects.requireNonNull(unchecked.getCause()), err);
+            }
             case IOException _ -> err.println("kv: " + e.getMessage());
             case InterruptedException _ -> err.println("kv: interrupted");
             default -> {

@@ -86,6 +86,7 @@ final class KeysCommand implements Callable<Integer> {
         ByteString start = ByteString.copyFrom(Outcomes.bytes(prefix, base64));
         ByteString from = ByteString.copyFrom(Outcomes.bytes(after, base64));
         long left = limit == 0 ? Long.MAX_VALUE : limit;
+        boolean found = false;
         try (KvClient client = connection.open()) {
             while (true) {
                 int pageSize = (int) Math.min(PAGE, left);
@@ -95,11 +96,15 @@ final class KeysCommand implements Callable<Integer> {
                         throw new IOException("failed to list keys: " + Remedies.explain(message, reason));
                 };
                 page.keys().forEach(each);
+                found |= !page.keys().isEmpty();
                 left -= page.keys().size();
                 if (output.out().checkError()) {
                     return ByteString.EMPTY; // KvMain reports the failed write.
                 }
                 if (page.last() || left == 0) {
+                    if (!found) {
+                        PrefixHint.explainWildcard(output, start);
+                    }
                     return page.next();
                 }
                 from = page.next();

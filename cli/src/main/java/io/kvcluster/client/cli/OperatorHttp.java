@@ -3,6 +3,7 @@ package io.kvcluster.client.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvcluster.client.Address;
+import io.kvcluster.client.NetworkErrors;
 import io.kvcluster.client.cli.Errors.CommandFailure;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
@@ -71,8 +72,8 @@ final class OperatorHttp {
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILED,
-                    "no response from the operator at " + operator + " ("
-                            + e.getClass().getSimpleName() + "); set its address with --operator or $KV_OPERATOR");
+                    "no response from the operator at " + operator + ": " + NetworkErrors.describe(e)
+                            + "; set its address with --operator or $KV_OPERATOR");
         }
     }
 

@@ -65,9 +65,8 @@ final class PrefixDelete {
     }
 
     private void explainWildcard(long found) {
-        if (found == 0 && prefix.toStringUtf8().matches("(?s).*[*?].*")) {
-            output.hint(
-                    "A prefix has no wildcards, so * and ? match only themselves. The prefix user/ matches user/1.");
+        if (found == 0) {
+            PrefixHint.explainWildcard(output, prefix);
         }
     }
 

@@ -25,6 +25,7 @@ record PrefixGet(KvClient client, Duration timeout, Output output, ByteString pr
         ListOutput items = output.list("items");
         long left = limit == 0 ? Long.MAX_VALUE : limit;
         ByteString next = after;
+        boolean found = false;
         do {
             ValuePage page = page(next, (int) Math.min(PAGE, left));
             for (KeyValue item : page.items()) {
@@ -37,6 +38,7 @@ record PrefixGet(KvClient client, Duration timeout, Output output, ByteString pr
             if (output.out().checkError()) {
                 return ExitCode.OK; // KvMain reports the failed write.
             }
+            found |= !page.items().isEmpty();
             left -= page.items().size();
             next = page.next();
         } while (!next.isEmpty() && left > 0);
@@ -46,6 +48,8 @@ record PrefixGet(KvClient client, Duration timeout, Output output, ByteString pr
             items.finish(rest);
         } else if (!next.isEmpty()) {
             output.hint("To read more keys, add --after " + KeyText.of(next));
+        } else if (!found) {
+            PrefixHint.explainWildcard(output, prefix);
         }
         return ExitCode.OK;
     }

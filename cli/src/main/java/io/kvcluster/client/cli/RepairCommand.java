@@ -2,6 +2,7 @@ package io.kvcluster.client.cli;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
@@ -112,8 +113,10 @@ final class RepairCommand implements Callable<Integer> {
                 out -> out.printf("cancelled on %d of %d nodes%n", responses.size() - silent.size(), responses.size()));
         responses.forEach((name, response) -> {
             if (response instanceof KvClient.Answer.Failed<RepairResponse>(String reason, String message)) {
-                output.error(
-                        name + " may still be repairing; repeat the command: " + Remedies.explain(message, reason));
+                output.error(name + " may still be repairing; repeat the command: "
+                        + (AccessErrors.includes(reason)
+                                ? Remedies.explain(message, reason)
+                                : message + " [" + reason + "]"));
             }
             if (!partitions.isEmpty()
                     && response instanceof KvClient.Answer.Got<RepairResponse>(RepairResponse accepted)
@@ -121,7 +124,7 @@ final class RepairCommand implements Callable<Integer> {
                 output.error(name + " runs an older release, and cancelled the repair of all its partitions");
             }
         });
-        output.hint("Background repair will still fix replicas that differ. See: kv status");
+        output.hint("Background repair will still fix replicas that differ. See: kv status --details");
         return silent.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
@@ -134,7 +137,7 @@ final class RepairCommand implements Callable<Integer> {
                 out -> out.printf(
                         "started on %d of %d nodes%n", nodes, cluster.nodes().size()));
         run.skippedNodes().forEach((name, why) -> output.error(name + " was skipped: " + why));
-        output.hint("To follow the repair: kv status. To stop it: kv repair --cancel");
+        output.hint("To follow the repair: kv status --details. To stop it: kv repair --cancel");
         return run.skippedNodes().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
@@ -179,7 +182,7 @@ final class RepairCommand implements Callable<Integer> {
         }
         if (!complete) {
             output.hint(
-                    "Check kv nodes for members that are down and kv status for progress, then run kv repair again.");
+                    "Check kv nodes for members that are down and kv status --details for progress, then run kv repair again.");
         } else if (!differing.isEmpty()) {
             output.hint(
                     "Writes in flight cause brief differences. If the replicas still differ without writes, run kv repair --full");

@@ -24,6 +24,8 @@ import java.util.function.ToLongFunction;
  * @param failures the error for each node that did not respond, by node name
  */
 record RepairOverview(Map<String, GetRepairResponse> responses, Map<String, String> failures) {
+    /** Six times the interval of routine repair. */
+    private static final Duration STALLED_AFTER = Duration.ofHours(1);
 
     /** Queries all nodes that are up, in parallel. */
     static RepairOverview of(KvClient client, List<NodeView> nodes, Duration timeout, boolean withPartitions) {
@@ -110,19 +112,49 @@ record RepairOverview(Map<String, GetRepairResponse> responses, Map<String, Stri
         return json;
     }
 
-    /** Prints the repair section of {@code kv status}. */
-    void print(PrintWriter out) {
+    /** Returns a line of {@code kv status} for each problem. Replicas that await their routine comparison are none. */
+    List<String> problems(ClusterView cluster) {
+        List<String> lines = new ArrayList<>();
+        failures.forEach((name, error) -> lines.add("repair       unknown for " + name + ": " + error));
+        List<String> stalled = cluster.nodes().stream()
+                .filter(this::isStalled)
+                .map(NodeView::getName)
+                .toList();
+        // A member that is down explains it.
+        if (!stalled.isEmpty() && cluster.membersUp() == cluster.nodes().size()) {
+            lines.add("repair       some replicas of " + String.join(", ", stalled)
+                    + " have not been compared for over an hour; run kv repair");
+        }
+        long damaged = sum(RepairStatus::getDamagedRecords);
+        long suspects = sum(RepairStatus::getSuspectPartitions);
+        if (damaged + suspects > 0) {
+            lines.add("damage       %s awaiting repair, %s out of service until repaired"
+                    .formatted(Units.count(damaged, "record"), Units.count(suspects, "replica")));
+        }
+        return lines;
+    }
+
+    private boolean isStalled(NodeView node) {
+        RepairStatus status = status(node.getName());
+        long since = Math.max(status.getOldestExchangeEpochMillis(), node.getSinceEpochMillis());
+        return status.getDirtyPairs() > 0
+                && status.getExchangesFailed() > 0
+                && since > 0
+                && System.currentTimeMillis() - since > STALLED_AFTER.toMillis();
+    }
+
+    /** Prints the repair section of {@code kv status --details}. */
+    void printDetails(PrintWriter out) {
         if (responses.isEmpty()) {
-            out.println("repair       no node responded: " + String.join("; ", failures.values()));
             return;
         }
+        long lastRound = oldest(RepairStatus::getOldestExchangeEpochMillis);
         out.printf(
-                "repair       %s%s; last full round %s; %s%s%n",
-                differing(),
+                "repair       %s%s; %s%s%n",
+                waiting(),
                 running(),
-                ago(oldest(RepairStatus::getOldestExchangeEpochMillis)),
-                equal(),
-                failures.isEmpty() ? "" : "; no response from " + String.join(", ", failures.keySet()));
+                lastRound == 0 ? "the first full round is in progress" : "last full round " + ago(lastRound),
+                equal());
         out.printf(
                 "             since node start: %s completed, %s repaired, %s transferred; %s pending%s; %s%n",
                 Units.count(sum(RepairStatus::getExchangesEqual) + sum(RepairStatus::getExchangesRepaired), "session"),
@@ -139,25 +171,16 @@ record RepairOverview(Map<String, GetRepairResponse> responses, Map<String, Stri
         if (scrubbing() || scrub(ScrubStatus::getPartitionsDone) > 0) {
             out.println("scrub        " + scrubSummary());
         }
-        long damaged = sum(RepairStatus::getDamagedRecords);
-        long suspects = sum(RepairStatus::getSuspectPartitions);
-        if (damaged + suspects > 0) {
-            out.printf(
-                    "damage       %s awaiting repair, %s out of service until repaired%n",
-                    Units.count(damaged, "record"), Units.count(suspects, "replica"));
-        }
     }
 
-    private String differing() {
+    private String waiting() {
         long dirty = sum(RepairStatus::getDirtyPairs);
-        return dirty == 0
-                ? "no pair of replicas is known to differ"
-                : Units.count(dirty, "pair") + " of replicas may differ";
+        return dirty == 0 ? "no replicas to compare" : Units.count(dirty, "pair") + " of replicas to compare";
     }
 
     private String equal() {
         long upTo = oldest(RepairStatus::getRepairedUpToEpochMillis);
-        return upTo == 0 ? "replicas not yet confirmed equal" : "all replicas confirmed equal up to " + ago(upTo);
+        return upTo == 0 ? "" : "; all replicas confirmed equal up to " + ago(upTo);
     }
 
     private String running() {

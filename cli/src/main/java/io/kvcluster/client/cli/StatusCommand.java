@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         name = "status",
         mixinStandardHelpOptions = true,
         description = {
-            "Show cluster availability and repair status.",
+            "Show whether the cluster is healthy, and any problems.",
             "The exit code is 1 if some partitions cannot serve quorum reads and writes, or while a restore or a new secondary is loading data."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -33,14 +33,24 @@ final class StatusCommand implements Callable<Integer> {
             description = "Exit with 4 instead of 1 if the cluster responds but some partitions cannot serve.")
     private boolean detailed;
 
+    @Option(
+            names = "--details",
+            description =
+                    "Also show the ring, the default settings and the progress of repair. JSON and YAML always have them.")
+    private boolean details;
+
     @Override
     public Integer call() {
         try (KvClient client = connection.open()) {
             ClusterView cluster = ClusterQueries.of(client, connection);
             RepairOverview repair = RepairOverview.of(client, cluster.nodes(), connection.timeout(), false);
             output.result(json(cluster, repair), out -> {
+                out.println(cluster.ring().cluster() + " is " + verdict(cluster, repair));
                 print(cluster, out);
-                repair.print(out);
+                if (details) {
+                    repair.printDetails(out);
+                }
+                repair.problems(cluster).forEach(out::println);
             });
             if (cluster.membersUp() < cluster.nodes().size()) {
                 output.hint("For details, run kv nodes and kubectl describe kvclusters");
@@ -86,26 +96,47 @@ final class StatusCommand implements Callable<Integer> {
     private void print(ClusterView cluster, PrintWriter out) {
         Ring ring = cluster.ring();
         out.printf(
-                "cluster      %s, ring epoch %d, reported by %s%n", ring.cluster(), ring.epoch(), cluster.reportedBy());
-        out.printf(
                 "members      %d of %d up%s%s%n",
                 cluster.membersUp(),
                 cluster.nodes().size(),
                 down(cluster),
                 cluster.warmingUp().isEmpty() ? "" : "; warming up: " + String.join(", ", cluster.warmingUp()));
-        out.printf(
-                "partitions   %d, %d replicas each; default level %s, %s, %s%n",
-                ring.partitions(),
-                ring.replicas(0).size(),
-                ring.defaults().getConsistency(),
-                ring.defaults().getConflictResolution(),
-                ring.defaults().getDurability());
         LinkSummary.print(ring, out);
         if (!cluster.fullDisks().isEmpty()) {
             out.println("disks        full: " + String.join(", ", cluster.fullDisks())
                     + "; delete keys or increase spec.storage.size");
         }
-        out.println("keys         " + verdict(cluster));
+        out.println("keys         " + keys(cluster));
+        if (details) {
+            out.printf(
+                    "cluster      %s, ring epoch %d, reported by %s%n",
+                    ring.cluster(), ring.epoch(), cluster.reportedBy());
+            out.printf(
+                    "partitions   %d, %d replicas each; default level %s, %s, %s%n",
+                    ring.partitions(),
+                    ring.replicas(0).size(),
+                    ring.defaults().getConsistency(),
+                    ring.defaults().getConflictResolution(),
+                    ring.defaults().getDurability());
+        }
+    }
+
+    private String verdict(ClusterView cluster, RepairOverview repair) {
+        String verdict;
+        if (cluster.ring().isLoading()) {
+            verdict = "yellow,bold loading data";
+        } else if (cluster.withoutMajority() == cluster.ring().partitions()) {
+            verdict = "red,bold unavailable";
+        } else if (cluster.withoutMajority() > 0 || cluster.withoutSpace() > 0) {
+            verdict = "red,bold partly unavailable";
+        } else if (cluster.membersUp() < cluster.nodes().size()
+                || !cluster.fullDisks().isEmpty()
+                || !repair.problems(cluster).isEmpty()) {
+            verdict = "yellow,bold degraded";
+        } else {
+            verdict = "green,bold healthy";
+        }
+        return output.ansi().string("@|" + verdict + "|@");
     }
 
     private static String down(ClusterView cluster) {
@@ -118,7 +149,7 @@ final class StatusCommand implements Callable<Integer> {
         return names.isEmpty() ? "" : "; down: " + names;
     }
 
-    private String verdict(ClusterView cluster) {
+    private String keys(ClusterView cluster) {
         if (cluster.ring().isLoading()) {
             String source = cluster.ring().link().isSecondary()
                     ? "the initial copy from the primary is complete"

@@ -157,8 +157,7 @@ final class VerifyCommand implements Callable<Integer> {
             if (client.accessError().isPresent()) {
                 throw new Errors.NoAccess(connection.noRing(client));
             }
-            throw new IOException("no ring received from " + connection.serversText()
-                    + ": check that the cluster is running and has a ring. See: kv status");
+            throw new IOException(connection.noRing(client));
         }
         Ring ring = client.ring().orElseThrow();
         if (replicas) {

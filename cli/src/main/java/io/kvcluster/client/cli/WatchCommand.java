@@ -1,7 +1,6 @@
 package io.kvcluster.client.cli;
 
 import com.google.protobuf.ByteString;
-import io.kvcluster.client.ClientReason;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Watch;
 import io.kvcluster.client.WatchEvent;
@@ -84,6 +83,10 @@ final class WatchCommand implements Callable<Integer> {
             if (output.stream() instanceof StandardOutput standard) {
                 standard.onClosedPipe(() -> Runtime.getRuntime().halt(ExitCode.OK));
             }
+            if (prefix) {
+                // A watch cannot know whether a later key will match.
+                PrefixHint.explainWildcard(output, target);
+            }
             follow(watch, printer);
             return ExitCode.OK;
         } catch (WatchException e) {
@@ -118,8 +121,6 @@ final class WatchCommand implements Callable<Integer> {
                 + Remedies.explain(String.valueOf(e.getMessage()), e.reason());
         if (e instanceof WatchException.HistoryGone) {
             message += "\nAdd --list to start again from the current values.";
-        } else if (e.reason().equals(ClientReason.NODE_UNREACHABLE.name())) {
-            message = connection.unreachable(String.valueOf(e.getMessage()), e.reason());
         }
         return new Errors.CommandFailure(
                 e instanceof WatchException.InvalidParameter ? ExitCode.USAGE : ExitCode.FAILED, message);

@@ -2,6 +2,7 @@ package io.kvcluster.client.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kvcluster.client.NetworkErrors;
 import io.kvcluster.security.InvalidSecurityFileException;
 import io.kvcluster.security.Pem;
 import io.kvcluster.security.TlsManagers;
@@ -26,6 +27,7 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Protocol;
+import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** One database of a Redis server. <b>Must</b>: only commands that read are sent. Not thread-safe. */
@@ -151,9 +153,12 @@ public final class RedisServer implements Closeable {
 
     private static IOException failure(String name, JedisException cause) {
         String message = String.valueOf(cause.getMessage());
-        String advice = message.startsWith("Unknown reply")
-                ? "\nThat port does not speak the Redis protocol."
-                : message.startsWith("NOPERM") ? "\nThe user needs the ACL rules ~* +@read +@connection." : "";
+        String advice = message.startsWith("NOPERM") ? "\nThe user needs the ACL rules ~* +@read +@connection." : "";
+        if (message.startsWith("Unknown reply")) {
+            message = "that port does not speak the Redis protocol";
+        } else if (cause instanceof JedisConnectionException) {
+            message = NetworkErrors.describe(cause);
+        }
         return new IOException("cannot read " + name + ": " + message + advice, cause);
     }
 

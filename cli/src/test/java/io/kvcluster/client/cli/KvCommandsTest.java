@@ -126,9 +126,19 @@ class KvCommandsTest {
     }
 
     @Test
+    void aPrefixWithAWildcardGetsAHintUnlessItMatches() {
+        List.of("p/1", "q*1").forEach(key -> Kv.run("put", server, key, "v"));
+        for (String command : List.of("get --prefix", "keys", "delete --dry-run --prefix", "delete --prefix")) {
+            String line = command + " " + server;
+            assertThat(Kv.run((line + " p/*").split(" ")).err()).as(command).contains("A prefix has no wildcards");
+            assertThat(Kv.run((line + " q*").split(" ")).err()).as(command).doesNotContain("wildcards");
+            assertThat(Kv.run((line + " none/").split(" ")).err()).as(command).doesNotContain("wildcards");
+        }
+    }
+
+    @Test
     void deleteWithPrefixRemovesOnlyMatchingKeys() {
         List.of("p/1", "p/2", "q").forEach(key -> Kv.run("put", server, key, "v"));
-        assertThat(Kv.run(server, "delete", "--prefix", "p/*").err()).contains("A prefix has no wildcards");
         assertThat(Kv.run("delete", server, "--prefix", "p/").out()).contains("2 keys deleted");
         assertThat(Kv.run("keys", server).out().lines()).containsExactly("q");
     }
@@ -261,13 +271,6 @@ class KvCommandsTest {
     }
 
     @Test
-    void unreachableServerErrorNamesAddressAndFix() {
-        Kv status = Kv.run("status", "--server", "127.0.0.1:1", "--timeout", "300ms");
-        assertThat(status.code()).isEqualTo(1);
-        assertThat(status.err()).contains("no response from 127.0.0.1:1").contains("$KV_SERVER");
-    }
-
-    @Test
     void batchReportsEachOutcome() throws IOException {
         Path file = directory.resolve("ops");
         Files.writeString(file, """
@@ -345,10 +348,12 @@ class KvCommandsTest {
     void statusReportsWhetherAllKeysAreServed() {
         Kv status = Kv.run("status", server);
         assertThat(status.code()).as(status.err()).isEqualTo(0);
-        assertThat(status.out())
-                .contains("cluster      fake, ring epoch 1")
-                .contains("3 of 3 up")
-                .contains("all served");
+        assertThat(status.out().lines())
+                .containsExactly(
+                        "fake is healthy", "members      3 of 3 up", "keys         all served, all replicas up");
+        assertThat(Kv.run("status", server, "--details").out())
+                .startsWith(status.out())
+                .contains("cluster      fake, ring epoch 1", "partitions   16, 3 replicas each");
         JsonNode json = Kv.run("status", server, "-o", "json").json();
         assertThat(json.path("partitions").asInt()).isEqualTo(16);
         assertThat(json.path("partitionsWithoutMajority").asInt()).isZero();
@@ -377,7 +382,9 @@ class KvCommandsTest {
         cluster.startLoading();
         Kv status = Kv.run("status", server);
         assertThat(status.code()).isEqualTo(1);
-        assertThat(status.out()).contains("none served until the restore has loaded its data");
+        assertThat(status.out())
+                .startsWith("fake is loading data")
+                .contains("none served until the restore has loaded its data");
         assertThat(Kv.run("status", server, "-o", "json").json().path("loading").asBoolean())
                 .isTrue();
     }
@@ -388,12 +395,13 @@ class KvCommandsTest {
         Kv degraded = Kv.run("status", server);
         assertThat(degraded.code()).isEqualTo(0);
         assertThat(degraded.out())
+                .startsWith("fake is degraded")
                 .contains("2 of 3 up; down: fake-1")
                 .contains("16 partitions have a replica that is down");
         cluster.node(2).setReportedUp(false);
         Kv broken = Kv.run("status", server);
         assertThat(broken.code()).isEqualTo(1);
-        assertThat(broken.out()).contains("no majority for 16 partitions");
+        assertThat(broken.out()).startsWith("fake is unavailable").contains("no majority for 16 partitions");
         assertThat(Kv.run("ring", server).out()).contains("!!!!!!!!!!!!!!!!");
     }
 

@@ -83,10 +83,11 @@ class RepairCommandTest {
         Kv begun = Kv.run("repair", server, "--no-wait");
         assertThat(begun.code()).as(begun.err()).isEqualTo(0);
         assertThat(begun.out()).contains("started on 3 of 3 nodes");
-        assertThat(Kv.run("status", server).out()).contains("96 pairs of replicas may differ");
+        assertThat(Kv.run("status", server).out()).startsWith("fake is healthy").doesNotContain("repair");
+        assertThat(Kv.run("status", server, "--details").out()).contains("96 pairs of replicas to compare");
         Kv cancelled = Kv.run("repair", server, "--cancel");
         assertThat(cancelled.out()).contains("cancelled on 3 of 3 nodes");
-        assertThat(Kv.run("status", server).out()).contains("no pair of replicas is known to differ");
+        assertThat(Kv.run("status", server, "--details").out()).contains("no replicas to compare");
     }
 
     @Test
@@ -113,10 +114,30 @@ class RepairCommandTest {
     }
 
     @Test
-    void statusReportsRepairHintsAndTombstones() {
+    void statusShowsDamageAndStalledRepairWithoutDetails() {
+        long now = System.currentTimeMillis();
+        cluster.node(0)
+                .repair
+                .edit(status -> status.setDirtyPairs(4).setExchangesFailed(9).setOldestExchangeEpochMillis(now));
+        assertThat(Kv.run("status", server).out()).startsWith("fake is healthy");
+
+        cluster.node(1)
+                .repair
+                .edit(status ->
+                        status.setDirtyPairs(4).setExchangesFailed(9).setOldestExchangeEpochMillis(now - 7_200_000));
+        cluster.node(2).repair.edit(status -> status.setDamagedRecords(2));
         Kv status = Kv.run("status", server);
+        assertThat(status.code()).isZero();
         assertThat(status.out())
-                .contains("repair       no pair of replicas is known to differ; last full round not yet")
+                .startsWith("fake is degraded")
+                .contains("replicas of fake-1 have not been compared for over an hour", "2 records awaiting repair");
+    }
+
+    @Test
+    void statusReportsRepairHintsAndTombstones() {
+        Kv status = Kv.run("status", server, "--details");
+        assertThat(status.out())
+                .contains("repair       no replicas to compare; the first full round is in progress")
                 .contains("9 hints pending")
                 .contains("15 tombstones")
                 .doesNotContain("scrub");

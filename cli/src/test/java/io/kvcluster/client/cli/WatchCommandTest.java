@@ -71,6 +71,13 @@ class WatchCommandTest {
     }
 
     @Test
+    void aPrefixWithAWildcardGetsAHint() {
+        watches.then(call -> call.send(synced("s"), delete("a*1", 2)));
+
+        assertThat(watch("--prefix", "a*", "--count=1").err()).contains("A prefix has no wildcards");
+    }
+
+    @Test
     void printsJsonLinesWithTokens() {
         watches.then(call -> call.send(
                 synced("s"),

@@ -7,11 +7,14 @@ import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.AsciiString;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -32,6 +35,8 @@ public final class TlsDetection {
 
     private static final Duration FIRST_BYTE_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final String NO_TLS = "this node does not offer TLS\r\n";
+
     private TlsDetection() {}
 
     /** Decides when a TLS handshake starts. */
@@ -46,7 +51,7 @@ public final class TlsDetection {
     }
 
     /**
-     * @param tls called on an event loop for each TLS connection, which is closed if the result is empty. The context
+     * @param tls called on an event loop for each TLS connection, which is refused if the result is empty. The context
      *     must be configured with {@code GrpcSslContexts}.
      */
     public static ServerCredentials credentials(Supplier<Optional<SslContext>> tls) {
@@ -144,8 +149,14 @@ public final class TlsDetection {
             if (context.channel().isActive()) {
                 tls.get()
                         .map(InternalProtocolNegotiators::serverTls)
-                        .ifPresentOrElse(chosen -> negotiate(context, chosen), () -> disconnect(context));
+                        .ifPresentOrElse(chosen -> negotiate(context, chosen), () -> refuseTls(context));
             }
+        }
+
+        /** From a response in plaintext, the client can tell that this node is up and does not offer TLS. */
+        private static void refuseTls(ChannelHandlerContext context) {
+            var _ = context.writeAndFlush(Unpooled.copiedBuffer(NO_TLS, StandardCharsets.US_ASCII))
+                    .addListener(ChannelFutureListener.CLOSE);
         }
 
         private void negotiate(ChannelHandlerContext context, ProtocolNegotiator chosen) {

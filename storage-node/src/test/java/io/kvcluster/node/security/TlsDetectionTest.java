@@ -22,6 +22,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.kvcluster.security.CertificateAuthority;
 import io.kvcluster.security.TlsManagers;
 import io.kvcluster.security.TlsNames;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.util.internal.ThreadExecutorMap;
@@ -67,7 +68,7 @@ class TlsDetectionTest {
     @Test
     void eachConnectionUsesTheCurrentContext() throws IOException {
         start(Duration.ofMinutes(1));
-        assertThatThrownBy(() -> call(trusting(ca))).hasMessageStartingWith("UNAVAILABLE");
+        assertThatThrownBy(() -> call(trusting(ca))).hasCauseInstanceOf(NotSslRecordException.class);
         tls = Optional.of(context(ca));
         call(trusting(ca));
 

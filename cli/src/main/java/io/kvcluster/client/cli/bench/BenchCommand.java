@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -187,9 +188,11 @@ public final class BenchCommand implements Callable<Integer> {
         try (KvClient client = KvClient.connect(config.withChannelsPerNode(channels)
                 .withNetworkThreads(networkThreads)
                 .withMaxInFlight(2 * Pace.MAX_IN_FLIGHT))) {
-            if (!client.awaitConnected(connection.timeout()) && client.ring().isEmpty()) {
+            if (client.awaitRing(connection.timeout()).isEmpty()) {
                 throw new IOException(connection.noRing(client));
             }
+            // From outside the pod network, the members never connect.
+            var _ = client.awaitConnected(Collections.min(List.of(connection.timeout(), Duration.ofSeconds(5))));
             connection.warnAboutUnknownForwards(client);
             ServerMetrics.of(servers, client).check();
             Instant started = Instant.now();

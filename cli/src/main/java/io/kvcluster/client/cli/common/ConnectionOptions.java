@@ -2,6 +2,7 @@ package io.kvcluster.client.cli.common;
 
 import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.Address;
+import io.kvcluster.client.ClientReason;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.Level;
@@ -10,6 +11,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,16 +109,19 @@ public final class ConnectionOptions {
     /** Returns the error message for a client that has not received a ring. */
     public String noRing(KvClient client) {
         return client.accessError()
+                .or(client::discoveryError)
                 .map(error -> unreachable(error.message(), error.reason()))
                 .orElseGet(() -> unreachable("no ring was received within --timeout", "NO_RING"));
     }
 
     /** Returns the error message for a cluster that does not respond or rejects the client. */
     public String unreachable(String message, String reason) {
-        if (AccessErrors.includes(reason)) {
-            return "no access to " + serversText() + ": " + Remedies.explain(message, reason);
-        }
-        return "no response from " + serversText() + ": " + message + " [" + reason + "]"
-                + "\nCheck that the cluster is running, or set another address with --server or $KV_SERVER.";
+        // The message of an error that the client detected names the address.
+        boolean named =
+                Arrays.stream(ClientReason.values()).anyMatch(own -> own.name().equals(reason));
+        String prefix = (AccessErrors.includes(reason) ? "no access to " : "cannot use ") + serversText() + ": ";
+        return (named ? "" : prefix)
+                + Remedies.explain(message, reason)
+                + (Remedies.exist(reason) ? "" : Remedies.of(ClientReason.NODE_UNREACHABLE.name(), false));
     }
 }

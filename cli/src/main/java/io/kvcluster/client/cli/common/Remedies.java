@@ -20,11 +20,17 @@ public final class Remedies {
                     "Check the token or certificate in --credentials or $KV_CREDENTIALS. A change of spec.security.access takes up to two minutes to reach the nodes",
             "FORBIDDEN", "Grant the permission in spec.security.access, or use other --credentials");
 
+    private static final Map<String, String> OF_CONNECTIONS = Map.of(
+            "NODE_UNREACHABLE",
+                    "Check that the cluster is running, or set its address with --server or $KV_SERVER. To start a cluster on this machine, run kv local up",
+            "NO_ANSWER", "Check the cluster with kv status, or allow more time with --timeout",
+            "WRONG_PORT", "Set the gRPC port with --server or $KV_SERVER");
+
     private Remedies() {}
 
     /** Returns whether there is advice for this particular reason. */
     public static boolean exist(String reason) {
-        return OF_LINKS.containsKey(reason) || OF_ACCESS.containsKey(reason);
+        return OF_LINKS.containsKey(reason) || OF_ACCESS.containsKey(reason) || OF_CONNECTIONS.containsKey(reason);
     }
 
     /** Returns the message, the reason code and any advice for that reason. */
@@ -35,7 +41,7 @@ public final class Remedies {
     /** Returns a line break and the advice, or an empty string if there is none. */
     public static String of(String reason, boolean retryable) {
         if (exist(reason)) {
-            return "\n" + OF_LINKS.getOrDefault(reason, OF_ACCESS.get(reason));
+            return "\n" + OF_LINKS.getOrDefault(reason, OF_ACCESS.getOrDefault(reason, OF_CONNECTIONS.get(reason)));
         }
         if (reason.equals("DISK_FULL")) {
             return "\nRetry when the disks have space. kv status names the full ones";

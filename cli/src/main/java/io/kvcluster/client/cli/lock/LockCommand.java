@@ -1,7 +1,6 @@
 package io.kvcluster.client.cli.lock;
 
 import com.google.protobuf.ByteString;
-import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.KvLock;
 import io.kvcluster.client.LockOptions;
@@ -106,9 +105,7 @@ public final class LockCommand implements Callable<Integer> {
             // Without this check, a wrong address would look like a busy lock.
             LockOutcome outcome = client.nodes(connection.timeout())
                             instanceof KvClient.Answer.Failed<?>(String reason, String message)
-                    ? new LockOutcome.Failed(
-                            reason,
-                            AccessErrors.includes(reason) ? message : message + ". Check --server or $KV_SERVER")
+                    ? new LockOutcome.Failed(reason, message)
                     : client.lock(
                             key,
                             options,
@@ -128,7 +125,7 @@ public final class LockCommand implements Callable<Integer> {
                     fail(
                             FAILED,
                             "cannot acquire lock " + name + ": " + message + " [" + reason + "]"
-                                    + (AccessErrors.includes(reason) ? Remedies.of(reason, false) : ""));
+                                    + Remedies.of(reason, false));
             };
         }
     }

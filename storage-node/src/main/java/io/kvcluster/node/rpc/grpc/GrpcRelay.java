@@ -198,7 +198,7 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
             client.onError(
                     status != null && status.getDetailsCount() > 0
                             ? StatusProto.toStatusException(status)
-                            : unreachable("no response from member " + member + ": " + error.getMessage()));
+                            : unreachable("no response from member " + member));
         }
 
         @Override

@@ -58,10 +58,7 @@ final class RemoteFailures {
             }
         }
         return "a request to " + address + " failed with " + status.getCode() + ": "
-                + detail(
-                        causes.isEmpty()
-                                ? status.getDescription()
-                                : causes.getFirst().getMessage());
+                + (causes.isEmpty() ? detail(status.getDescription()) : "the connection broke");
     }
 
     static String detail(@Nullable String text) {

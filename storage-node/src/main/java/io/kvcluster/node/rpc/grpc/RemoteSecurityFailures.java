@@ -74,8 +74,7 @@ final class RemoteSecurityFailures {
                     certificate + " does not have the name " + serverName + "; correct server-name in " + SECRET);
         }
         if (has(causes, SSLException.class)) {
-            return Optional.of("TLS with " + address + " failed ("
-                    + RemoteFailures.detail(causes.getLast().getMessage()) + "); check the files in " + SECRET
+            return Optional.of("TLS with " + address + " failed; check the files in " + SECRET
                     + ", and for a client certificate the other cluster's spec.security.clientCa");
         }
         return Optional.empty();
