@@ -52,6 +52,8 @@ public enum Ability {
     EARLIER_IMAGES("on Kubernetes, set EARLIER_TAG"),
     /** Run curl in a pod with a projected ServiceAccount token. */
     CURL_POD("on Kubernetes, set CURL_IMAGE"),
+    /** Connect to the node ports of a Kubernetes node. */
+    NODE_PORT("on Kubernetes, set e2e.nodePortHost"),
     /** Place pods in three zones. */
     THREE_ZONES("label the machines with three zones"),
     /** Saturate the nodes, while the load generator still gets enough CPU time. The tests cannot know this of a Kubernetes. */
@@ -81,6 +83,7 @@ public enum Ability {
     public static final String NEEDS_HELM = "needs-helm";
     public static final String NEEDS_EARLIER_IMAGES = "needs-earlier-images";
     public static final String NEEDS_CURL_POD = "needs-curl-pod";
+    public static final String NEEDS_NODE_PORT = "needs-node-port";
     public static final String NEEDS_THREE_ZONES = "needs-three-zones";
     public static final String NEEDS_SATURATION = "needs-saturation";
     public static final String NEEDS_LOCAL_MODE = "needs-local-mode";

@@ -97,6 +97,9 @@ class KubernetesTarget implements Target {
         if (Settings.text("earlierTag").isPresent()) {
             abilities.add(Ability.EARLIER_IMAGES);
         }
+        if (Settings.text("nodePortHost").isPresent()) {
+            abilities.add(Ability.NODE_PORT);
+        }
         if (Settings.text("curlImage").isPresent()) {
             abilities.add(Ability.CURL_POD);
         }
