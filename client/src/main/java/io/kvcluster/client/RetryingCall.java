@@ -210,7 +210,7 @@ final class RetryingCall<Q, R, O> {
         boolean hasTime = deadlineNanos - engine.nanoTime() - backoffNanos > minRemainingNanos();
         boolean retryable = isRetryable(failure, node);
         if (!retryable || !safe || !hasTime || attempts >= MAX_ATTEMPTS) {
-            CallFailure best = unlessUnsettled(withLeaderHint(mostSpecificFailure(failure)));
+            CallFailure best = unlessUnsettled(withLeaderHint(mostSpecificFailure(failure, node)));
             outcome.complete(mapFailure.apply(attempts == 1 ? best : withAttemptCount(best)));
             return;
         }
@@ -263,9 +263,11 @@ final class RetryingCall<Q, R, O> {
     }
 
     /** If a read timed out, prefers the error of the previous attempt, which is more specific. */
-    private CallFailure mostSpecificFailure(CallFailure last) {
+    private CallFailure mostSpecificFailure(CallFailure last, Node node) {
         CallFailure before = previousFailure;
-        boolean timedOut = kind == Kind.READ && last.reason().equals(ClientReason.NO_ANSWER.name());
+        boolean timedOut = kind == Kind.READ
+                && (last.reason().equals(ClientReason.NO_ANSWER.name())
+                        || last.equals(CallFailure.ofTimeout(false, node.toString())));
         return timedOut && before != null ? before : last;
     }
 

@@ -111,7 +111,8 @@ public final class ConnectionOptions {
         return client.accessError()
                 .or(client::discoveryError)
                 .map(error -> unreachable(error.message(), error.reason()))
-                .orElseGet(() -> unreachable("no ring was received within --timeout", "NO_RING"));
+                .orElseGet(() -> "cannot reach " + serversText() + ": no ring was received within --timeout [NO_RING]"
+                        + Remedies.of(ClientReason.NODE_UNREACHABLE.name(), false));
     }
 
     /** Returns the error message for a cluster that does not respond or rejects the client. */
