@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends warnings and errors to standard error and disables other logging, so that standard output contains only
- * results.
+ * Sends the client's warnings and errors to standard error. Other logging is disabled, so that standard output contains
+ * only results, and no library speaks to the user.
  */
 final class Logs {
     private Logs() {}
@@ -29,7 +29,8 @@ final class Logs {
             appender.setEncoder(encoder);
             appender.start();
             ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
-            root.setLevel(Level.WARN);
+            root.setLevel(Level.OFF);
+            context.getLogger("io.kvcluster").setLevel(Level.WARN);
             root.addAppender(appender);
         }
     }
