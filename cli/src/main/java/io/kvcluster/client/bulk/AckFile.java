@@ -113,8 +113,9 @@ public record AckFile(Map<ByteString, Expected> keys) {
                 parsed.add(json);
             } catch (JsonProcessingException | IllegalArgumentException e) {
                 if (!torn) {
+                    String cause = e instanceof JsonProcessingException ? "invalid JSON" : e.getMessage();
                     throw new IOException(
-                            file + " line " + (i + 1) + " is not a kv import acknowledgement: " + e.getMessage(), e);
+                            file + " line " + (i + 1) + " is not a kv import acknowledgement: " + cause, e);
                 }
             }
         }

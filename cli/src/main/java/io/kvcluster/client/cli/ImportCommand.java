@@ -2,6 +2,7 @@ package io.kvcluster.client.cli;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvcluster.client.ClientReason;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.bulk.AckFile;
@@ -262,6 +263,11 @@ final class ImportCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         RecordSource source = reader.source();
         try (KvClient client = connection.open()) {
+            // Each record is retried for minutes, so a wrong address is reported first.
+            if (client.nodes(connection.timeout()) instanceof KvClient.Answer.Failed<?>(String reason, String message)
+                    && reason.equals(ClientReason.NODE_UNREACHABLE.name())) {
+                warn(connection.unreachable(message, reason) + "\nEach record is retried until --give-up-after.");
+            }
             Importer importer = new Importer(client, source, options, log, survey);
             long begin = System.nanoTime();
             try (ProgressLine _ = ProgressLine.start(

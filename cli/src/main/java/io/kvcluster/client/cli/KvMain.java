@@ -143,7 +143,7 @@ public final class KvMain implements Runnable, BinaryOutput {
             err.println("kv: unknown command '" + name + "'");
             Commands.suggest(name).ifPresent(known -> err.println("Did you mean: kv " + known));
         } else {
-            err.println("kv: " + e.getMessage());
+            err.println("kv: " + UsageErrors.describe(e));
             CommandLine.UnmatchedArgumentException.printSuggestions(e, err);
             String option = VALUE_OPTIONS.get(command.getCommandName());
             if (option != null

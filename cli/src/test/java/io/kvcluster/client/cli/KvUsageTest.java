@@ -26,7 +26,7 @@ class KvUsageTest {
                 "get k -o xml                          | xml",
                 "put k v --ttl 3651d                   | --ttl is 3651d, but must be from 1ms to 3650d",
                 "put k v --ttl 0s                      | --ttl is 0s, but must be from 1ms to 3650d",
-                "increment k --by 1.5                  | is not a long",
+                "increment k --by 1.5                  | must be a whole number",
                 "increment k --min 2 --max 1           | min is 2, but must be at most max",
                 "increment k --ttl 0s                  | --ttl is 0s, but must be from 1ms to 3650d",
                 "increment k 5                         | Did you mean: --by 5",

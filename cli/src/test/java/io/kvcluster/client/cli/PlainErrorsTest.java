@@ -112,6 +112,20 @@ class PlainErrorsTest {
         }
     }
 
+    @Test
+    void usageErrors() {
+        assertPlain("increment visits 5", "unexpected argument '5'", "--by 5");
+        assertPlain("get a --nope", "unknown option '--nope'");
+        assertPlain("token nope", "unknown command 'nope'");
+        assertPlain("get", "KEY is missing");
+        assertPlain("get a --timeout", "--timeout needs a value");
+        assertPlain("get a --timeout=1s --timeout=2s", "--timeout may be given only once");
+        assertPlain("keys --limit=x", "--limit is 'x', but must be a whole number");
+        assertPlain("get a -o xml", "--output is 'xml', but must be one of table, json, yaml");
+        assertPlain("get a --forward=x", "--forward is 'x'");
+        assertPlain("get a -s http://x:1", "--server: ", "omit the scheme");
+    }
+
     /** Runs the commands concurrently, because some wait for their timeout. */
     private void everyCommand(String options, String... expected) {
         Stream.of(

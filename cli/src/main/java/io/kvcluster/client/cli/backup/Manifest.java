@@ -100,7 +100,10 @@ record Manifest(ObjectNode cluster, List<ObjectNode> dependencies, List<String> 
                         new YAMLMapper().readerFor(JsonNode.class).readValues(in)) {
             return documents.readAll().stream().flatMap(Manifest::objects).toList();
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(file + " is not valid YAML: " + e.getOriginalMessage(), e);
+            String line = e.getLocation() == null
+                    ? ""
+                    : " near line " + e.getLocation().getLineNr();
+            throw new IllegalArgumentException(file + " is not valid YAML" + line, e);
         }
     }
 

@@ -96,7 +96,7 @@ final class Kubectl implements KubernetesApi {
             }
             return out.get();
         } catch (ExecutionException e) {
-            throw new IOException("cannot read the output of kubectl: " + e.getCause(), e);
+            throw new IOException("cannot read the output of kubectl", e);
         } finally {
             process.destroy();
         }
