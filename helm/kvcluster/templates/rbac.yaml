@@ -24,9 +24,6 @@
 - apiGroups: [""]
   resources: [secrets] # certificates and credentials; read by name, never listed or watched
   verbs: [get, create, update]
-- apiGroups: [""]
-  resources: [pods] # a changed annotation makes the kubelet update the mounted Secret at once
-  verbs: [patch]
 {{- end }}
 - apiGroups: [""]
   resources: [services, serviceaccounts]
@@ -41,8 +38,8 @@
   resources: [networkpolicies]
   verbs: [list, watch, create, patch]
 - apiGroups: [""]
-  resources: [pods]
-  verbs: [list, watch, delete]
+  resources: [pods] # patched for spec.commonMetadata, and to make the kubelet update a mounted Secret at once
+  verbs: [list, watch, patch, delete]
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, patch, delete]

@@ -26,7 +26,7 @@ public record CommonMetadata(
     }
 
     /** The order must be the same in every process, because objects are compared by the hash of their JSON. */
-    static Map<String, String> sorted(@Nullable Map<String, String> entries) {
+    static <V> Map<String, V> sorted(@Nullable Map<String, V> entries) {
         return entries == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(entries));
     }
 }

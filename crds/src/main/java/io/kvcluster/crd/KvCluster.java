@@ -51,12 +51,12 @@ import org.jspecify.annotations.Nullable;
         name = "DEGRADED",
         type = AdditionalPrinterColumn.Type.STRING,
         jsonPath = ".status.conditions[?(@.type==\"Degraded\")].status")
-@AdditionalPrinterColumn(name = "PHASE", type = AdditionalPrinterColumn.Type.STRING, jsonPath = ".status.phase")
-@AdditionalPrinterColumn(name = "BACKUP", type = AdditionalPrinterColumn.Type.STRING, jsonPath = ".status.backupState")
 @AdditionalPrinterColumn(
         name = "AGE",
         type = AdditionalPrinterColumn.Type.DATE,
         jsonPath = ".metadata.creationTimestamp")
+@AdditionalPrinterColumn(name = "PHASE", type = AdditionalPrinterColumn.Type.STRING, jsonPath = ".status.phase")
+@AdditionalPrinterColumn(name = "BACKUP", type = AdditionalPrinterColumn.Type.STRING, jsonPath = ".status.backupState")
 @AdditionalPrinterColumn(
         name = "UNDER-REPLICATED",
         type = AdditionalPrinterColumn.Type.INTEGER,

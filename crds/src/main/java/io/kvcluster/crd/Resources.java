@@ -16,9 +16,8 @@ public record Resources(
         @JsonPropertyDescription(
                 "Maximum resources that the container may use. The node sizes its memory from limits.memory and needs at least 512Mi.")
         Map<String, Quantity> limits) {
-    @SuppressWarnings("ConstantValue") // The maps may be absent from the JSON.
     public Resources {
-        requests = requests == null ? Map.of() : Map.copyOf(requests);
-        limits = limits == null ? Map.of() : Map.copyOf(limits);
+        requests = CommonMetadata.sorted(requests);
+        limits = CommonMetadata.sorted(limits);
     }
 }

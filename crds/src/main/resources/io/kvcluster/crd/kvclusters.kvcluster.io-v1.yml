@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "22"
+    kvcluster.io/revision: "23"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -42,15 +42,15 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Degraded")].status
       name: DEGRADED
       type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: AGE
+      type: date
     - jsonPath: .status.phase
       name: PHASE
       type: string
     - jsonPath: .status.backupState
       name: BACKUP
       type: string
-    - jsonPath: .metadata.creationTimestamp
-      name: AGE
-      type: date
     - jsonPath: .status.ring.underReplicatedPartitions
       name: UNDER-REPLICATED
       priority: 1

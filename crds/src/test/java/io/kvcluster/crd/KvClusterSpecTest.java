@@ -59,6 +59,8 @@ class KvClusterSpecTest {
                         "AVAILABLE",
                         "DEGRADED",
                         "AGE",
+                        "PHASE",
+                        "BACKUP",
                         "UNDER-REPLICATED",
                         "VERSION");
     }

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvcluster.crd.KvBackup;
 import io.kvcluster.crd.KvBackupStatus;
 import io.kvcluster.crd.KvCluster;
+import io.kvcluster.operator.resources.ApiErrors;
 import io.kvcluster.operator.resources.ClusterKey;
 import java.net.HttpURLConnection;
 
@@ -27,13 +28,7 @@ record ApiBackupStore(KubernetesClient client) implements BackupStore {
     static Listing failure(KubernetesClientException e) {
         return e.getCode() == HttpURLConnection.HTTP_NOT_FOUND
                 ? new Listing.NoDefinition()
-                : new Listing.Failed(describe(e));
-    }
-
-    static String describe(KubernetesClientException e) {
-        return e.getStatus() == null || e.getStatus().getMessage() == null
-                ? "the request to the API server failed"
-                : e.getStatus().getMessage();
+                : new Listing.Failed(ApiErrors.describe(e));
     }
 
     @Override

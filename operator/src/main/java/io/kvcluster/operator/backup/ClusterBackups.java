@@ -8,6 +8,7 @@ import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.LatestReconciliations;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.resources.ClusterKey;
+import io.kvcluster.operator.resources.CommonEntries;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,9 +67,10 @@ final class ClusterBackups {
         BackupStatus next = status == null ? stored(observation) : status;
         Optional<Instant> announced =
                 Optional.ofNullable(next.nextScheduleTime()).map(Instant::parse);
-        next = next.withNextSchedule(schedule.run(spec.schedule(), announced, source, listing, now)
-                .map(Instant::toString)
-                .orElse(null));
+        next = next.withNextSchedule(
+                schedule.run(spec.schedule(), CommonEntries.of(observation.spec()), announced, source, listing, now)
+                        .map(Instant::toString)
+                        .orElse(null));
         if (observation.ring().isPresent()) {
             next = withLastBackup(next, known, observation.ring().get().clusterId());
         }

@@ -9,6 +9,7 @@ import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.Wait;
+import io.kvcluster.operator.resources.ApiErrors;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Durations;
 import io.kvcluster.operator.resources.Labels;
@@ -158,7 +159,7 @@ final class RetentionRunner {
             backups.forEach(backup ->
                     effects.setStatus(backup, FinishedBackups.checked(backup, source.clusterId(), report, lost), now));
         } catch (KubernetesClientException e) {
-            failed("the status of a KvBackup could not be updated: " + ApiBackupStore.describe(e), now);
+            failed("the status of a KvBackup could not be updated: " + ApiErrors.describe(e), now);
             return status;
         }
         state = state.finished(withoutManifest);

@@ -6,7 +6,9 @@ import io.kvcluster.crd.KvBackup;
 import io.kvcluster.operator.definition.CrdInstaller;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Wait;
+import io.kvcluster.operator.resources.ApiErrors;
 import io.kvcluster.operator.resources.ClusterKey;
+import io.kvcluster.operator.resources.CommonEntries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -41,7 +43,12 @@ final class ScheduleRunner {
      * @return the time of the next run
      */
     Optional<Instant> run(
-            @Nullable BackupSchedule spec, Optional<Instant> announced, Source source, Listing listing, Instant now) {
+            @Nullable BackupSchedule spec,
+            CommonEntries common,
+            Optional<Instant> announced,
+            Source source,
+            Listing listing,
+            Instant now) {
         if (spec == null) {
             warning = Optional.empty();
             return Optional.empty();
@@ -56,12 +63,17 @@ final class ScheduleRunner {
                 yield Optional.empty();
             }
             case Schedule.Valid valid ->
-                now.isBefore(retryAt) ? announced : run(valid, announced, source, listing, now);
+                now.isBefore(retryAt) ? announced : run(valid, common, announced, source, listing, now);
         };
     }
 
     private Optional<Instant> run(
-            Schedule.Valid valid, Optional<Instant> announced, Source source, Listing listing, Instant now) {
+            Schedule.Valid valid,
+            CommonEntries common,
+            Optional<Instant> announced,
+            Source source,
+            Listing listing,
+            Instant now) {
         warning = switch (listing) {
             case Listing.Listed _ -> Optional.empty();
             case Listing.NoDefinition _ ->
@@ -92,12 +104,12 @@ final class ScheduleRunner {
             return valid.nextAfter(now);
         }
         try {
-            effects.create(valid.backup(cluster, due.get()));
+            effects.create(common.addTo(valid.backup(cluster, due.get())));
             return valid.nextAfter(now);
         } catch (KubernetesClientException e) {
             retryAt = now.plus(RETRY_DELAY);
             warning = warning(
-                    "the API server did not create the KvBackup: " + ApiBackupStore.describe(e),
+                    "the API server did not create the KvBackup: " + ApiErrors.describe(e),
                     "check the namespace's quotas and admission policies, and " + ClusterBackups.RBAC_REMEDY);
             return announced;
         }

@@ -14,6 +14,7 @@ import io.kvcluster.ring.Ring;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The state of a cluster, as far as it concerns backups. */
 sealed interface Source {
@@ -89,14 +90,14 @@ sealed interface Source {
     }
 
     private static List<NodeTarget> archivers(Observation observation, Ring ring) {
-        String current = NodeStatefulSet.podHash(observation.spec());
+        Set<String> current = NodeStatefulSet.currentPodHashes(observation.spec());
         return ring.members().stream()
                 .filter(observation::isServing)
                 .filter(member ->
                         observation.report(member).flatMap(NodeReport::archive).isPresent())
                 .flatMap(member -> observation.pod(member.getName()).stream())
                 .filter(pod -> new Archives(observation).areCurrentIn(pod.pod().getMetadata()))
-                .sorted(Comparator.comparing((PodView pod) -> !current.equals(pod.podHash()))
+                .sorted(Comparator.comparing((PodView pod) -> !current.contains(pod.podHash()))
                         .thenComparing(PodView::name))
                 .flatMap(pod -> pod.target().stream())
                 .toList();

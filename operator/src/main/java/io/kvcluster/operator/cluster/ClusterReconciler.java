@@ -25,6 +25,7 @@ import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.Observer;
 import io.kvcluster.operator.observation.ResourceReader;
 import io.kvcluster.operator.observation.SpecRules;
+import io.kvcluster.operator.observation.Startup;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.PodSettings;
@@ -135,8 +136,8 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
         }
         List<Wait> failures = runner.run(cluster, plan.steps(), () -> recheck(context, secured.setup()));
         List<Wait> waits = new ArrayList<>(secured.waits());
-        waits.addAll(plan.waits());
-        waits.addAll(failures);
+        waits.addAll(Startup.withGracePeriod(observation, plan.waits()));
+        waits.addAll(Startup.withGracePeriod(observation, failures));
         statuses.outdatedCrdWarning().ifPresent(waits::add);
         privileges.retainedWarning(observation.spec()).ifPresent(waits::add);
         BackupReport backup = backups.report(observation);

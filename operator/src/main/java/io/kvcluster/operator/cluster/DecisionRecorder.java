@@ -9,6 +9,7 @@ import io.kvcluster.crd.KvCluster;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Labels;
+import io.kvcluster.operator.resources.ManualChanges;
 import io.kvcluster.operator.status.ConditionEvents;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -62,9 +63,17 @@ final class DecisionRecorder {
     void changedByAdmission(KvCluster cluster, HasMetadata object, String path) {
         String message = object.getKind() + "/" + object.getMetadata().getName()
                 + " was modified by admission control at " + path.substring(1)
-                + ". The operator accepts the change; if it is unexpected, check the mutating webhooks and policies of the Kubernetes cluster";
+                + ", or has an item there that was added manually. The operator accepts the change; if it is unexpected, check the mutating webhooks and policies of the Kubernetes cluster"
+                + (path.startsWith(".spec.template")
+                        ? ". A manual addition restarts no pod; set spec.podTemplate of the KvCluster instead"
+                        : "");
         log(Level.WARN, cluster, "ChangedByAdmission", message);
         event(cluster, "Warning", "ChangedByAdmission", message);
+    }
+
+    void reverted(KvCluster cluster, String message) {
+        log(Level.WARN, cluster, ManualChanges.REASON, message);
+        event(cluster, "Warning", ManualChanges.REASON, message);
     }
 
     void labelsRestored(KvCluster cluster, HasMetadata object) {

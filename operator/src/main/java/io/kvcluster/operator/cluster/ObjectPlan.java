@@ -13,6 +13,7 @@ import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodLayout;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClientService;
+import io.kvcluster.operator.resources.CommonEntries;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.NodeDisruptionBudget;
@@ -41,6 +42,7 @@ final class ObjectPlan {
             Observation observation, PodSettings podDefaults, boolean pods, List<Step> steps, List<Wait> waits) {
         KvCluster cluster = observation.cluster();
         boolean https = observation.security().https();
+        CommonEntries common = CommonEntries.of(observation.spec());
         for (HasMetadata desired : List.of(
                 NodeServiceAccount.desired(
                         cluster, new Archives(observation).mounted().serviceAccountAnnotations()),
@@ -56,20 +58,20 @@ final class ObjectPlan {
             createOrUpdate(
                     cluster,
                     find(observation.supportingObjects(), desired),
-                    ObjectDiff.withHash(desired),
+                    ObjectDiff.withHash(common.addTo(desired)),
                     0,
                     steps,
                     waits);
         }
         // Once created, the leader Service outlives a change of mode, because clients use its address.
-        HasMetadata leader =
-                ObjectDiff.withHash(RedisPort.addTo(ClientService.leader(cluster, https), observation.spec()));
+        HasMetadata leader = ObjectDiff.withHash(
+                common.addTo(RedisPort.addTo(ClientService.leader(cluster, https), observation.spec())));
         Optional<HasMetadata> existingLeader = find(observation.supportingObjects(), leader);
         if (observation.spec().mode() == Mode.SINGLE_LEADER || existingLeader.isPresent()) {
             createOrUpdate(cluster, existingLeader, leader, 0, steps, waits);
         }
         if (observation.ringMap().isEmpty()) {
-            steps.add(new Step.CreateRingMap(RingConfigMap.skeleton(cluster)));
+            steps.add(new Step.CreateRingMap(RingConfigMap.skeleton(cluster, common)));
         }
         if (pods) {
             Map<String, Integer> zones =
@@ -98,7 +100,9 @@ final class ObjectPlan {
         }
         int now = existing.get().getSpec().getReplicas();
         StatefulSet none = desiredStatefulSet(observation, zone, 0, podDefaults, existing);
-        if (now > 0 && Owner.isOurs(observation.cluster(), existing.get())) {
+        if (now > 0
+                && Owner.isOurs(observation.cluster(), existing.get())
+                && !ObjectDiff.hasSameHash(none, existing.get())) {
             steps.add(new Step.StopPods(none, now));
         } else {
             createOrUpdate(observation.cluster(), existing, none, 0, steps, waits);
@@ -181,13 +185,18 @@ final class ObjectPlan {
         if (existing.isEmpty() && most == 0) {
             return;
         }
-        boolean asWanted = createOrUpdate(
-                observation.cluster(),
-                existing,
-                desiredStatefulSet(observation, zone, most, podDefaults, existing),
-                now,
-                steps,
-                waits);
+        StatefulSet desired = desiredStatefulSet(observation, zone, most, podDefaults, existing);
+        if (now > count
+                && existing.filter(set -> Owner.isOurs(observation.cluster(), set)
+                                && ObjectDiff.hasSameHash(
+                                        desiredStatefulSet(observation, zone, count, podDefaults, existing), set))
+                        .isPresent()) {
+            // The added pods are first accepted, and then removed like any others, once they are known to hold no data.
+            desired.getMetadata().setUid(existing.get().getMetadata().getUid());
+            steps.add(new Step.Revert(desired, List.of(".spec.replicas")));
+            return;
+        }
+        boolean asWanted = createOrUpdate(observation.cluster(), existing, desired, now, steps, waits);
         if (existing.isEmpty() || !asWanted) {
             return;
         }
@@ -287,7 +296,14 @@ final class ObjectPlan {
         Optional<String> difference = ObjectDiff.of(sealed, existing.get());
         difference.ifPresent(path -> {
             sealed.getMetadata().setUid(existing.get().getMetadata().getUid());
-            steps.add(new Step.Apply(sealed, path));
+            if (ObjectDiff.hasSameHash(sealed, existing.get())) {
+                // The precondition keeps a stale cache from reporting the same change twice.
+                sealed.getMetadata()
+                        .setResourceVersion(existing.get().getMetadata().getResourceVersion());
+                steps.add(new Step.Revert(sealed, ObjectDiff.all(sealed, existing.get())));
+            } else {
+                steps.add(new Step.Apply(sealed, path));
+            }
         });
         return difference.isEmpty();
     }

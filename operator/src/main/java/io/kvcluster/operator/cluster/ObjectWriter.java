@@ -3,8 +3,10 @@ package io.kvcluster.operator.cluster;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -13,16 +15,25 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.crd.KvCluster;
+import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.PodLayout;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
+import io.kvcluster.operator.resources.ManualChanges;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.ObjectDiff;
 import io.kvcluster.operator.resources.Owner;
 import java.net.HttpURLConnection;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates and updates the cluster's objects. It never takes over an object from another owner; a name conflict becomes
@@ -55,27 +66,118 @@ final class ObjectWriter {
         first.getMetadata().setResourceVersion(CREATE_ONLY_VERSION);
         try {
             write(cluster, first);
+            if (wasCreatedBefore(cluster, desired)) {
+                decisions.reverted(cluster, ManualChanges.recreated(cluster, desired));
+            }
             return List.of();
         } catch (KubernetesClientException e) {
             return handleCreateFailure(cluster, desired, e);
         }
     }
 
-    /** Applies an update. The UID in {@code desired} restricts it to the observed object. */
-    void apply(KvCluster cluster, HasMetadata desired) {
-        if (desired instanceof PodDisruptionBudget budget) {
-            removeMaxUnavailable(budget);
-        }
-        write(cluster, desired);
+    /** The operator itself deletes only StatefulSets, and creates the other objects before the first ring or for a new spec. */
+    private static boolean wasCreatedBefore(KvCluster cluster, HasMetadata object) {
+        KvClusterStatus status = cluster.getStatus();
+        return !(object instanceof StatefulSet)
+                && status != null
+                && status.ring() != null
+                && Objects.equals(
+                        status.observedGeneration(), cluster.getMetadata().getGeneration())
+                && status.blockedBy().stream()
+                        .noneMatch(wait ->
+                                Set.of("CreatedFailed", Check.NAME_TAKEN.text()).contains(wait.check()));
     }
 
-    /** The two limits are mutually exclusive, and server-side apply does not remove a field that another manager owns. */
-    private void removeMaxUnavailable(PodDisruptionBudget desired) {
-        String patch = "{\"metadata\":{\"uid\":\"%s\"},\"spec\":{\"maxUnavailable\":null,\"minAvailable\":%d}}"
-                .formatted(
-                        desired.getMetadata().getUid(),
-                        desired.getSpec().getMinAvailable().getIntVal());
-        client.resource(desired).patch(PatchContext.of(PatchType.JSON_MERGE), patch);
+    /** Applies an update and returns the result. The UID in {@code desired} restricts it to the observed object. */
+    HasMetadata apply(KvCluster cluster, HasMetadata desired) {
+        if (desired instanceof PodDisruptionBudget budget) {
+            int least = budget.getSpec().getMinAvailable().getIntVal();
+            return write(cluster, removeExcluded(desired, "maxUnavailable", "minAvailable", least));
+        }
+        return write(cluster, desired);
+    }
+
+    /** Reapplies an object, and reports the fields that this restored. The others were changed by admission control, or added. */
+    void revert(KvCluster cluster, HasMetadata desired, List<String> paths) {
+        HasMetadata sent = desired;
+        if (desired instanceof Service service
+                && paths.contains(".spec.type")
+                && !service.getSpec().getType().equals("LoadBalancer")) {
+            sent = removeExcluded(
+                    desired,
+                    "loadBalancerSourceRanges",
+                    "type",
+                    service.getSpec().getType());
+        }
+        List<String> restored = new ArrayList<>(paths);
+        restored.removeAll(ObjectDiff.all(desired, apply(cluster, sent)));
+        if (!restored.isEmpty()) {
+            decisions.reverted(
+                    cluster,
+                    ManualChanges.reverted(
+                            cluster, desired.getKind(), desired.getMetadata().getName(), restored));
+        }
+    }
+
+    /**
+     * Sets a field of the spec and removes one that it excludes. Server-side apply would keep the latter, because another manager owns
+     * it. Returns the desired object with its precondition advanced past this write.
+     */
+    private HasMetadata removeExcluded(HasMetadata desired, String excluded, String field, Object value) {
+        Map<String, @Nullable Object> spec = new LinkedHashMap<>();
+        spec.put(excluded, null);
+        spec.put(field, value);
+        HasMetadata patched = mergePatch(desired, Map.of("metadata", preconditions(desired), "spec", spec));
+        HasMetadata next = Serialization.clone(desired);
+        if (desired.getMetadata().getResourceVersion() != null) {
+            next.getMetadata().setResourceVersion(patched.getMetadata().getResourceVersion());
+        }
+        return next;
+    }
+
+    void updateMetadata(KvCluster cluster, Step.UpdateMetadata update) {
+        HasMetadata observed = update.observed();
+        ObjectMeta before = observed.getMetadata();
+        ObjectMeta after = update.metadata();
+        HasMetadata response;
+        if (observed instanceof ConfigMap map) {
+            response = client.resource(
+                            new ConfigMapBuilder(map).withMetadata(after).build())
+                    .update();
+        } else {
+            Map<String, Object> metadata = preconditions(observed);
+            metadata.put("labels", changes(before.getLabels(), after.getLabels()));
+            metadata.put("annotations", changes(before.getAnnotations(), after.getAnnotations()));
+            response = mergePatch(observed, Map.of("metadata", metadata));
+        }
+        update.entries()
+                .changedIn(before)
+                .filter(_ -> update.entries().areCurrentIn(response.getMetadata()))
+                .ifPresent(path -> decisions.reverted(
+                        cluster, ManualChanges.reverted(cluster, observed.getKind(), before.getName(), List.of(path))));
+    }
+
+    /** Returns a merge patch, in which null removes an entry. */
+    private static Map<String, @Nullable String> changes(
+            @Nullable Map<String, String> before, Map<String, String> after) {
+        Map<String, @Nullable String> patch = new TreeMap<>();
+        if (before != null) {
+            before.keySet().forEach(key -> patch.put(key, null));
+        }
+        patch.putAll(after);
+        return patch;
+    }
+
+    private static Map<String, Object> preconditions(HasMetadata object) {
+        Map<String, Object> metadata = new LinkedHashMap<>();
+        Optional.ofNullable(object.getMetadata().getUid()).ifPresent(uid -> metadata.put("uid", uid));
+        Optional.ofNullable(object.getMetadata().getResourceVersion())
+                .ifPresent(version -> metadata.put("resourceVersion", version));
+        return metadata;
+    }
+
+    private HasMetadata mergePatch(HasMetadata object, Map<String, Object> patch) {
+        return client.resource(object).patch(PatchContext.of(PatchType.JSON_MERGE), Serialization.asJson(patch));
     }
 
     List<Wait> createConfigMap(KvCluster cluster, ConfigMap skeleton) {
@@ -87,7 +189,7 @@ final class ObjectWriter {
         }
     }
 
-    private void write(KvCluster cluster, HasMetadata desired) {
+    private HasMetadata write(KvCluster cluster, HasMetadata desired) {
         HasMetadata response = serverSideApply(desired);
         ObjectDiff.byAdmission(desired, response).ifPresent(path -> {
             HasMetadata marked = ObjectDiff.withAdmissionMark(desired, response);
@@ -96,6 +198,7 @@ final class ObjectWriter {
             serverSideApply(marked);
             decisions.changedByAdmission(cluster, desired, path);
         });
+        return response;
     }
 
     private HasMetadata serverSideApply(HasMetadata desired) {

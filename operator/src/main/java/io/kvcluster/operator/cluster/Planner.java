@@ -46,6 +46,7 @@ final class Planner {
                 && !archives.delaysFirstPods()
                 && !observation.security().delaysFirstPods();
         ObjectPlan.plan(observation, podDefaults, pods, steps, waits);
+        MetadataPlan.plan(observation, steps);
         Exposure.warning(observation).ifPresent(waits::add);
         Pvcs.unprotected(observation)
                 .forEach(claim -> steps.add(new Step.ProtectClaim(claim.claim(), claim.annotations())));

@@ -2,13 +2,17 @@ package io.kvcluster.operator.cluster;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.kvcluster.crd.Link;
 import io.kvcluster.crd.Restore;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
 import io.kvcluster.operator.nodeadmin.Publication;
 import io.kvcluster.operator.observation.Wait;
+import io.kvcluster.operator.resources.CommonEntries;
 import io.kvcluster.operator.resources.Labels;
+import io.kvcluster.operator.resources.PruneProtection;
 import io.kvcluster.operator.restore.Import;
 import io.kvcluster.operator.restore.StoredPlan;
 import io.kvcluster.proto.ring.Defaults;
@@ -52,6 +56,7 @@ sealed interface Step {
     default boolean isEvent() {
         return !(this instanceof RecordSpec
                 || this instanceof CreateRingMap
+                || this instanceof UpdateMetadata
                 || this instanceof PushRing
                 || this instanceof LabelClaim
                 || this instanceof ProtectClaim
@@ -131,6 +136,52 @@ sealed interface Step {
                     ? "its desired spec or template changed"
                     : difference + " differs";
             return "update " + desired.getKind() + "/" + desired.getMetadata().getName() + ": " + cause;
+        }
+    }
+
+    /**
+     * Reapplies an object that another client has changed. {@link ObjectWriter} writes the event, because only the response
+     * distinguishes a manual change from admission control.
+     *
+     * @param paths the fields that differ
+     */
+    record Revert(HasMetadata desired, List<String> paths) implements Step {
+        @Override
+        public String name() {
+            return "Updated";
+        }
+
+        @Override
+        public boolean isEvent() {
+            return false;
+        }
+
+        @Override
+        public String describe() {
+            return "update " + desired.getKind() + "/" + desired.getMetadata().getName() + ": " + paths.getFirst()
+                    + " differs";
+        }
+    }
+
+    /** Writes spec.commonMetadata into the observed version of a ConfigMap, a PVC or a pod. */
+    record UpdateMetadata(HasMetadata observed, CommonEntries entries) implements Step {
+        @Override
+        public boolean allowsSlowRetry() {
+            return true;
+        }
+
+        ObjectMeta metadata() {
+            ObjectMeta updated = entries.update(observed.getMetadata());
+            if (observed instanceof PersistentVolumeClaim) {
+                updated.getAnnotations().putAll(PruneProtection.missingFrom(updated.getAnnotations()));
+            }
+            return updated;
+        }
+
+        @Override
+        public String describe() {
+            return "apply spec.commonMetadata to " + observed.getKind() + "/"
+                    + observed.getMetadata().getName();
         }
     }
 

@@ -26,6 +26,7 @@ import io.kvcluster.operator.nodeadmin.PushOutcome;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.Wait;
+import io.kvcluster.operator.resources.ApiErrors;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.RingConfigMap;
@@ -124,6 +125,14 @@ final class StepRunner {
                 objects.apply(cluster, apply.desired());
                 yield List.of();
             }
+            case Step.Revert(HasMetadata desired, List<String> paths) -> {
+                objects.revert(cluster, desired, paths);
+                yield List.of();
+            }
+            case Step.UpdateMetadata update -> {
+                objects.updateMetadata(cluster, update);
+                yield List.of();
+            }
             case Step.ShrinkStatefulSet shrink -> {
                 objects.apply(cluster, shrink.desired());
                 yield List.of();
@@ -218,7 +227,7 @@ final class StepRunner {
             return List.of();
         } catch (KubernetesClientException e) {
             // Kubernetes reports this with status 500 and no reason code.
-            if (errorMessage(e).contains("more than one PodDisruptionBudget")) {
+            if (ApiErrors.describe(e).contains("more than one PodDisruptionBudget")) {
                 return List.of(new Wait(
                         Check.EVICTION_REFUSED,
                         "Pod/" + restart.pod(),
@@ -234,7 +243,8 @@ final class StepRunner {
             return List.of(new Wait(
                     Check.EVICTION_REFUSED,
                     "Pod/" + restart.pod(),
-                    "a PodDisruptionBudget does not allow " + restart.pod() + " to restart now: " + errorMessage(e),
+                    "a PodDisruptionBudget does not allow " + restart.pod() + " to restart now: "
+                            + ApiErrors.describe(e),
                     "wait until enough pods are ready for every budget; kubectl get pdb lists the budgets"));
         }
     }
@@ -416,7 +426,7 @@ final class StepRunner {
 
     private Wait failureWait(KvCluster cluster, Step step, KubernetesClientException e) {
         decisions.stepFailed(cluster, step, e);
-        String message = errorMessage(e);
+        String message = ApiErrors.describe(e);
         if (step instanceof Step.GrowVolume grow) {
             return Wait.ofFailedStep(
                     step.name(),
@@ -430,12 +440,5 @@ final class StepRunner {
                 "KvCluster/" + cluster.getMetadata().getName(),
                 "failed to " + step.describe() + ": " + message,
                 "fix the error that the API server reported; the operator retries automatically");
-    }
-
-    /** Returns the API server's status message, or the exception message if there is none. */
-    private static String errorMessage(KubernetesClientException e) {
-        return e.getStatus() != null && e.getStatus().getMessage() != null
-                ? e.getStatus().getMessage()
-                : String.valueOf(e.getMessage());
     }
 }

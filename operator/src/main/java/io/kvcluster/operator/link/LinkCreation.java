@@ -12,6 +12,7 @@ import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.LinkChange;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Decides when a cluster without a link becomes a primary. */
 final class LinkCreation {
@@ -78,8 +79,8 @@ final class LinkCreation {
             return Optional.of("spec.mode, spec.defaultConsistency and spec.durability are applied");
         }
         // A pod's durability is fixed when it starts.
-        String podHash = NodeStatefulSet.podHash(observation.spec());
-        return observation.pods().values().stream().allMatch(pod -> podHash.equals(pod.podHash()))
+        Set<String> current = NodeStatefulSet.currentPodHashes(observation.spec());
+        return observation.pods().values().stream().allMatch(pod -> current.contains(pod.podHash()))
                 ? Optional.empty()
                 : Optional.of("every pod has restarted with the current spec");
     }

@@ -3,6 +3,7 @@ package io.kvcluster.operator.moves;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.observation.Observation;
+import io.kvcluster.operator.observation.Startup;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
@@ -45,7 +46,8 @@ record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unrea
                 survivors.add(member);
             } else if (observation.hasLostStore(member)) {
                 storeLost.add(member);
-            } else if (DownMembers.isUnreachableFor(observation, ring, member, MIN_UNREACHABLE_TIME)) {
+            } else if (DownMembers.isUnreachableFor(observation, ring, member, MIN_UNREACHABLE_TIME)
+                    && !Startup.isStarting(observation, member.getName())) {
                 unreachable.add(member);
             } else {
                 undecided.add(member);

@@ -219,8 +219,8 @@ public final class RecoveryRequest {
         if (DownMembers.hasWatchedLongEnough(observation) && !connecting) {
             return refuse(
                     value,
-                    "these members are neither serving nor unreachable for " + Losses.MIN_UNREACHABLE_TIME.toSeconds()
-                            + "s: " + names);
+                    "these members are starting, or neither serving nor unreachable for "
+                            + Losses.MIN_UNREACHABLE_TIME.toSeconds() + "s: " + names);
         }
         warn(
                 Check.RECOVERY_HELD,

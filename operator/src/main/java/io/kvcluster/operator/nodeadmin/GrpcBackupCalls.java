@@ -64,13 +64,10 @@ final class GrpcBackupCalls implements BackupCalls {
             return new CallResult.Responded<>(method.apply(
                     BackupServiceGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)));
         } catch (StatusRuntimeException e) {
-            // The description is omitted. It contains timings, so a status that quoted it would change with every
-            // attempt.
-            Status.Code code = e.getStatus().getCode();
             return new CallResult.Failed<>(
-                    code == Status.Code.UNIMPLEMENTED
+                    e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
                             ? "the node's release does not support backups; upgrade the node image"
-                            : "the call to the node failed with " + code);
+                            : CallFailures.describe(e));
         } finally {
             channel.shutdownNow();
         }

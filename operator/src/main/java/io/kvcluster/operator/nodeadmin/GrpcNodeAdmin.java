@@ -167,7 +167,7 @@ public final class GrpcNodeAdmin implements NodeAdmin {
             }
             return outcome;
         } catch (StatusRuntimeException e) {
-            return new PushOutcome.Failed(String.valueOf(e.getStatus()));
+            return new PushOutcome.Failed(CallFailures.describe(e));
         }
     }
 

@@ -31,11 +31,7 @@ final class MetadataRules {
 
     void check(String field, Map<String, String> labels, Map<String, String> annotations) {
         labels.forEach((key, value) -> {
-            key(
-                    field + ".labels",
-                    key,
-                    Labels.of("").containsKey(key)
-                            || KUBERNETES_LABELS.matcher(key).matches());
+            key(field + ".labels", key, KUBERNETES_LABELS.matcher(key).matches());
             rules.require(
                     LABEL_VALUE.matcher(value).matches(),
                     field + ".labels." + key + " is " + Ascii.truncate(value, 80, "...") + " but must have "
@@ -60,8 +56,6 @@ final class MetadataRules {
         rules.require(
                 KEY.matcher(key).matches(),
                 names + ", but a key must be an optional DNS name and slash, followed by " + NAME_RULE);
-        rules.require(
-                !reserved && !key.startsWith("kvcluster.io/"),
-                names + ", which the operator or Kubernetes manages; remove it");
+        rules.require(!reserved && !Labels.isOwn(key), names + ", which the operator or Kubernetes manages; remove it");
     }
 }

@@ -42,7 +42,6 @@ public final class SpecRules {
     private static final Pattern IMAGE = Pattern.compile("\\S+");
     private static final Pattern SIZE = Pattern.compile("[0-9]{1,15}(\\.[0-9]{1,3})?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?");
     private static final BigDecimal MIN_SIZE = new BigDecimal(64 * 1024 * 1024);
-    private static final BigDecimal MIN_LIMIT = new BigDecimal(1024 * 1024);
 
     private final List<String> problems = new ArrayList<>();
 
@@ -98,7 +97,6 @@ public final class SpecRules {
         rules.topology(spec);
         rules.resolver(spec);
         rules.storage(spec);
-        rules.resources(spec);
         rules.timing(spec);
         new ArchiveRules(rules).check(spec);
         new LinkSpecRules(rules).check(spec);
@@ -118,6 +116,11 @@ public final class SpecRules {
                 "spec.faultInjection requires spec.mode SingleLeader, because it delays replication from the leader");
         rules.problems.addAll(ReplicationDelays.problems(spec));
         rules.problems.addAll(NodeStatefulSet.overlayProblems(spec));
+        List<String> sizes = SizeRules.problems(spec, before);
+        rules.problems.addAll(sizes);
+        if (sizes.isEmpty()) { // a limit in the wrong unit is also below its request
+            rules.resources(spec);
+        }
         if (rules.problems.isEmpty()) {
             rules.problems.addAll(new PodArchives(Optional.ofNullable(spec.backup()), spec.restoreSource())
                     .overlayProblems(spec.podTemplate()));
@@ -236,8 +239,9 @@ public final class SpecRules {
         }
         spec.resources().requests().forEach((name, requested) -> {
             Optional<BigDecimal> request = amount("requests", name, requested);
-            Optional<BigDecimal> limit =
-                    Optional.ofNullable(spec.resources().limits().get(name)).flatMap(most -> limit(name, most));
+            Optional<BigDecimal> limit = Optional.ofNullable(
+                            spec.resources().limits().get(name))
+                    .flatMap(most -> amount("limits", name, most));
             require(
                     request.isEmpty() || limit.isEmpty() || request.get().compareTo(limit.get()) <= 0,
                     "spec.resources.requests." + name + " is " + requested + " but must be at most the limit, "
@@ -245,24 +249,9 @@ public final class SpecRules {
         });
         spec.resources().limits().forEach((name, most) -> {
             if (!spec.resources().requests().containsKey(name)) {
-                limit(name, most);
+                amount("limits", name, most);
             }
         });
-    }
-
-    /** Kubernetes reads a limit of 0 as none. */
-    private Optional<BigDecimal> limit(String name, Quantity quantity) {
-        Optional<BigDecimal> limit = amount("limits", name, quantity);
-        if (name.matches("memory|ephemeral-storage")
-                && limit.isPresent()
-                && limit.get().signum() > 0
-                && limit.get().compareTo(MIN_LIMIT) < 0) {
-            problems.add(
-                    "spec.resources.limits." + name + " is " + quantity
-                            + ", which is less than 1Mi; write a size as in 512Mi, because 512 means bytes and 512m thousandths of a byte");
-            return Optional.empty();
-        }
-        return limit;
     }
 
     private Optional<BigDecimal> amount(String kind, String name, Quantity quantity) {

@@ -17,7 +17,7 @@ public record Wait(Check check, String name, String object, String message, Stri
     public static final String NO_ACTION = "no action is needed: ";
 
     private static final Set<Check> ROUTINE_CHECKS =
-            Set.of(Check.TEMPLATE_NOT_APPLIED, Check.POD_RESTARTING, Check.PREVIOUS_POD_CATCHING_UP);
+            Set.of(Check.TEMPLATE_NOT_APPLIED, Check.POD_RESTARTING, Check.PREVIOUS_POD_CATCHING_UP, Check.STOPPED);
 
     public Wait(Check check, String object, String why, String remedy) {
         this(check, check.text(), object, why, remedy);
@@ -26,6 +26,10 @@ public record Wait(Check check, String name, String object, String message, Stri
     /** Creates the wait for a step that the API server rejected. */
     public static Wait ofFailedStep(String step, String object, String why, String remedy) {
         return new Wait(Check.STEP_FAILED, step + "Failed", object, why, remedy);
+    }
+
+    Wait withRemedy(String other) {
+        return new Wait(check, name, object, message, other);
     }
 
     public boolean has(Effect effect) {
@@ -37,7 +41,7 @@ public record Wait(Check check, String name, String object, String message, Stri
         return has(Effect.WARNING) || has(Effect.NONE);
     }
 
-    /** Returns whether this wait occurs in a healthy cluster and ends by itself. Such a wait produces no event. */
+    /** Returns whether this wait occurs in a healthy cluster and needs no attention. Such a wait produces no event. */
     public boolean isRoutine() {
         return ROUTINE_CHECKS.contains(check) || remedy.startsWith(NO_ACTION);
     }

@@ -21,6 +21,9 @@ public final class Labels {
     public static final String DESIRED_HASH = "kvcluster.io/desired-hash";
     /** Annotation: the fingerprint of an object after admission control, which prevents repeated writes. */
     public static final String ADMITTED = "kvcluster.io/admitted";
+    /** Annotation: the entries that spec.commonMetadata added to an object, so that they can be removed later. */
+    static final String COMMON_METADATA = "kvcluster.io/common-metadata";
+
     /** Annotation set by an administrator: the named KvCluster may adopt this orphaned object. */
     public static final String ADOPT = "kvcluster.io/adopt";
     /**
@@ -80,6 +83,11 @@ public final class Labels {
             labels.put(ZONE, zone);
         }
         return labels;
+    }
+
+    /** Returns whether the operator reserves this label or annotation key. */
+    public static boolean isOwn(String key) {
+        return key.startsWith("kvcluster.io/") || of("").containsKey(key);
     }
 
     /** Selects the storage pods of a cluster. */

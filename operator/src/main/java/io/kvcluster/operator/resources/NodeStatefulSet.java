@@ -1,5 +1,8 @@
 package io.kvcluster.operator.resources;
 
+import com.google.common.collect.Collections2;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
@@ -26,6 +29,7 @@ import io.kvcluster.crd.Topology;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +53,9 @@ public final class NodeStatefulSet {
     /** Covers both request drains plus up to 30 s to close the store. */
     private static final long TERMINATION_GRACE_SECONDS = 60;
 
+    /** Bounds the number of hashes. CPU, memory and ephemeral storage are the usual entries. */
+    private static final int MAX_REORDERED_RESOURCES = 3;
+
     private NodeStatefulSet() {}
 
     /**
@@ -59,7 +66,7 @@ public final class NodeStatefulSet {
             KvCluster cluster, KvClusterSpec spec, String zone, int replicas, PodSettings settings) {
         String name = cluster.getMetadata().getName();
         String statefulSet = Names.statefulSet(name, zone);
-        return new StatefulSetBuilder()
+        StatefulSet set = new StatefulSetBuilder()
                 .withMetadata(Metadata.owned(cluster, statefulSet, Labels.of(name, zone)))
                 .editMetadata()
                 .addToAnnotations(settings.security().annotations())
@@ -79,19 +86,53 @@ public final class NodeStatefulSet {
                 .withVolumeClaimTemplates(claim(name, spec, zone, settings))
                 .endSpec()
                 .build();
+        CommonEntries common = CommonEntries.of(spec);
+        PodTemplateSpec pod = set.getSpec().getTemplate();
+        pod.setMetadata(common.absentFrom(pod.getMetadata()).update(pod.getMetadata()));
+        PersistentVolumeClaim claim = set.getSpec().getVolumeClaimTemplates().getFirst();
+        claim.setMetadata(common.forClaims().update(claim.getMetadata()));
+        return common.addTo(set);
     }
 
     /**
      * Hashes the spec fields that affect running pods. Pods with a different hash are restarted one at a time. The
-     * warm-up's limit is left out, because it affects only a start.
+     * warm-up's limit is left out, because it affects only a start, and commonMetadata, because pods receive it while they run.
      */
     public static String podHash(KvClusterSpec spec) {
+        return podHash(spec, spec.resources());
+    }
+
+    /** Returns the hashes of the pods that match the spec. Earlier releases hashed the entries of spec.resources in a random order. */
+    public static Set<String> currentPodHashes(KvClusterSpec spec) {
+        Set<String> hashes = new HashSet<>(Set.of(podHash(spec)));
+        if (spec.resources() != null) {
+            for (Map<String, Quantity> requests : orders(spec.resources().requests())) {
+                for (Map<String, Quantity> limits : orders(spec.resources().limits())) {
+                    hashes.add(podHash(
+                            spec,
+                            Maps.filterValues(
+                                    ImmutableMap.of("requests", requests, "limits", limits), each -> !each.isEmpty())));
+                }
+            }
+        }
+        return hashes;
+    }
+
+    private static List<Map<String, Quantity>> orders(Map<String, Quantity> entries) {
+        return entries.size() > MAX_REORDERED_RESOURCES
+                ? List.of(entries)
+                : Collections2.permutations(entries.entrySet()).stream()
+                        .<Map<String, Quantity>>map(ImmutableMap::copyOf)
+                        .toList();
+    }
+
+    private static String podHash(KvClusterSpec spec, @Nullable Object resources) {
         Map<String, Object> requested = new TreeMap<>();
         requested.put("image", String.valueOf(spec.image()));
         requested.put("imagePullPolicy", spec.imagePullPolicy().name());
         requested.put("durability", durability(spec));
-        if (spec.resources() != null) { // only when set, so that the hash of older pods does not change
-            requested.put("resources", spec.resources());
+        if (resources != null) { // only when set, so that the hash of older pods does not change
+            requested.put("resources", resources);
         }
         if (spec.electionTimeoutMillis() != null) {
             requested.put("electionTimeoutMillis", spec.electionTimeoutMillis());

@@ -71,7 +71,8 @@ public final class ObjectDiff {
         return !mark.isEmpty() && hasSameHash(desired, actual) && mark.equals(fingerprint(desired, actual));
     }
 
-    private static boolean hasSameHash(HasMetadata desired, HasMetadata actual) {
+    /** Returns whether the operator last applied exactly this desired object, so that any difference is not its own. */
+    public static boolean hasSameHash(HasMetadata desired, HasMetadata actual) {
         String hash = annotation(desired, Labels.DESIRED_HASH);
         return !hash.isEmpty() && hash.equals(annotation(actual, Labels.DESIRED_HASH));
     }
@@ -103,7 +104,14 @@ public final class ObjectDiff {
     }
 
     private static Optional<String> between(HasMetadata desired, HasMetadata actual) {
-        return differs("", desiredFields(desired), toMap(actual));
+        return all(desired, actual).stream().findFirst();
+    }
+
+    /** Returns the paths of all differing fields. */
+    public static List<String> all(HasMetadata desired, HasMetadata actual) {
+        List<String> paths = new ArrayList<>();
+        collect("", desiredFields(desired), toMap(actual), paths);
+        return paths;
     }
 
     /** Omits uid and resourceVersion, which are write preconditions. */
@@ -120,39 +128,29 @@ public final class ObjectDiff {
         return Serialization.unmarshal(Serialization.asJson(object), Map.class);
     }
 
-    private static String hash(String text) {
+    static String hash(String text) {
         return Hashing.sha256()
                 .hashString(text, StandardCharsets.UTF_8)
                 .toString()
                 .substring(0, 16);
     }
 
-    private static Optional<String> differs(String path, @Nullable Object wanted, @Nullable Object found) {
+    private static void collect(String path, @Nullable Object wanted, @Nullable Object found, List<String> paths) {
         if (wanted instanceof Map<?, ?> map) {
             Map<?, ?> other = found instanceof Map<?, ?> is ? is : Map.of();
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                Optional<String> difference =
-                        differs(path + "." + entry.getKey(), entry.getValue(), other.get(entry.getKey()));
-                if (difference.isPresent()) {
-                    return difference;
-                }
-            }
-            return Optional.empty();
-        }
-        if (wanted instanceof List<?> list) {
+            map.forEach((key, value) -> collect(path + "." + key, value, other.get(key), paths));
+        } else if (wanted instanceof List<?> list) {
             List<?> other = found instanceof List<?> is ? is : List.of();
             if (other.size() != list.size()) {
-                return Optional.of(path);
+                paths.add(path);
+                return;
             }
             for (int i = 0; i < list.size(); i++) {
-                Optional<String> difference = differs(path + "[" + i + "]", list.get(i), other.get(i));
-                if (difference.isPresent()) {
-                    return difference;
-                }
+                collect(path + "[" + i + "]", list.get(i), other.get(i), paths);
             }
-            return Optional.empty();
+        } else if (!same(wanted, found)) {
+            paths.add(path);
         }
-        return same(wanted, found) ? Optional.empty() : Optional.of(path);
     }
 
     private static boolean same(@Nullable Object wanted, @Nullable Object found) {

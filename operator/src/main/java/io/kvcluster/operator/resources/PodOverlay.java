@@ -1,5 +1,7 @@
 package io.kvcluster.operator.resources;
 
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.google.common.base.Throwables;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -9,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +53,7 @@ final class PodOverlay {
             read = Serialization.unmarshal(
                     Serialization.asJson(overlay == null ? Map.of() : overlay), PodTemplateSpec.class);
         } catch (RuntimeException e) {
-            return List.of("spec.podTemplate is not a pod template: " + firstLine(e));
+            return List.of("spec.podTemplate is not a pod template: " + wrongField(e));
         }
         unknown(problems, "spec.podTemplate", read.getAdditionalProperties());
         if (read.getMetadata() != null) {
@@ -184,11 +188,14 @@ final class PodOverlay {
         return -1;
     }
 
-    private static String firstLine(Throwable e) {
-        Throwable cause = e;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return String.valueOf(cause.getMessage()).lines().findFirst().orElse("unreadable");
+    private static String wrongField(RuntimeException e) {
+        String path = Throwables.getCausalChain(e).stream()
+                .flatMap(cause -> cause instanceof JsonMappingException mapping ? Stream.of(mapping) : Stream.empty())
+                .limit(1)
+                .flatMap(mapping -> mapping.getPath().stream())
+                .map(step -> step.getFieldName() == null ? "[" + step.getIndex() + "]" : "." + step.getFieldName())
+                .collect(Collectors.joining());
+        return "spec.podTemplate" + path + " has the wrong type; kubectl explain pod" + path.replaceAll("\\[\\d+]", "")
+                + " shows the expected one";
     }
 }

@@ -11,12 +11,13 @@ public final class RestoreConfigMap {
     private RestoreConfigMap() {}
 
     /** @param read the existing ConfigMap, if any */
-    public static ConfigMap desired(KvCluster cluster, Optional<ConfigMap> read, Map<String, String> data) {
+    public static ConfigMap desired(
+            KvCluster cluster, CommonEntries common, Optional<ConfigMap> read, Map<String, String> data) {
         return read.map(ConfigMapBuilder::new)
                 .orElseGet(() -> new ConfigMapBuilder()
-                        .withMetadata(Metadata.owned(
+                        .withMetadata(common.update(Metadata.owned(
                                 cluster,
-                                Names.restoreConfigMap(cluster.getMetadata().getName()))))
+                                Names.restoreConfigMap(cluster.getMetadata().getName())))))
                 .withData(data)
                 .build();
     }

@@ -20,6 +20,12 @@ public final class RingConfigMap {
                 .build();
     }
 
+    public static ConfigMap skeleton(KvCluster cluster, CommonEntries common) {
+        ConfigMap map = skeleton(cluster);
+        map.setMetadata(common.update(map.getMetadata()));
+        return map;
+    }
+
     /** Returns a copy of the ConfigMap with this ring and the same resourceVersion. */
     public static ConfigMap withRing(ConfigMap read, String ringJson) {
         return new ConfigMapBuilder(read)

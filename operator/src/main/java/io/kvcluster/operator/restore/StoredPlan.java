@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.Restore;
 import io.kvcluster.operator.observation.Observation;
+import io.kvcluster.operator.resources.CommonEntries;
 import io.kvcluster.operator.resources.Owner;
 import io.kvcluster.operator.resources.RestoreConfigMap;
 import io.kvcluster.proto.backup.PlanRestoreRequest;
@@ -106,7 +107,8 @@ public record StoredPlan(PlannedRestore planned, String point, String inputs, St
         data.put("inputs", inputs);
         data.put("clusterId", clusterId);
         data.put(CHECKSUM, checksum(data));
-        return RestoreConfigMap.desired(observation.cluster(), observation.restoreMap(), data);
+        return RestoreConfigMap.desired(
+                observation.cluster(), CommonEntries.of(observation.spec()), observation.restoreMap(), data);
     }
 
     private static StoredPlan parse(Map<String, String> data) {

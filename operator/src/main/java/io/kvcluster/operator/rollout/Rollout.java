@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,10 +51,12 @@ public final class Rollout {
 
     private final Observation observation;
     private final String desiredPodHash;
+    private final Set<String> currentPodHashes;
 
     private Rollout(Observation observation) {
         this.observation = observation;
         this.desiredPodHash = NodeStatefulSet.podHash(observation.spec());
+        this.currentPodHashes = NodeStatefulSet.currentPodHashes(observation.spec());
     }
 
     public static Decision next(Observation observation) {
@@ -102,7 +105,7 @@ public final class Rollout {
     }
 
     private String reason(PodView pod) {
-        if (!desiredPodHash.equals(pod.podHash())) {
+        if (!currentPodHashes.contains(pod.podHash())) {
             return "its template is outdated";
         }
         if (!hasArchives(pod.pod().getMetadata())) {
@@ -117,7 +120,7 @@ public final class Rollout {
     }
 
     private boolean isOutdated(PodView pod) {
-        return !desiredPodHash.equals(pod.podHash())
+        return !currentPodHashes.contains(pod.podHash())
                 || !hasArchives(pod.pod().getMetadata())
                 || lacksSecurityVolume(pod.pod().getSpec())
                 || isRestartRequested(pod)

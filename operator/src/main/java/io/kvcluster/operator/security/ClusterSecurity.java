@@ -74,7 +74,7 @@ final class ClusterSecurity {
             if (write.isEmpty() || !with.holdsLease().getAsBoolean()) {
                 break;
             }
-            if (objects.write(situation.cluster(), write.get())) {
+            if (objects.write(situation, write.get())) {
                 events.addAll(write.get().events());
                 if (write.get().content() instanceof NodeSecret secret
                         && !situation.lastNode().map(NodeSecret::volume).equals(Optional.of(secret.volume()))) {

@@ -69,9 +69,17 @@ final class ObjectCache {
     }
 
     /** Returns whether the write succeeded. A failed object is not written again before the next {@link #read}. */
-    <T> boolean write(KvCluster cluster, Write<T> write) {
+    <T> boolean write(Situation situation, Write<T> write) {
         try {
-            slots.put(write.part(), write.part().write(store, cluster, slot(write.part()), write.content()));
+            slots.put(
+                    write.part(),
+                    write.part()
+                            .write(
+                                    store,
+                                    situation.cluster(),
+                                    situation.commonEntries(),
+                                    slot(write.part()),
+                                    write.content()));
             rememberNode();
             return true;
         } catch (ObjectStore.Failure e) {

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.operator.resources.ClusterKey;
+import io.kvcluster.operator.resources.CommonEntries;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Metadata;
 import io.kvcluster.operator.resources.Names;
@@ -77,7 +78,8 @@ record Part<T>(
     }
 
     /** Creates the object, or updates the version that was read. Neither can overwrite an object of another owner. */
-    Slot<T> write(ObjectStore store, KvCluster cluster, Slot<T> before, T content) throws ObjectStore.Failure {
+    Slot<T> write(ObjectStore store, KvCluster cluster, Optional<CommonEntries> common, Slot<T> before, T content)
+            throws ObjectStore.Failure {
         ObjectMeta owned =
                 Metadata.owned(cluster, name.apply(cluster.getMetadata().getName()));
         ObjectMeta metadata = new ObjectMetaBuilder(before.metadata().orElse(owned))
@@ -87,7 +89,8 @@ record Part<T>(
                         Objects.equals(owner.getUid(), cluster.getMetadata().getUid()))
                 .addAllToOwnerReferences(owned.getOwnerReferences())
                 .build();
-        ObjectMeta written = store.put(new ObjectStore.Item(kind, metadata, data.apply(content)));
+        ObjectMeta written = store.put(new ObjectStore.Item(
+                kind, common.map(entries -> entries.update(metadata)).orElse(metadata), data.apply(content)));
         return new Slot<>(Optional.of(written), Optional.of(content), Optional.empty());
     }
 

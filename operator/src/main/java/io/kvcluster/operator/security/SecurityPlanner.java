@@ -1,6 +1,9 @@
 package io.kvcluster.operator.security;
 
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.kvcluster.crd.Security;
+import io.kvcluster.operator.resources.CommonEntries;
+import io.kvcluster.operator.resources.ManualChanges;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.security.Credentials;
 import io.kvcluster.security.TlsNames;
@@ -34,7 +37,11 @@ final class SecurityPlanner {
                 () -> new CaPlan(situation).next(),
                 () -> admin(situation),
                 volume,
-                () -> trust(situation));
+                () -> trust(situation),
+                () -> metadata(situation, Part.CA, situation.ca()),
+                () -> metadata(situation, Part.NODE, situation.node()),
+                () -> metadata(situation, Part.ADMIN, situation.admin()),
+                () -> metadata(situation, Part.TRUST, situation.trust()));
         for (var plan : plans) {
             Optional<? extends Write<?>> write =
                     plan.get().filter(each -> !failed.contains(each.part()) && isAllowed(situation, each.part()));
@@ -72,6 +79,25 @@ final class SecurityPlanner {
                 situation.trust());
         return situation.cluster().getMetadata().getDeletionTimestamp() == null
                 || Objects.requireNonNull(slots.get(part)).metadata().isPresent();
+    }
+
+    /** Rewrites an object with the same content if its entries of spec.commonMetadata are outdated. */
+    private static <T> Optional<Write<T>> metadata(Situation situation, Part<T> part, Slot<T> slot) {
+        if (situation.commonEntries().isEmpty() || slot.metadata().isEmpty() || !slot.isWritable()) {
+            return Optional.empty();
+        }
+        CommonEntries entries = situation.commonEntries().get();
+        ObjectMeta found = slot.metadata().get();
+        List<SecurityEvent> events = entries.changedIn(found).stream()
+                .map(path -> new SecurityEvent(
+                        true,
+                        ManualChanges.REASON,
+                        ManualChanges.reverted(
+                                situation.cluster(), EnumText.of(part.kind()), found.getName(), List.of(path))))
+                .toList();
+        return slot.content()
+                .filter(_ -> !entries.areCurrentIn(found))
+                .map(content -> new Write<>(part, content, events));
     }
 
     /** The Secret outlives a change to Disabled, because the operator may not delete Secrets. */

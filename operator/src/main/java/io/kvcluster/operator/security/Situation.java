@@ -9,6 +9,7 @@ import io.kvcluster.crd.SecurityState;
 import io.kvcluster.operator.nodeadmin.SecurityReport;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.resources.ClusterKey;
+import io.kvcluster.operator.resources.CommonEntries;
 import io.kvcluster.proto.security.PeerTlsStage;
 import io.kvcluster.security.Credentials;
 import java.time.Instant;
@@ -61,6 +62,11 @@ record Situation(
     /** Returns whether modes, stage and rules must stay as they are. Certificates are renewed regardless. */
     boolean isFrozen() {
         return spec.map(KvClusterSpec::paused).orElse(true);
+    }
+
+    /** Empty while the objects must keep the entries that they have. */
+    Optional<CommonEntries> commonEntries() {
+        return spec.filter(_ -> !isFrozen()).map(CommonEntries::of);
     }
 
     boolean isRequested(String renewal) {

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives Kubernetes events from changes of the conditions Restored, Recoverable and Linked. */
 public final class ConditionEvents {
-    private static final Set<String> SILENT_REASONS = Set.of(Recoverability.SNAPSHOT_PENDING, "Stopped");
+    private static final Set<String> SILENT_REASONS =
+            Set.of(Recoverability.SNAPSHOT_PENDING, "Stopped", ClusterStart.REASON);
 
     private static final Set<String> LINK_WARNINGS =
             Set.of(LinkState.LAGGING, LinkState.DISCONNECTED, LinkState.REFUSED);

@@ -15,6 +15,7 @@ import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Check.Effect;
 import io.kvcluster.operator.observation.Observation;
+import io.kvcluster.operator.observation.SizeRules;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ReplicationDelays;
 import io.kvcluster.operator.security.SecurityResult;
@@ -187,13 +188,17 @@ final class Conditions {
                     "Degraded",
                     true,
                     "MembersMissing",
-                    "not serving: " + health.get().missingNames()
+                    (health.get().missingAreStarting() ? "starting: " : "not serving: ")
+                            + health.get().missingNames()
                             + (health.get().underReplicated() == 0
                                     ? ""
                                     : "; " + health.get().underReplicated()
                                             + " partitions have fewer live replicas than the replication factor until those members serve again"));
         }
-        Optional<Problem> problem = health.flatMap(known -> known.impairment().or(known::outage));
+        Optional<Problem> problem = health.flatMap(known -> known.outage()
+                .filter(outage -> outage.reason().equals(ClusterStart.REASON))
+                .or(known::impairment)
+                .or(known::outage));
         if (problem.isPresent()) {
             return make("Degraded", true, problem.get().reason(), problem.get().message());
         }
@@ -234,6 +239,10 @@ final class Conditions {
             reasons.add("ReplicationDelayed");
             messages.add("spec.faultInjection delays replication to followers by " + ReplicationDelays.text(delay)
                     + ". Remove it when the experiment is over");
+        });
+        world.stream().flatMap(each -> SizeRules.warnings(each.spec()).stream()).forEach(warning -> {
+            reasons.add("LowResources");
+            messages.add(warning);
         });
         world.stream().flatMap(Conditions::insecureEndpoints).forEach(field -> {
             reasons.add("InsecureEndpoint");

@@ -17,6 +17,7 @@ import java.util.Optional;
  * The health of a cluster that has a ring.
  *
  * @param missing members that are not serving, except reachable members that are joining
+ * @param missingAreStarting whether there are such members, and all of them are starting
  * @param underReplicated number of partitions with a read replica that is not serving
  * @param outage the reason why requests fail at a level that is in use; empty if all partitions serve
  * @param impairment a problem of reachable members
@@ -25,6 +26,7 @@ import java.util.Optional;
  */
 record Health(
         List<Member> missing,
+        boolean missingAreStarting,
         int underReplicated,
         Optional<Problem> outage,
         Optional<Problem> impairment,
@@ -51,14 +53,17 @@ record Health(
                 && ring.members().stream()
                         .flatMap(member -> observation.pod(member.getName()).stream())
                         .anyMatch(observation::isWarmingUp);
+        List<Member> missing = ring.members().stream()
+                .filter(member -> isMissing(observation, member))
+                .toList();
         return new Health(
-                ring.members().stream()
-                        .filter(member -> isMissing(observation, member))
-                        .toList(),
+                missing,
+                !missing.isEmpty() && missing.stream().allMatch(member -> ClusterStart.isStarting(observation, member)),
                 under,
                 OutageReport.of(observation, ring, outages)
                         .or(() -> hasEndpoints || awaitsWarmUp ? Optional.empty() : Optional.of(NO_ENDPOINTS))
-                        .map(outage -> FirstStart.isInProgress(observation, ring) ? FirstStart.STARTING : outage),
+                        .map(outage -> ClusterStart.explaining(outage, observation, ring)
+                                .orElse(outage)),
                 MemberProblem.summary(states),
                 awaitsWarmUp,
                 leader);

@@ -2,14 +2,17 @@ package io.kvcluster.operator.status;
 
 import io.kvcluster.operator.moves.RecoveryRequest;
 import io.kvcluster.operator.observation.Observation;
+import io.kvcluster.operator.observation.Startup;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.status.Outage.Cause;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Describes the outages of a cluster's partitions for the Available condition: the most serious cause and its remedy. */
 final class OutageReport {
@@ -20,6 +23,7 @@ final class OutageReport {
     private final List<Outage> outages;
     private final String members;
     private final String recover;
+    private final boolean suggestsRecovery;
 
     private OutageReport(Observation observation, Ring ring, Cause cause, List<Outage> all) {
         this.ring = ring;
@@ -33,6 +37,19 @@ final class OutageReport {
                 .collect(Collectors.joining(", "));
         this.recover = RecoveryRequest.otherCopies(observation) + "run kubectl kv recover "
                 + observation.key().name() + " -n " + observation.key().namespace();
+        this.suggestsRecovery =
+                ring.members().stream().anyMatch(observation::hasLostStore) || hasOutlastedGrace(observation);
+    }
+
+    private static boolean hasOutlastedGrace(Observation observation) {
+        return Stream.ofNullable(observation.cluster().getStatus())
+                .flatMap(status -> status.conditions().stream())
+                .filter(old -> "Available".equals(old.getType())
+                        && !Conditions.isTrue(old)
+                        && !"Stopped".equals(old.getReason()))
+                .anyMatch(old -> !Instant.parse(old.getLastTransitionTime())
+                        .plus(Startup.SYMPTOM_GRACE)
+                        .isAfter(observation.now()));
     }
 
     /** Empty if there are no outages. */
@@ -104,14 +121,14 @@ final class OutageReport {
     }
 
     private String remedy() {
-        String ifLost = "If their volumes are permanently lost, " + recover;
+        String ifLost = suggestsRecovery ? ". If their volumes are permanently lost, " + recover : "";
         return switch (cause) {
             case VOLUMES_LOST ->
                 "reattach the original volumes if they still exist. Otherwise " + recover
                         + " to review the possible loss, and repeat it with --confirm";
             case RAFT_DATA_LOST -> recover + " to review the possible loss, and repeat it with --confirm";
-            case TOO_FEW_VOTERS -> "bring these members back. " + ifLost + singleLoss();
-            case TOO_FEW_REPLICAS -> "bring these members back. " + ifLost;
+            case TOO_FEW_VOTERS -> "bring these members back" + ifLost + (suggestsRecovery ? singleLoss() : "");
+            case TOO_FEW_REPLICAS -> "bring these members back" + ifLost;
             case REBUILDING ->
                 (members.isEmpty()
                                 ? "wait for the rebuild to finish"
@@ -121,12 +138,14 @@ final class OutageReport {
             case CLOCK_SKEW -> "fix time synchronization on the Kubernetes nodes of these members";
             case DISCONNECTED -> "check network policies and connectivity between the pods on the peer port";
             case SUSPECT ->
-                "keep all replicas running until anti-entropy repair has restored them. If a member is permanently lost and repair cannot finish, "
-                        + recover;
+                "keep all replicas running until anti-entropy repair has restored them"
+                        + (suggestsRecovery
+                                ? ". If a member is permanently lost and repair cannot finish, " + recover
+                                : "");
             case NO_ELECTION ->
                 members.isEmpty()
                         ? "wait for the election. If it does not finish, check the nodes' logs and disk latency, and raise spec.electionTimeoutMillis"
-                        : "keep these members running and connected until a leader is elected. " + ifLost;
+                        : "keep these members running and connected until a leader is elected" + ifLost;
             case DISK_FULL -> MemberProblem.DISK_FULL.remedy;
             case STALLED -> "check the disk latency, free space and network of the leaders and their followers";
         };

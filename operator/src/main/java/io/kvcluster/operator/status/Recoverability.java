@@ -49,7 +49,7 @@ final class Recoverability {
                 .findFirst()
                 .map(condition -> switch (condition.getReason()) {
                     case "RpoMet" -> "Current";
-                    case SNAPSHOT_PENDING, "Starting" -> "Starting";
+                    case SNAPSHOT_PENDING, ClusterStart.REASON -> "Starting";
                     case "Stopped" -> "Stopped";
                     case "ArchiveDenied", "ArchiveUnreachable" -> "Failing";
                     default -> "Behind";
@@ -57,7 +57,24 @@ final class Recoverability {
                 .orElse("Off");
     }
 
-    Condition condition(List<MemberStatus> members) {
+    /** @param starting whether the cluster is unavailable because its members start */
+    Condition condition(List<MemberStatus> members, boolean starting) {
+        Condition found = condition(members);
+        boolean resumes = conditions
+                        .previous(TYPE)
+                        .filter(old -> Set.of("Stopped", ClusterStart.REASON).contains(old.getReason()))
+                        .isPresent()
+                && archiversChangedRecently(members);
+        return found.getReason().equals("RpoExceeded") && (starting || resumes)
+                ? conditions.make(
+                        TYPE,
+                        false,
+                        ClusterStart.REASON,
+                        "the members are starting, and archiving resumes once they serve; the existing recovery points are kept")
+                : found;
+    }
+
+    private Condition condition(List<MemberStatus> members) {
         if (observation.spec().stopped()) {
             return conditions.make(
                     TYPE,

@@ -86,8 +86,11 @@ public final class StatusCalculator {
         all.add(conditions.warning(observation.effectiveSpec().problems(), Optional.of(observation), waits));
         Optional.ofNullable(observation.spec().backup())
                 .map(backup -> new Recoverability(observation, backup, conditions))
-                .ifPresent(archive ->
-                        all.add(kept(keeps, conditions, Recoverability.TYPE, () -> archive.condition(members))));
+                .ifPresent(archive -> all.add(kept(
+                        keeps,
+                        conditions,
+                        Recoverability.TYPE,
+                        () -> archive.condition(members, hasReason(all, "Available", ClusterStart.REASON)))));
         Optional<RestoreStatus> restore = RestoreReport.of(observation, waits, keeps);
         restore.ifPresent(status -> all.add(RestoreReport.condition(status, conditions)));
         LinkSummary.Result link = LinkSummary.of(observation, waits, conditions, keeps);
@@ -96,7 +99,10 @@ public final class StatusCalculator {
         String versions = MemberStatuses.versions(observation);
         return new KvClusterStatus(
                 generation(observation.cluster()),
-                phase(observation, all),
+                phase(
+                        observation,
+                        all,
+                        health.filter(Health::missingAreStarting).isPresent()),
                 pods,
                 ready,
                 ready + "/" + observation.spec().replicas(),
@@ -179,7 +185,7 @@ public final class StatusCalculator {
         return is(status.conditions(), "Available");
     }
 
-    private static String phase(Observation observation, List<Condition> conditions) {
+    private static String phase(Observation observation, List<Condition> conditions, boolean membersStart) {
         if (observation.spec().paused()) {
             return "Paused";
         }
@@ -192,16 +198,14 @@ public final class StatusCalculator {
         if (observation.ring().get().isLoading()) {
             return Archives.isRestoring(observation.ring().get()) ? "Restoring" : "Copying";
         }
-        if (conditions.stream()
-                .anyMatch(
-                        condition -> "Ready".equals(condition.getType()) && WARMING_UP.equals(condition.getReason()))) {
+        if (hasReason(conditions, "Ready", WARMING_UP)) {
             return WARMING_UP;
         }
         if (!is(conditions, "Available")) {
-            return "Unavailable";
+            return hasReason(conditions, "Available", ClusterStart.REASON) ? ClusterStart.REASON : "Unavailable";
         }
         if (is(conditions, "Degraded")) {
-            return "Degraded";
+            return membersStart && hasReason(conditions, "Degraded", "MembersMissing") ? "Updating" : "Degraded";
         }
         return is(conditions, "Progressing")
                         || observation.pods().values().stream().anyMatch(PodView::isTerminating)
@@ -211,6 +215,11 @@ public final class StatusCalculator {
 
     private static Condition kept(boolean keeps, Conditions conditions, String type, Supplier<Condition> calculated) {
         return (keeps ? conditions.previous(type) : Optional.<Condition>empty()).orElseGet(calculated);
+    }
+
+    private static boolean hasReason(List<Condition> conditions, String type, String reason) {
+        return conditions.stream()
+                .anyMatch(condition -> type.equals(condition.getType()) && reason.equals(condition.getReason()));
     }
 
     private static boolean is(List<Condition> conditions, String type) {

@@ -34,6 +34,18 @@ class ScheduleTest {
     }
 
     @Test
+    void aScheduledBackupHasTheCommonLabels() {
+        BackupFixture labelled = new BackupFixture(
+                spec("0 * * * *", "UTC").replaceFirst("\\{", "{commonMetadata: {labels: {team: pay}}, "));
+        labelled.run(2, HOUR);
+
+        assertThat(labelled.store.backups.values())
+                .isNotEmpty()
+                .allMatch(
+                        backup -> "pay".equals(backup.getMetadata().getLabels().get("team")));
+    }
+
+    @Test
     void createsOneBackupPerRunInTheTimeZone() {
         fixture.run(1);
         assertThat(fixture.summary().nextScheduleTime()).isEqualTo("2026-03-02T02:00:00Z");

@@ -372,6 +372,8 @@ final class ClusterSimulator {
             case Step.RecordSpec(String json) -> world.rememberSpec(json);
             case Step.Create create -> put(create.desired());
             case Step.Apply apply -> put(apply.desired());
+            case Step.Revert revert -> put(revert.desired());
+            case Step.UpdateMetadata update -> update.observed().setMetadata(update.metadata());
             case Step.ShrinkStatefulSet shrink -> put(shrink.desired());
             case Step.StopPods stop -> put(stop.desired());
             case Step.AdvanceRing advance -> publish(advance.next());

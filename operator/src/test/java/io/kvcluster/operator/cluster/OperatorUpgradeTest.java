@@ -21,6 +21,17 @@ class OperatorUpgradeTest {
     private static final String NEWER = "storage-node:newer";
     private static final String SYNC_OPTIONS = "argocd.argoproj.io/sync-options";
 
+    /** Two processes of release fe2e5f74 computed these hashes for the same spec. */
+    @ParameterizedTest
+    @ValueSource(strings = {"8ce4458039d1bc7d", "915488e27c5dd0d5"})
+    void theOrderOfTheResourcesRestartsNoPod(String hash) {
+        ClusterSimulator cluster = ClusterSimulator.settled(
+                "{resources: {requests: {cpu: '1', memory: 2Gi}, limits: {cpu: '2', memory: 2Gi}}}");
+        cluster.pods().forEach(pod -> cluster.world.podHash(pod, hash));
+
+        assertThat(cluster.restartOperator().run().startedPods).isEmpty();
+    }
+
     @Test
     void upgradeUpdatesTemplateWithoutRestartingPods() {
         ClusterSimulator stage =

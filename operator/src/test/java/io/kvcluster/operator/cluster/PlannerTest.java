@@ -605,6 +605,8 @@ class PlannerTest {
             case Step.ForcedRecovery _, Step.RefuseRecovery _ -> step.name();
             case Step.Create create -> "Created " + object(create.desired());
             case Step.Apply apply -> "Updated " + object(apply.desired());
+            case Step.Revert revert -> "Updated " + object(revert.desired());
+            case Step.UpdateMetadata update -> "UpdateMetadata " + object(update.observed());
             case Step.PushRing push ->
                 "PushRing "
                         + String.join(

@@ -113,6 +113,39 @@ class SpecRulesTest {
                 .allSatisfy(problem -> assertThat(problem).contains(resource + " is " + limit, "512Mi"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {resources: {requests: {memory: 512m}}}                                                            | spec.resources.requests.memory is 512m
+            {resources: {requests: {memory: 1Gi}, limits: {memory: 512m}}}                                     | spec.resources.limits.memory is 512m
+            {resources: {limits: {memory: 64Mi}}}                                                              | spec.resources.limits.memory is 64Mi
+            {resources: {limits: {memory: -1Gi}}}                                                              | spec.resources.limits.memory is -1Gi
+            {podTemplate: {spec: {containers: [{name: storage-node, resources: {limits: {memory: 512m}}}]}}}   | spec.podTemplate.spec.containers[storage-node].resources.limits.memory is 512m
+            {podTemplate: {spec: {initContainers: [{name: a, image: b, resources: {requests: {memory: 64}}}]}}} | spec.podTemplate.spec.initContainers[a].resources.requests.memory is 64
+            {podTemplate: {spec: {resources: {limits: {memory: 900m}}}}}                                       | spec.podTemplate.spec.resources.limits.memory is 900m
+            {podTemplate: {spec: {volumes: [{name: a, emptyDir: {sizeLimit: 500m}}]}}}                         | spec.podTemplate.spec.volumes[a].emptyDir.sizeLimit is 500m
+            """)
+    void aSizeThatIsTooSmallIsInvalidUnlessTheClusterAlreadyRunsWithIt(String yaml, String problem) {
+        KvClusterSpec spec = FakeKubernetes.spec(yaml);
+
+        assertThat(SpecRules.problems("demo", spec, FakeKubernetes.spec("{}")))
+                .singleElement()
+                .asString()
+                .startsWith(problem)
+                .contains("512Mi");
+        assertThat(SizeRules.problems(spec, spec)).isEmpty();
+        assertThat(SizeRules.warnings(spec)).singleElement().asString().startsWith(problem);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"256Mi,1", "512Mi,0"})
+    void aMemoryLimitBelowTheDocumentedMinimumIsOnlyAWarning(String limit, int warnings) {
+        KvClusterSpec spec =
+                FakeKubernetes.spec("{resources: {requests: {memory: 16Mi}, limits: {memory: " + limit + "}}}");
+
+        assertThat(SpecRules.problems("demo", spec, null)).isEmpty();
+        assertThat(SizeRules.warnings(spec)).hasSize(warnings);
+    }
+
     private static @Nullable KvClusterSpec read(@Nullable Map<String, Object> spec) throws IOException {
         return spec == null ? null : TYPES.readValue(TYPES.writeValueAsBytes(spec), KvClusterSpec.class);
     }

@@ -41,6 +41,26 @@ class OwnedObjectsTest {
     }
 
     @Test
+    void commonMetadataIsAddedAndRemovedWithoutChangingTheContent() {
+        String security = "security: {clientAuth: Required}";
+        SecuritySimulator world = SecuritySimulator.settled(security);
+        SecurityVolume volume = world.volume();
+        Map<String, String> admin = world.store.data("demo-admin");
+
+        world.spec(security + ", commonMetadata: {labels: {team: pay}}").settle();
+        assertThat(world.store.items.values())
+                .hasSize(4)
+                .allMatch(item -> "pay".equals(item.metadata().getLabels().get("team")));
+
+        world.spec(security).settle();
+        assertThat(world.store.items.values())
+                .noneMatch(item -> item.metadata().getLabels().containsKey("team"));
+        assertThat(world.volume()).isEqualTo(volume);
+        assertThat(world.store.data("demo-admin")).isEqualTo(admin);
+        assertThat(world.reasons()).doesNotContain("ManualChangeReverted");
+    }
+
+    @Test
     void orphanedSecretsAreUsedOnceTheyAreAdopted() {
         SecuritySimulator world = SecuritySimulator.settled("");
         SecurityVolume before = world.volume();

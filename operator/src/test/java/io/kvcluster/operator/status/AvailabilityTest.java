@@ -11,6 +11,7 @@ import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.operator.observation.FakeKubernetes;
+import io.kvcluster.operator.observation.Startup;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.proto.ring.Mode;
 import io.kvcluster.proto.ring.MovePhase;
@@ -86,6 +87,7 @@ class AvailabilityTest {
         assertUnavailable("NoLeader", "under repair: demo-2");
         loseRaftData();
         world.dead(A);
+        outlastGracePeriod();
         assertUnavailable("NoLeader", "demo-0", "permanently lost, run kubectl kv recover demo");
     }
 
@@ -299,6 +301,8 @@ class AvailabilityTest {
         world.withStatus(status()).podTerminating(A);
         assertDegraded("MembersMissing");
         world.podGone(A);
+        assertThat(condition("Available").getStatus()).isEqualTo("False");
+        outlastGracePeriod();
         assertUnavailable("NoLeader", "too few live replicas to elect one", "kvcluster.io/replace-store");
     }
 
@@ -406,6 +410,10 @@ class AvailabilityTest {
         Map<Integer, LeaderState> led =
                 partitions.stream().collect(Collectors.toMap(p -> p, _ -> new LeaderState(1, term, 0)));
         world.load(pod, new Load(0, 0, 0, 0, 0, 0, led)).edit(pod, report -> report.leader = partitions.size() > 4);
+    }
+
+    private void outlastGracePeriod() {
+        world.withStatus(status()).setTime(world.observe().now().plus(Startup.SYMPTOM_GRACE));
     }
 
     private void assertUnavailable(String reason, String... messageParts) {
