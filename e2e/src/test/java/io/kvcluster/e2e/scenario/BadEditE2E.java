@@ -24,6 +24,7 @@ final class BadEditE2E {
     void anInvalidPodTemplateKeepsTheLastValidSpecRunning() {
         Cluster cluster = Cluster.shared(target);
         Map<String, String> pods = cluster.incarnations();
+        String warnings = cluster.condition("Warning").orElseThrow().getMessage();
 
         cluster.patchSpec("{\"podTemplate\": {\"nodeSelektor\": {\"disk\": \"fast\"}}}");
         cluster.awaitStatus(
@@ -40,7 +41,7 @@ final class BadEditE2E {
 
         cluster.patchSpec("{\"podTemplate\": {\"nodeSelektor\": null}}");
         cluster.awaitSettled();
-        assertThat(cluster.has("Warning", "False")).isTrue();
+        assertThat(cluster.condition("Warning").orElseThrow().getMessage()).isEqualTo(warnings);
         assertThat(cluster.incarnations()).isEqualTo(pods);
     }
 }

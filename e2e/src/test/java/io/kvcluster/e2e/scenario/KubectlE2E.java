@@ -31,9 +31,9 @@ final class KubectlE2E {
         assertThat(kubectl.run("get", "kvc").lines().toList())
                 .first()
                 .asString()
-                .matches("NAME +READY +RF +R/W +MODE +LEADER +EPOCH +AVAILABLE +DEGRADED +AGE");
+                .matches("NAME +READY +RF +R/W +MODE +LEADER +EPOCH +AVAILABLE +DEGRADED +AGE +PHASE +BACKUP");
         assertThat(kubectl.run("get", "kvclusters", Cluster.SHARED, "--no-headers"))
-                .matches("(?s)" + Cluster.SHARED + " +3/3 +3 +2/2 +Leaderless +1 +True +False +\\S+\\s*");
+                .matches("(?s)" + Cluster.SHARED + " +3/3 +3 +2/2 +Leaderless +1 +True +False +\\S+ +Ready +Off\\s*");
         // "kubectl delete all" must not delete a KvCluster, so it is in its own category.
         assertThat(kubectl.run("get", "all")).contains("statefulset.apps/").doesNotContain("kvcluster.kvcluster.io/");
         assertThat(kubectl.run("get", "kv", "-o", "name")).contains("kvcluster.kvcluster.io/" + Cluster.SHARED);

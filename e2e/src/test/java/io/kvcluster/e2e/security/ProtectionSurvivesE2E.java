@@ -53,7 +53,7 @@ final class ProtectionSurvivesE2E {
                 .withName(cluster.name() + "-ca")
                 .delete();
         awaitBlocker("CaLost");
-        assertThat(cluster.has("Warning", "True")).isTrue();
+        assertThat(cluster.condition("Warning").orElseThrow().getReason()).isEqualTo("CaLost");
         LostVolumes.lose(cluster, cluster.podNames().subList(0, 2));
         awaitBlocker("RecoveryAvailable");
         cluster.annotate(

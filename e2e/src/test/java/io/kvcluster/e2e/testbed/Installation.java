@@ -48,6 +48,11 @@ public record Installation(Path chart, String operatorImage, String nodeImage, L
         return release("1c97c0a2", "1c97c0a2", directory);
     }
 
+    /** Returns release fe2e5f74, the last without spec.service. Its images have that tag. Requires {@link Ability#EARLIER_IMAGES}. */
+    public static Installation lastWithoutServiceSettings(Path directory) {
+        return release("fe2e5f74", "fe2e5f74", directory);
+    }
+
     private static Installation release(String commit, String tag, Path directory) {
         Path chart = directory.resolve("chart.tar");
         Hook.run(
