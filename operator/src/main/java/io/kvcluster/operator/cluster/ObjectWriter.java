@@ -88,18 +88,24 @@ final class ObjectWriter {
                                 Set.of("CreatedFailed", Check.NAME_TAKEN.text()).contains(wait.check()));
     }
 
-    /** Applies an update and returns the result. The UID in {@code desired} restricts it to the observed object. */
-    HasMetadata apply(KvCluster cluster, HasMetadata desired) {
-        if (desired instanceof PodDisruptionBudget budget) {
-            int least = budget.getSpec().getMinAvailable().getIntVal();
-            return write(cluster, removeExcluded(desired, "maxUnavailable", "minAvailable", least));
-        }
-        return write(cluster, desired);
+    /** Applies an update. The UID in {@code desired} restricts it to the observed object. */
+    void apply(KvCluster cluster, HasMetadata desired) {
+        write(cluster, withoutMaxUnavailable(desired));
+    }
+
+    private HasMetadata withoutMaxUnavailable(HasMetadata desired) {
+        return desired instanceof PodDisruptionBudget budget
+                ? removeExcluded(
+                        desired,
+                        "maxUnavailable",
+                        "minAvailable",
+                        budget.getSpec().getMinAvailable().getIntVal())
+                : desired;
     }
 
     /** Reapplies an object, and reports the fields that this restored. The others were changed by admission control, or added. */
     void revert(KvCluster cluster, HasMetadata desired, List<String> paths) {
-        HasMetadata sent = desired;
+        HasMetadata sent = withoutMaxUnavailable(desired);
         if (desired instanceof Service service
                 && paths.contains(".spec.type")
                 && !service.getSpec().getType().equals("LoadBalancer")) {
@@ -109,14 +115,16 @@ final class ObjectWriter {
                     "type",
                     service.getSpec().getType());
         }
+        HasMetadata response = serverSideApply(sent);
         List<String> restored = new ArrayList<>(paths);
-        restored.removeAll(ObjectDiff.all(desired, apply(cluster, sent)));
+        restored.removeAll(ObjectDiff.all(desired, response));
         if (!restored.isEmpty()) {
             decisions.reverted(
                     cluster,
                     ManualChanges.reverted(
                             cluster, desired.getKind(), desired.getMetadata().getName(), restored));
         }
+        acceptAdmissionChanges(cluster, sent, response); // last, because this second write can conflict
     }
 
     /**
@@ -189,8 +197,11 @@ final class ObjectWriter {
         }
     }
 
-    private HasMetadata write(KvCluster cluster, HasMetadata desired) {
-        HasMetadata response = serverSideApply(desired);
+    private void write(KvCluster cluster, HasMetadata desired) {
+        acceptAdmissionChanges(cluster, desired, serverSideApply(desired));
+    }
+
+    private void acceptAdmissionChanges(KvCluster cluster, HasMetadata desired, HasMetadata response) {
         ObjectDiff.byAdmission(desired, response).ifPresent(path -> {
             HasMetadata marked = ObjectDiff.withAdmissionMark(desired, response);
             marked.getMetadata().setUid(response.getMetadata().getUid());
@@ -198,7 +209,6 @@ final class ObjectWriter {
             serverSideApply(marked);
             decisions.changedByAdmission(cluster, desired, path);
         });
-        return response;
     }
 
     private HasMetadata serverSideApply(HasMetadata desired) {

@@ -2,6 +2,8 @@ package io.kvcluster.operator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
@@ -81,6 +83,28 @@ class ManualChangeTest {
 
         assertThat(reverts()).isEmpty();
         assertThat(events).extracting(Event::getReason).contains("ChangedByAdmission");
+    }
+
+    @Test
+    void aRevertIsReportedEvenIfTheWriteThatAcceptsAnAdditionConflicts() {
+        Container container =
+                statefulSet().getTemplate().getSpec().getContainers().getFirst();
+        container.getEnv().add(new EnvVar("ADDED", "1", null));
+        String path = "/apis/apps/v1/namespaces/ns/statefulsets/demo" + APPLY;
+        server.expect()
+                .patch()
+                .withPath(path)
+                .andReturn(
+                        200, Serialization.asJson(world.all(StatefulSet.class).getFirst()))
+                .once();
+        server.expect().patch().withPath(path).andReturn(409, Map.of()).once();
+        container.setImage("other");
+
+        assertThat(reverts())
+                .singleElement()
+                .asString()
+                .contains("set spec.image ")
+                .doesNotContain("env");
     }
 
     private List<String> reverts() {
