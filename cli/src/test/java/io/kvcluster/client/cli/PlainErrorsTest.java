@@ -139,6 +139,7 @@ class PlainErrorsTest {
                         "expire k --ttl=1h",
                         "keys",
                         "watch k",
+                        "undo k",
                         "txn " + directory.resolve("txn"),
                         "batch " + directory.resolve("batch"),
                         "import --give-up-after=1ms " + directory.resolve("in.jsonl"),

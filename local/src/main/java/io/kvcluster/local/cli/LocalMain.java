@@ -54,13 +54,15 @@ public final class LocalMain implements Runnable {
         CommandLine.IParameterExceptionHandler standardHandler = local.getParameterExceptionHandler();
         return local.setOut(out)
                 .setParameterExceptionHandler((e, arguments) -> {
-                    if (e instanceof CommandLine.UnmatchedArgumentException unmatched
-                            && !unmatched.isUnknownOption()
-                            && e.getCommandLine().getParent() == null) {
+                    if (e instanceof CommandLine.UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()) {
                         // picocli would suggest unrelated commands, including "kill" and "down".
-                        err.println("kv local: unknown command '"
+                        err.println("kv local: "
+                                + (e.getCommandLine().getParent() == null
+                                        ? "unknown command '"
+                                        : "unexpected argument '")
                                 + unmatched.getUnmatched().getFirst() + "'");
-                        err.println("See: kv local --help");
+                        err.println(
+                                "See: " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help");
                         return CommandLine.ExitCode.USAGE;
                     }
                     return standardHandler.handleParseException(e, arguments);

@@ -48,6 +48,8 @@ class LocalMainTest {
         CommandResult result = kvLocal("skill");
         assertThat(result.code()).isEqualTo(2);
         assertThat(result.err().lines()).containsExactly("kv local: unknown command 'skill'", "See: kv local --help");
+        assertThat(kvLocal("status", "demo").err().lines())
+                .containsExactly("kv local: unexpected argument 'demo'", "See: kv local status --help");
     }
 
     @Test
