@@ -129,17 +129,15 @@ final class ObjectWriter {
 
     /**
      * Sets a field of the spec and removes one that it excludes. Server-side apply would keep the latter, because another manager owns
-     * it. Returns the desired object with its precondition advanced past this write.
+     * it. Returns the desired object without its resource version, because a controller may update the status right after this write.
      */
     private HasMetadata removeExcluded(HasMetadata desired, String excluded, String field, Object value) {
         Map<String, @Nullable Object> spec = new LinkedHashMap<>();
         spec.put(excluded, null);
         spec.put(field, value);
-        HasMetadata patched = mergePatch(desired, Map.of("metadata", preconditions(desired), "spec", spec));
+        mergePatch(desired, Map.of("metadata", preconditions(desired), "spec", spec));
         HasMetadata next = Serialization.clone(desired);
-        if (desired.getMetadata().getResourceVersion() != null) {
-            next.getMetadata().setResourceVersion(patched.getMetadata().getResourceVersion());
-        }
+        next.getMetadata().setResourceVersion(null);
         return next;
     }
 

@@ -188,6 +188,35 @@ class ObjectWriterTest {
                 .isPresent();
     }
 
+    /** The first write undoes the change, so no later reconciliation would report it after a conflict of the second. */
+    @Test
+    void onlyTheFirstWriteOfARevertRequiresTheObservedVersion() throws InterruptedException {
+        Service observed = new ServiceBuilder(wanted)
+                .editMetadata()
+                .withUid("its-uid")
+                .withResourceVersion("7")
+                .endMetadata()
+                .build();
+        server.expect()
+                .get()
+                .withPath("/api/v1/namespaces/ns/services/demo")
+                .andReturn(200, observed)
+                .always();
+        server.expect()
+                .patch()
+                .withPath("/api/v1/namespaces/ns/services/demo")
+                .andReturn(200, observed)
+                .once();
+        server.expect().patch().withPath(SERVICE).andReturn(200, wanted).once();
+
+        writer.revert(cluster, observed, List.of(".spec.type"));
+
+        assertThat(bodies("PATCH"))
+                .map(body -> Serialization.unmarshal(body, Service.class).getMetadata())
+                .map(metadata -> metadata.getUid() + " " + metadata.getResourceVersion())
+                .containsExactly("its-uid 7", "its-uid null");
+    }
+
     /** Simulates an admission webhook that removes all ports but the first and adds a label. */
     private static Service mutatedByAdmission(Service sent) {
         return new ServiceBuilder(sent)
