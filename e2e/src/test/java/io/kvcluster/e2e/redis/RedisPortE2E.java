@@ -172,12 +172,18 @@ final class RedisPortE2E {
     }
 
     private static void count(RedisAsyncCommands<String, String> redis, String key, Runnable fault) throws Exception {
-        List<CompletableFuture<Long>> replies =
-                during(fault, _ -> redis.incr(key).toCompletableFuture());
-        assertThat(replies.stream().map(CompletableFuture::join).toList())
+        // After a reconnect, Lettuce may resend commands behind newer ones. The replies arrive in the order of sending.
+        List<Long> arrived = Collections.synchronizedList(new ArrayList<>());
+        List<CompletableFuture<Long>> replies = during(
+                fault, _ -> redis.incr(key).toCompletableFuture().whenComplete((count, _) -> arrived.add(count)));
+        long reordered = IntStream.range(0, replies.size())
+                .filter(i -> replies.get(i).join() != i + 1)
+                .count();
+        assertThat(arrived)
                 .isEqualTo(LongStream.rangeClosed(1, replies.size()).boxed().toList());
         assertThat(redis.get(key).get()).isEqualTo("" + replies.size());
-        System.out.println("e2e redis: " + replies.size() + " increments counted exactly across a " + key);
+        System.out.println("e2e redis: " + replies.size() + " increments counted exactly across a " + key
+                + "; the client reordered " + reordered);
     }
 
     /** Sends two commands every 10 ms, without waiting for their replies, until the fault has ended. */
