@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "23"
+    kvcluster.io/revision: "24"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -2106,7 +2106,8 @@ spec:
               phase:
                 description: 'One-word summary: Pending, Restoring, Copying, Starting,
                   WarmingUp, Ready, Updating, Degraded, Unavailable, Paused, Stopping,
-                  Stopped or Invalid. Automation should use conditions instead.'
+                  Stopped, InvalidSpec or Invalid. Automation should use conditions
+                  instead.'
                 type: string
               quorums:
                 description: Read and write quorums of consistency level Eventual,

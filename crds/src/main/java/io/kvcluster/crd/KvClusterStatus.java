@@ -17,7 +17,7 @@ public record KvClusterStatus(
         @Nullable Long observedGeneration,
 
         @JsonPropertyDescription(
-                "One-word summary: Pending, Restoring, Copying, Starting, WarmingUp, Ready, Updating, Degraded, Unavailable, Paused, Stopping, Stopped or Invalid. Automation should use conditions instead.")
+                "One-word summary: Pending, Restoring, Copying, Starting, WarmingUp, Ready, Updating, Degraded, Unavailable, Paused, Stopping, Stopped, InvalidSpec or Invalid. Automation should use conditions instead.")
         @Nullable String phase,
 
         @JsonPropertyDescription("Number of storage pods, excluding those being deleted.") @Nullable @StatusReplicas

@@ -40,7 +40,7 @@ class ScaleSubresourceTest {
                     .allMatch(pod -> pod.getMetadata().getName().startsWith("c0-"));
 
             assertRefused(client, 2, "spec.replicationFactor is 3 but must be at most spec.replicas, which is 2");
-            assertRefused(client, 0, "spec.replicas in body should be greater than or equal to 1");
+            assertRefused(client, 0, "spec.stopped");
             assertRefused(client, 65, "spec.replicas is 65 but must be at most spec.partitions, which is 64");
             assertRefused(client, 1000, "spec.replicas is over 999 but must be at most spec.partitions, which is 64");
             assertThat(client.resources(KvCluster.class)

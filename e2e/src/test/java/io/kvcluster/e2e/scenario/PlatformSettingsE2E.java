@@ -188,6 +188,11 @@ final class PlatformSettingsE2E {
         change(cluster, "{resources: {limits: {memory: 512m}}}");
         assertThat(cluster.condition("Warning").orElseThrow().getMessage())
                 .contains("invalid", "memory is 512m", "512Mi");
+        assertThat(cluster.status().orElseThrow().phase()).isEqualTo("InvalidSpec");
+        await("the event")
+                .atMost(target.patience())
+                .untilAsserted(
+                        () -> assertThat(cluster.events("InvalidSpec")).anyMatch(event -> event.contains("512m")));
     }
 
     private void expectEvent(Cluster cluster, String text, Runnable change) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Derives Kubernetes events from changes of the conditions Restored, Recoverable and Linked. */
+/** Derives Kubernetes events from changes of the conditions Ready, Restored, Recoverable and Linked. */
 public final class ConditionEvents {
     private static final Set<String> SILENT_REASONS =
             Set.of(Recoverability.SNAPSHOT_PENDING, "Stopped", ClusterStart.REASON);
@@ -32,7 +32,12 @@ public final class ConditionEvents {
                                     && condition.getReason().equals(old.getReason()))) {
                 continue;
             }
-            if (type.equals(LinkState.CONDITION)) {
+            if (type.equals("Ready") && condition.getReason().equals(Conditions.INVALID_SPEC)) {
+                // The condition Warning names the fields.
+                now.conditions().stream()
+                        .filter(each -> each.getType().equals("Warning"))
+                        .forEach(each -> events.add(new Transition(true, Conditions.INVALID_SPEC, each.getMessage())));
+            } else if (type.equals(LinkState.CONDITION)) {
                 events.add(new Transition(
                         LINK_WARNINGS.contains(condition.getReason()),
                         type + condition.getReason(),

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the status conditions. A transition time changes only when the condition's status does. */
 final class Conditions {
+    static final String INVALID_SPEC = "InvalidSpec";
+
     private static final String STOPPED = "Stopped";
 
     private final @Nullable KvClusterStatus before;
@@ -57,10 +59,7 @@ final class Conditions {
             Condition progressing) {
         if (!valid) {
             return make(
-                    "Ready",
-                    false,
-                    "InvalidSpec",
-                    "the spec is invalid and was not applied; see the Warning condition");
+                    "Ready", false, INVALID_SPEC, "the spec is invalid and was not applied; see the Warning condition");
         }
         if (!isTrue(available)) {
             return make("Ready", false, available.getReason(), available.getMessage());
@@ -212,7 +211,7 @@ final class Conditions {
         List<String> reasons = new ArrayList<>();
         List<String> messages = new ArrayList<>();
         if (!specProblems.isEmpty()) {
-            reasons.add("InvalidSpec");
+            reasons.add(INVALID_SPEC);
             messages.add("the spec is invalid and was not applied"
                     + (world.isPresent() ? "; the last valid spec remains in effect: " : ": ")
                     + String.join("; ", specProblems));

@@ -207,10 +207,11 @@ public final class StatusCalculator {
         if (is(conditions, "Degraded")) {
             return membersStart && hasReason(conditions, "Degraded", "MembersMissing") ? "Updating" : "Degraded";
         }
-        return is(conditions, "Progressing")
-                        || observation.pods().values().stream().anyMatch(PodView::isTerminating)
-                ? "Updating"
-                : "Ready";
+        if (is(conditions, "Progressing")
+                || observation.pods().values().stream().anyMatch(PodView::isTerminating)) {
+            return "Updating";
+        }
+        return hasReason(conditions, "Ready", Conditions.INVALID_SPEC) ? Conditions.INVALID_SPEC : "Ready";
     }
 
     private static Condition kept(boolean keeps, Conditions conditions, String type, Supplier<Condition> calculated) {
