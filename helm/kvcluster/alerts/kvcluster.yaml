@@ -84,7 +84,7 @@ groups:
           description: "A node has two script threads. When both are occupied, its scripts time out until the pod restarts."
           runbook_url: "docs/guides/troubleshooting.md#kvscriptstuck"
       - alert: KvRedisCommandsRefused
-        expr: increase(kvstore_resp_refusals_total[15m]) > 0 or (kvstore_resp_refusals_total unless kvstore_resp_refusals_total offset 15m)
+        expr: increase(kvstore_resp_refusals_total[15m]) > 0 or (kvstore_resp_refusals_total > 0 unless kvstore_resp_refusals_total offset 15m)
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} has refused the Redis command {{ $labels.command }} (cause: {{ $labels.cause }})"

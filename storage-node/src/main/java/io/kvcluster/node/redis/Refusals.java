@@ -53,6 +53,9 @@ public final class Refusals {
             "sentinel",
             "slowlog");
 
+    /** The first words of a gRPC or HTTP client that has chosen the wrong port. */
+    private static final Set<String> OTHER_PROTOCOLS = Set.of("pri", "sm", "put", "delete", "head", "options", "patch");
+
     /** Applications need these for keyspace events and for client-side caching. */
     private static final Set<String> NO_PROBES = Set.of("config set", "client tracking");
 
@@ -68,7 +71,7 @@ public final class Refusals {
 
     /** @param error is logged for the first refusal of its kind, unless the command is unsupported */
     public void record(String name, Cause cause, String error, long nowNanos) {
-        if (cause == Cause.UNSUPPORTED && PROBES.contains(name)) {
+        if (cause == Cause.UNSUPPORTED && (PROBES.contains(name) || OTHER_PROTOCOLS.contains(name))) {
             return;
         }
         boolean fits = cause != Cause.UNSUPPORTED

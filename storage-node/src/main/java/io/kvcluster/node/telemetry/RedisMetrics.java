@@ -1,10 +1,12 @@
 package io.kvcluster.node.telemetry;
 
 import io.kvcluster.node.redis.RedisStats;
+import io.kvcluster.node.redis.Refusals;
 import io.kvcluster.node.redis.ScriptThreads;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
 
 /** The metrics of the Redis port, which exist only while it is enabled. */
 final class RedisMetrics {
@@ -25,9 +27,13 @@ final class RedisMetrics {
                 .name("kvstore_resp_refusals_total")
                 .help("Commands that Redis would have run and that this node refused")
                 .labelNames("command", "cause")
-                .callback(counter -> stats.refusals
-                        .all()
-                        .forEach(kind -> counter.call(kind.count(), kind.command(), kind.cause().label)))
+                .callback(counter -> {
+                    List<Refusals.Kind> kinds = List.copyOf(stats.refusals.all());
+                    kinds.forEach(kind -> counter.call(kind.count(), kind.command(), kind.cause().label));
+                    if (kinds.isEmpty()) { // A query can then tell no refusals from no metric.
+                        counter.call(0, "other", Refusals.Cause.UNSUPPORTED.label);
+                    }
+                })
                 .register(registry);
         CounterWithCallback.builder()
                 .name("kvstore_resp_commands_total")

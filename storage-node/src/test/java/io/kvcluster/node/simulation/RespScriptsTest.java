@@ -59,6 +59,13 @@ class RespScriptsTest extends RespScript {
     }
 
     @Test
+    void aClientOfAnotherProtocolIsNotReportedAsAnApplication() {
+        assertThat(run(script, "PRI * HTTP/2.0", "SM", "PUT /kv/a HTTP/1.1"))
+                .allMatch(reply -> reply.startsWith("-ERR"));
+        assertThat(refusals(LinkScript.first(script))).isEmpty();
+    }
+
+    @Test
     void withThatFieldTheFurtherKeysAreDeletedBeforeTheReply() {
         settings = new RedisSettings(false, false, true, true);
         tag(200);

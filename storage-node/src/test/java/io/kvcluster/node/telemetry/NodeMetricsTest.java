@@ -7,7 +7,6 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.coordinator.OperationEvents.Kind;
 import io.kvcluster.node.redis.RedisStats;
-import io.kvcluster.node.redis.Refusals;
 import io.kvcluster.node.redis.ScriptThreads;
 import io.kvcluster.node.repair.RepairEvents.SessionOutcome;
 import io.kvcluster.node.seams.ArchiveDeniedException;
@@ -49,7 +48,6 @@ class NodeMetricsTest {
                 .adopted(TestVolumes.volume(TestVolumes.newCa(), PeerTlsStage.STRICT, ClientAuthMode.DISABLED));
         RedisStats redis = new RedisStats();
         redis.count("get", RedisStats.Result.OK);
-        redis.refusals.record("flushall", Refusals.Cause.ALLOW_FLUSH_ALL, "disabled", 0);
         metrics.registerRedis(redis, ScriptThreads.OFF);
         assertThat(served()).containsExactlyElementsOf(documented());
     }
