@@ -230,6 +230,14 @@ class KubectlPluginTest {
         assertThat(run("status", "idle").text()).contains("cluster idle has no running pod");
     }
 
+    @Test
+    void undoDoesNotTakeTheClustersNameForTheKey() throws Exception {
+        assertThat(run("undo", "shop", "--confirm")).satisfies(run -> {
+            assertThat(run.code()).isEqualTo(2);
+            assertThat(run.text()).contains("KEY is missing");
+        });
+    }
+
     private record Run(int code, String text) {}
 
     private Run run(String... arguments) throws IOException, InterruptedException {

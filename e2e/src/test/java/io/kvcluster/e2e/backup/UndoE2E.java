@@ -128,7 +128,7 @@ final class UndoE2E {
 
     /** Such a cluster has no conditional writes. */
     @Test
-    void aDeletedKeyGetsItsLastSiblingsBackWithoutATime() throws Exception {
+    void siblingsComeBackWithoutATimeAndFromANamedBackup() throws Exception {
         try (SharedVolume volume = new SharedVolume(target);
                 Backups backups = new Backups(target, volume.location())) {
             Cluster cluster =
@@ -146,6 +146,12 @@ final class UndoE2E {
                         .filteredOn(sibling -> !sibling.deleted())
                         .extracting(sibling -> sibling.value().toStringUtf8())
                         .containsExactly("second", "first");
+
+                backups.backUp(cluster, "undone-named");
+                kv("delete", "user/1");
+                assertThat(counts(kv("undo", "--prefix", "user/", "--backup=undone-named", "--confirm")))
+                        .containsExactly(1, 0, 0, 0);
+                assertThat(contents(client).get("user/1")).endsWith("second");
             }
         }
     }

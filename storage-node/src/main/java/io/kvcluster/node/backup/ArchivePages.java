@@ -29,9 +29,11 @@ final class ArchivePages implements PlanWalk.Visitor {
     private final ArchivePage.Builder page = ArchivePage.newBuilder();
     private long pageBytes;
 
-    /** @throws PlanRefusedException if the archive has no recovery point for the time */
+    /** @throws PlanRefusedException if the archive has no recovery point for the time, or no such backup */
     ArchivePages(Archive archive, Ring ring, ReadArchiveRequest request, long nowMillis) throws IOException {
-        List<RecoveryPoint> points = new PointSearch(archive, ring.clusterId()).at(request.getTimeMillis(), nowMillis);
+        List<RecoveryPoint> points = request.getBackup().isEmpty()
+                ? new PointSearch(archive, ring.clusterId()).at(request.getTimeMillis(), nowMillis)
+                : RestorePlanner.pointsOfBackup(new ClusterArchive(archive, ring.clusterId()), request.getBackup(), "");
         if (!request.getPrefix()) {
             int partition = ring.partitionOf(request.getKey().toByteArray());
             points = points.stream()

@@ -65,7 +65,11 @@ final class ArchiveReads {
             MemoryLease memory =
                     services.node().memory().account(MemoryUse.RESTORE).newLease();
             if (memory.tryAdd(MEMORY_BYTES)) {
-                LOG.info("Reading the archive as of {} for an undo", Instant.ofEpochMilli(request.getTimeMillis()));
+                LOG.info(
+                        "Reading the archive as of {} for an undo",
+                        request.getBackup().isEmpty()
+                                ? Instant.ofEpochMilli(request.getTimeMillis())
+                                : request.getBackup());
                 current = new Read(ring, request, memory);
                 current.serve(0, done);
             } else {

@@ -250,6 +250,9 @@ public final class Backups {
                 done.accept(ArchiveReads.failure(
                         "the cluster has no backups, so it has no earlier values. To undo future mistakes, set spec.backup; in local mode, run: kv backup --directory DIR",
                         false));
+            } else if (!request.getBackup().isEmpty()
+                    && !BACKUP_NAME.matcher(request.getBackup()).matches()) {
+                done.accept(ArchiveReads.failure("backup must be a DNS name of at most 202 characters", false));
             } else if (ring == null || ring.isLoading()) {
                 done.accept(ArchiveReads.failure("the node does not serve the cluster's data yet", true));
             } else {

@@ -57,7 +57,7 @@ public final class PointSearch {
         if (awaitsUpload) {
             throw new PlanRefusedException(
                     ArchiveProblem.Kind.NOT_READY,
-                    "waiting until the source cluster has uploaded the changes up to " + text(millis));
+                    "waiting until the nodes have archived the changes up to " + text(millis));
         }
         Map<Integer, RecoveryPoint> points = restorableUntil(millis, millis - rpo, rpo);
         if (millis >= horizon && isComplete(points)) {

@@ -44,7 +44,11 @@ public final class RestorePlanner {
             search.allowingPartialTransactions();
         }
         List<RecoveryPoint> points = switch (request.getPointCase()) {
-            case BACKUP -> pointsOfBackup(cluster);
+            case BACKUP ->
+                pointsOfBackup(
+                        cluster,
+                        request.getBackup(),
+                        ". If the backup belongs to an earlier cluster of this name, set clusterId to that cluster's ID");
             case TIME_MILLIS -> search.at(request.getTimeMillis(), nowMillis);
             case POINT_NOT_SET ->
                 search.newest(0)
@@ -113,18 +117,19 @@ public final class RestorePlanner {
         }
     }
 
-    private List<RecoveryPoint> pointsOfBackup(ClusterArchive cluster) throws IOException {
-        List<String> manifests = cluster.manifestsOf(request.getBackup());
+    /** @param advice ends the error if there is no such backup */
+    static List<RecoveryPoint> pointsOfBackup(ClusterArchive cluster, String backup, String advice) throws IOException {
+        List<String> manifests = cluster.manifestsOf(backup);
         if (manifests.isEmpty()) {
             List<String> names = cluster.list(cluster.layout().backupFolder()).reversed().stream()
                     .map(entry -> ArchiveLayout.backupName(entry.name()))
                     .toList();
             throw notFound("cluster " + cluster.layout().clusterId() + " has no completed backup '"
-                    + request.getBackup() + "' in the archive; "
+                    + backup + "' in the archive; "
                     + (names.isEmpty()
                             ? "it has no backups, so restore to a time or to the latest point"
                             : "use one of " + listed(names))
-                    + ". If the backup belongs to an earlier cluster of this name, set clusterId to that cluster's ID");
+                    + advice);
         }
         return cluster.manifest(manifests.getLast()).plan().parts().stream()
                 .map(RestorePlan.Part::point)

@@ -70,6 +70,20 @@ class ArchiveReadTest {
     }
 
     @Test
+    void aNamedBackupIsReadInsteadOfATime() {
+        script.cluster.put(keys.getFirst(), "backed up");
+        assertThat(script.complete("named", 0).hasCompleted()).isTrue();
+        script.cluster.put(keys.getFirst(), "later");
+        long millis = script.awaitUpload();
+
+        assertThat(readAll(prefix(1, millis).setBackup("named")))
+                .extracting(record -> record.getSiblings(0).getValue().toStringUtf8())
+                .containsOnly("backed up");
+        assertThat(call(prefix(2, millis).setBackup("other")).getFailure().getMessage())
+                .contains("use one of named");
+    }
+
+    @Test
     void anAbandonedReadGivesWayToTheNext() {
         for (Key key : script.cluster.keys(300)) {
             script.cluster.put(key, "x".repeat(1_000));

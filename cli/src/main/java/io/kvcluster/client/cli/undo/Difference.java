@@ -33,7 +33,7 @@ enum Difference {
             return then.isEmpty() ? ABSENT : restorable.isEmpty() ? EXPIRED : DELETED;
         }
         // Must: the recovery point can lack the last writes before the time. Such a write is the state to keep.
-        if (found.version() >>> COUNTER_BITS <= time.toEpochMilli()
+        if (!timeOf(found.version()).isAfter(time)
                 && (earlier.isEmpty() || found.version() > earlier.getFirst().getVersion())) {
             return UNCHANGED;
         }
@@ -44,6 +44,10 @@ enum Difference {
             return EXPIRED;
         }
         return isSame(restorable, found, current) ? UNCHANGED : CHANGED;
+    }
+
+    static Instant timeOf(long version) {
+        return Instant.ofEpochMilli(version >>> COUNTER_BITS);
     }
 
     static List<Sibling> liveAt(Instant time, List<Sibling> siblings) {

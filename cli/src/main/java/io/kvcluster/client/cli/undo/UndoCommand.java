@@ -3,11 +3,13 @@ package io.kvcluster.client.cli.undo;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
+import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.backup.PastTime;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.ProgressLine;
+import io.kvcluster.client.cli.kubernetes.Names;
 import io.kvcluster.proto.archive.ArchivedRecord;
 import io.kvcluster.proto.archive.ReadArchiveRequest;
 import io.kvcluster.proto.kv.Sibling;
@@ -19,6 +21,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -61,8 +64,14 @@ public final class UndoCommand implements Callable<Integer> {
             paramLabel = "TIMESTAMP",
             description =
                     "Restore the state at " + PastTime.FORMS
-                            + ". Required with --prefix, --overwrite and --delete-new. Default: the last value of the deleted key.")
+                            + ". Without it or --backup, a deleted key gets its last archived value. A value that existed for less than 2 seconds may not be archived.")
     private @Nullable String timeText;
+
+    @Option(
+            names = "--backup",
+            paramLabel = "NAME",
+            description = "Restore the state of this named backup instead of a time.")
+    private @Nullable String backup;
 
     @Option(names = "--overwrite", description = "Also restore the keys that have another value now.")
     private boolean overwrite;
@@ -72,6 +81,9 @@ public final class UndoCommand implements Callable<Integer> {
 
     @Option(names = "--confirm", description = "Apply the changes without a preview.")
     private boolean confirm;
+
+    @Option(names = "--dry-run", description = "Only preview the changes, even on a terminal.")
+    private boolean dryRun;
 
     @Mixin
     private ConnectionOptions connection;
@@ -83,6 +95,7 @@ public final class UndoCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         ByteString key = key();
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        validate();
         Instant requested = requestedTime(now);
         try (KvClient client = connection.open();
                 EarlierState earlier = new EarlierState()) {
@@ -90,14 +103,16 @@ public final class UndoCommand implements Callable<Integer> {
                     .orElseThrow(() -> new IOException(connection.noRing(client)));
             InterruptedUndo interrupted = InterruptedUndo.of(ring.clusterId(), key, prefix);
             Optional<Instant> resumed = timeText == null ? Optional.empty() : interrupted.timeOf(timeText, now);
-            resumed.ifPresent(time -> output.err().println("Resuming the interrupted undo to " + time + "."));
+            resumed.ifPresent(time -> output.err()
+                    .println("The same undo has not finished, so this one also uses the time " + time + "."));
             Instant time = resumed.orElse(requested);
             if (confirm) {
                 remember(interrupted, time);
             }
             Downloaded state;
             try {
-                state = new Downloaded(key, earlier, time, download(client, key, time, earlier));
+                Instant completeUntil = download(client, key, time, earlier);
+                state = new Downloaded(key, earlier, backup == null ? time : completeUntil, completeUntil);
             } catch (IOException e) {
                 if (confirm && resumed.isEmpty()) {
                     interrupted.finish();
@@ -112,15 +127,38 @@ public final class UndoCommand implements Callable<Integer> {
                 report = pass(client, state, true);
                 interrupted.finish();
             } else if (report.selectedKeys() > 0) {
-                output.hint("Nothing was changed. To apply these changes, repeat the command with "
-                        + (timeText == null ? "" : "--time " + time + " ") + "--confirm");
+                output.hint("Nothing was changed. To apply these changes, add --confirm"
+                        + (isTimeRelative() ? ", and set --time " + time + " so that the time stays the same." : "."));
             }
-            return explain(report, time);
+            return explain(report, state);
         }
     }
 
+    private void validate() {
+        Names.checkBackup("--backup", backup);
+        if (timeText != null && backup != null) {
+            throw new IllegalArgumentException("only one of --time and --backup may be set");
+        }
+        if (confirm && dryRun) {
+            throw new IllegalArgumentException("only one of --confirm and --dry-run may be set");
+        }
+        if (wantsLastValue() && (prefix || overwrite || deleteNew)) {
+            throw new IllegalArgumentException((prefix ? "--prefix" : overwrite ? "--overwrite" : "--delete-new")
+                    + " requires a time before the mistake, such as --time '10 minutes ago', or --backup");
+        }
+    }
+
+    private boolean wantsLastValue() {
+        return timeText == null && backup == null;
+    }
+
+    private boolean isTimeRelative() {
+        return timeText != null
+                && !PastTime.parse(timeText, Instant.EPOCH).equals(PastTime.parse(timeText, Instant.now()));
+    }
+
     private void remember(InterruptedUndo interrupted, Instant time) {
-        if (timeText != null && !interrupted.tryBegin(timeText, time)) {
+        if (timeText != null && isTimeRelative() && !interrupted.tryBegin(timeText, time)) {
             output.err().println("If this command is interrupted, repeat it with --time " + time);
         }
     }
@@ -135,7 +173,7 @@ public final class UndoCommand implements Callable<Integer> {
         }
         UndoReport report = new UndoReport(output, selected, apply);
         // The last value of a key can be from any time.
-        Instant time = timeText == null ? Instant.EPOCH : state.time();
+        Instant time = wantsLastValue() ? Instant.EPOCH : state.time();
         KeyUndo keyUndo = new KeyUndo(client, connection.options(Level.QUORUM), time, apply ? selected : Set.of());
         Undo undo = new Undo(keyUndo, state.records(), report);
         try (ProgressLine _ = ProgressLine.start(output.err(), undo::progress)) {
@@ -144,7 +182,10 @@ public final class UndoCommand implements Callable<Integer> {
             throw new IOException(
                     e.getMessage() + (apply ? "\nThe undo is not complete. Repeat the command to continue." : ""), e);
         }
-        report.print(state.time(), state.completeUntil());
+        report.print(
+                state.time(),
+                state.completeUntil(),
+                prefix ? List.of() : state.records().siblings(state.key()));
         return report;
     }
 
@@ -166,10 +207,6 @@ public final class UndoCommand implements Callable<Integer> {
 
     private Instant requestedTime(Instant now) {
         if (timeText == null) {
-            if (prefix || overwrite || deleteNew) {
-                throw new IllegalArgumentException((prefix ? "--prefix" : overwrite ? "--overwrite" : "--delete-new")
-                        + " requires a time before the mistake, such as --time '10 minutes ago'");
-            }
             return now.plus(POINT_INTERVAL);
         }
         Instant time = PastTime.parse(timeText, now);
@@ -186,10 +223,11 @@ public final class UndoCommand implements Callable<Integer> {
                 .setKey(key)
                 .setPrefix(prefix)
                 .setTimeMillis(time.toEpochMilli())
+                .setBackup(backup == null ? "" : backup)
                 .build();
         ArchiveReader reader = new ArchiveReader(client);
         try (ProgressLine _ = ProgressLine.start(output.err(), reader::progress)) {
-            return reader.read(query, record -> timeText != null || hasValue(record), earlier);
+            return reader.read(query, record -> !wantsLastValue() || hasValue(record), earlier);
         }
     }
 
@@ -199,30 +237,43 @@ public final class UndoCommand implements Callable<Integer> {
 
     private boolean agrees() {
         Console console = System.console();
-        if (console == null || !console.isTerminal() || !output.isHumanReadable()) {
+        if (dryRun || console == null || !console.isTerminal() || !output.isHumanReadable()) {
             return false;
         }
         String reply = console.readLine("Apply these changes? [y/N] ");
         return reply != null && reply.strip().matches("(?i)y|yes");
     }
 
-    private int explain(UndoReport report, Instant time) {
+    private int explain(UndoReport report, Downloaded state) {
         if (report.isEmpty()) {
-            output.error("nothing to undo: "
-                    + (timeText == null
-                            ? "the newest snapshot and the later changes have no value of this key. Check the key, or set an earlier --time"
-                            : (prefix ? "no key with this prefix had a value at " : "the key had no value at ") + time
-                                    + ". Choose a --time before the mistake, and at least 2 seconds after the write"));
+            output.error("nothing to undo: " + describeAbsence(state));
             if (keyText.matches("(?s).*[*?].*")) {
                 output.hint(
                         "A key or a prefix has no wildcards, so * and ? match only themselves. --prefix user/ matches user/1.");
+            } else if (!prefix) {
+                output.hint("To restore the keys that start with it, add --prefix.");
             }
             return ExitCode.FAILED;
         }
         if (report.selectedKeys() == 0) {
             output.hint("Nothing was changed."
-                    + (timeText == null ? " To restore an earlier value, set --time and --overwrite." : ""));
+                    + (wantsLastValue() && !report.has(Difference.EXPIRED)
+                            ? " To restore an earlier value, set --time and --overwrite."
+                            : ""));
         }
         return ExitCode.OK;
+    }
+
+    private String describeAbsence(Downloaded state) {
+        String name = "'" + KeyText.abbreviated(state.key()) + "'";
+        if (wantsLastValue()) {
+            return "the newest snapshot and the later changes have no value of " + name
+                    + ". Check the key, or set an earlier --time";
+        }
+        return (prefix ? "no key with the prefix " + name + " had a value" : name + " had no value")
+                + (backup != null
+                        ? " in backup " + backup
+                        : " at " + state.time()
+                                + ". Choose a --time before the mistake, and at least 2 seconds after the write");
     }
 }

@@ -8,11 +8,13 @@ import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ListOutput;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.Units;
+import io.kvcluster.proto.kv.Sibling;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 
@@ -48,12 +50,13 @@ final class UndoReport {
             KeyText.write(item, key);
             list.add(item.put("difference", difference.text()).put("undone", applied && selected.contains(difference)));
         } else if (counts.count(difference) <= EXAMPLES + 1) {
-            examples.computeIfAbsent(difference, _ -> new StringJoiner(", ", "  ", ""))
-                    .add(
-                            counts.count(difference) > EXAMPLES
-                                    ? "..."
-                                    : KeyText.abbreviated(key).replaceAll("\\p{Cc}", "?"));
+            examples.computeIfAbsent(difference, _ -> new StringJoiner("\n  ", "  ", ""))
+                    .add(counts.count(difference) > EXAMPLES ? "..." : oneLine(key));
         }
+    }
+
+    boolean has(Difference difference) {
+        return counts.contains(difference);
     }
 
     boolean isEmpty() {
@@ -65,12 +68,17 @@ final class UndoReport {
         return selected.stream().mapToInt(counts::count).sum();
     }
 
-    void print(Instant time, Instant completeUntil) throws IOException {
+    /** @param ofOnlyKey the archived siblings, unless the undo is of a prefix */
+    void print(Instant time, Instant completeUntil, List<Sibling> ofOnlyKey) throws IOException {
+        Optional<Sibling> value =
+                ofOnlyKey.stream().filter(each -> !each.getDeleted()).findFirst();
         if (!output.isHumanReadable()) {
             ObjectNode json = Output.object()
                     .put("applied", applied)
                     .put("time", time.toString())
                     .put("completeUntil", completeUntil.toString());
+            value.ifPresent(each ->
+                    json.put("writtenAt", Difference.timeOf(each.getVersion()).toString()));
             SHOWN.forEach(difference -> json.put(difference.text(), counts.count(difference)));
             list.finish(json);
             return;
@@ -85,7 +93,14 @@ final class UndoReport {
                 }
             }
         }
+        value.ifPresent(each -> output.out()
+                .println("The archived value was written at " + Difference.timeOf(each.getVersion()) + ": "
+                        + oneLine(each.getValue())));
         output.out().flush();
+    }
+
+    private static String oneLine(ByteString bytes) {
+        return KeyText.abbreviated(bytes).replaceAll("\\p{Cc}", "?");
     }
 
     private String action(Difference difference) {
