@@ -203,7 +203,7 @@ final class LocalTarget implements Target {
                                 "name",
                                 "storage-node",
                                 "resources",
-                                Map.of("limits", Map.of("memory", "320Mi")),
+                                Map.of("limits", Map.of("memory", "512Mi")),
                                 "env",
                                 List.of(FAST_START_ENV)))));
     }
