@@ -2,12 +2,14 @@ package io.kvcluster.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.redis.RedisSettings;
 import io.kvcluster.node.rpc.resp.MemoryConnection;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node other than the connected one is killed while plain writes are in flight. */
 class RespCrashTest extends RespScript {
@@ -38,6 +40,37 @@ class RespCrashTest extends RespScript {
             assertThat(killDuring(script, delayMillis, "FLUSHDB")).containsExactly("OK");
             assertThat(run(script, "DBSIZE")).containsExactly("0");
         }
+    }
+
+    /** The delays above mostly hit the listing. Here, the coordinator of a forwarded delete crashes before it responds. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aFlushRepeatsADeleteWhoseResponseIsLost(int victim) {
+        settings = new RedisSettings(false, true, false, false);
+        MoveScript script = start(5, NodeSetup.DEFAULT);
+        Key key = script.keyOf(0);
+        List<SimMachine> replicas = script.machines(script.ring().replicas(0));
+        SimMachine connected = script.cluster.machines.stream()
+                .filter(each -> !replicas.contains(each))
+                .findFirst()
+                .orElseThrow();
+        run(script, "SET " + key + " v");
+        script.cluster.world.runForMillis(1_000);
+
+        // The coordinator then waits for its quorum after it has stored the delete.
+        replicas.forEach(from -> replicas.forEach(to -> script.cluster.network.slow(from.name, to.name, 20_000_000)));
+        MemoryConnection client = connect(connected).send("FLUSHDB");
+        ReplicaProbe probe = new ReplicaProbe(script, replicas.get(victim), 0);
+        while (!probe.record(key).siblings().getFirst().tombstone()) {
+            assertThat(client.replies()).as("before the delete").isEmpty();
+            script.cluster.world.runFor(100_000);
+        }
+        assertThat(client.replies()).as("before the crash").isEmpty();
+        replicas.get(victim).kill();
+
+        script.await("the reply", () -> !client.replies().isEmpty());
+        assertThat(client.replies()).containsExactly("OK");
+        assertThat(run(script, connected, "DBSIZE")).containsExactly("0");
     }
 
     private List<String> killDuring(MoveScript script, int delayMillis, String... commands) {
