@@ -10,6 +10,7 @@ import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.PrefixHint;
 import io.kvcluster.client.cli.common.Remedies;
 import io.kvcluster.client.cli.common.Units;
 import java.io.IOException;

@@ -8,8 +8,10 @@ import io.kvcluster.client.cli.backup.PastTime;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.PrefixHint;
 import io.kvcluster.client.cli.common.ProgressLine;
 import io.kvcluster.client.cli.kubernetes.Names;
+import io.kvcluster.client.records.Bytes;
 import io.kvcluster.proto.archive.ArchivedRecord;
 import io.kvcluster.proto.archive.ReadArchiveRequest;
 import io.kvcluster.proto.kv.Sibling;
@@ -19,7 +21,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -190,15 +191,7 @@ public final class UndoCommand implements Callable<Integer> {
     }
 
     private ByteString key() {
-        ByteString key;
-        try {
-            key = base64
-                    ? ByteString.copyFrom(
-                            Base64.getDecoder().decode(keyText.replace('-', '+').replace('_', '/')))
-                    : ByteString.copyFromUtf8(keyText);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("KEY is '" + keyText + "', but must be base64 with --base64", e);
-        }
+        ByteString key = base64 ? Bytes.base64(keyText, "KEY") : ByteString.copyFromUtf8(keyText);
         if (key.size() > MAX_KEY_BYTES || (key.isEmpty() && !prefix)) {
             throw new IllegalArgumentException("KEY has " + key.size() + " bytes, but must have 1 to " + MAX_KEY_BYTES);
         }
@@ -247,10 +240,8 @@ public final class UndoCommand implements Callable<Integer> {
     private int explain(UndoReport report, Downloaded state) {
         if (report.isEmpty()) {
             output.error("nothing to undo: " + describeAbsence(state));
-            if (keyText.matches("(?s).*[*?].*")) {
-                output.hint(
-                        "A key or a prefix has no wildcards, so * and ? match only themselves. --prefix user/ matches user/1.");
-            } else if (!prefix) {
+            PrefixHint.explainWildcard(output, state.key());
+            if (!prefix) {
                 output.hint("To restore the keys that start with it, add --prefix.");
             }
             return ExitCode.FAILED;
