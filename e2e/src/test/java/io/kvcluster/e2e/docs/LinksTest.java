@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Checks the links of the whole checkout. */
 class LinksTest {
     private static final Path ROOT = Path.of("..");
-    private static final String RUNBOOK = "docs/guides/troubleshooting.md";
+    private static final String RUNBOOK = "docs/reference/alerts.md";
 
     @Test
     void markdownLinksResolve() throws IOException {

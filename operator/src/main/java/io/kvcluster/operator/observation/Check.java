@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /**
  * The reasons for which the operator waits or warns, each with its effect on the cluster's conditions. The CamelCase
- * names are released: they appear in {@code status.blockedBy}, in events and in docs/reference/status.md.
+ * names are released: they appear in {@code status.blockedBy}, in events and in docs/reference/checks.md.
  */
 public enum Check {
     BACKUP_NOT_SCHEDULED(Effect.WARNING),

@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CheckTest {
     @Test
     void eachCheckIsExplainedToUsers() throws IOException {
-        String page = Files.readString(Path.of("../docs/reference/status.md"));
-        assertThat(Check.values())
-                .allSatisfy(check -> assertThat(page)
-                        .containsPattern(check == Check.STEP_FAILED ? "…Failed" : "\\b" + check.text() + "\\b"));
+        List<String> lines = Files.readAllLines(Path.of("../docs/reference/checks.md"));
+        assertThat(lines.stream().filter(line -> line.startsWith("### ")))
+                .containsExactlyInAnyOrderElementsOf(Stream.of(Check.values())
+                        .map(check -> "### " + check.text())
+                        .toList());
     }
 
     @Test
