@@ -30,11 +30,13 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compatibility with the last release without transactions: its nodes, its Java client, its data and its archives. */
+/** Compatibility with the releases that have backups: their nodes, their Java clients, their data and their archives. */
 @Tag(Scenario.LENGTHY)
+@Tag(Scenario.UPGRADE)
 final class BackupReleaseIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final RequestOptions OPTIONS = RequestOptions.DEFAULT.within(PATIENCE);
@@ -54,9 +56,11 @@ final class BackupReleaseIT {
         members.close();
     }
 
-    @Test
-    void aRollingUpgradeFailsNoOperationAndOnlyATransactionEndsDowngrades() throws Exception {
-        Release released = Release.of(ReleasedApiTest.RELEASE, folder);
+    @ParameterizedTest
+    @CsvSource({"1c97c0a, false", "fe2e5f7, true"})
+    void aRollingUpgradeFailsNoOperationAndOnlyANewFormatEndsDowngrades(String commit, boolean hasTransactions)
+            throws Exception {
+        Release released = Release.of(commit, folder);
         members = new Members(folder);
         operator = new RingOperator(members);
         members.environment.put(
@@ -78,7 +82,7 @@ final class BackupReleaseIT {
             List<RecoveryPoint> archivedBefore = awaitArchived();
 
             for (int member = 0; member < Members.COUNT; member++) {
-                assertThat(transfer(client)).asString().contains("NOT_BUILT");
+                assertThat(transfer(client)).asString().contains(hasTransactions ? "Applied" : "NOT_BUILT");
                 members.restartWith(member, Release.current());
                 awaitWrites(load);
             }
@@ -98,7 +102,12 @@ final class BackupReleaseIT {
             assertThat(archivedKeys(archivedBefore)).contains("key-0", "key-1").doesNotContain("plain");
             assertThat(archivedKeys(awaitArchived())).contains("key-0", "key-1", "plain", "account-0", "account-1");
             members.assertRunningWithoutErrors();
-            assertThat(members.restartExpectingExit(2, released)).contains("NEWER_FORMAT");
+            if (hasTransactions) {
+                members.restartWith(2, released);
+                assertThat(transfer(client)).isInstanceOf(TxnOutcome.Applied.class);
+            } else {
+                assertThat(members.restartExpectingExit(2, released)).contains("NEWER_FORMAT");
+            }
         }
     }
 

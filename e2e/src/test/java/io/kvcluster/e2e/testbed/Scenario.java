@@ -25,4 +25,5 @@ public @interface Scenario {
     String SECURITY = "security";
     String TRANSACTION = "transaction";
     String WATCH = "watch";
+    String UPGRADE = "upgrade";
 }
