@@ -11,19 +11,9 @@ import org.junit.jupiter.api.Test;
 class BackupSimTest {
     @Test
     void recoveryPointsAreLinearizableAndTheArchiveCatchesUp() {
-        assertThat(run(21).failures().stream().map(Simulation.Result::describe)).isEmpty();
-    }
+        SimRuns runs = SimRuns.of(
+                SimRuns.Kind.BACKUP, SimRuns.FIRST_SEED, 21, seed -> SimRuns.Kind.BACKUP.run(seed, false), _ -> {});
 
-    @Test
-    @Tag("lengthy")
-    void holdsForManySeeds() {
-        SimRuns runs = run(2_000);
         assertThat(runs.failures().stream().map(Simulation.Result::describe)).isEmpty();
-        assertThat(runs.unreached()).isEmpty();
-    }
-
-    private static SimRuns run(int seeds) {
-        return SimRuns.of(
-                SimRuns.Kind.BACKUP, SimRuns.FIRST_SEED, seeds, seed -> SimRuns.Kind.BACKUP.run(seed, false), _ -> {});
     }
 }

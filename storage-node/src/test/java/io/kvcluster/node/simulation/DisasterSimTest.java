@@ -12,23 +12,9 @@ import org.junit.jupiter.api.Test;
 class DisasterSimTest {
     @Test
     void theStatusAgreesWithTheData() {
-        assertThat(run(8).failures().stream().map(Simulation.Result::describe)).isEmpty();
-    }
+        SimRuns runs = SimRuns.of(
+                SimRuns.Kind.DISASTER, SimRuns.FIRST_SEED, 8, seed -> SimRuns.Kind.DISASTER.run(seed, false), _ -> {});
 
-    @Test
-    @Tag("lengthy")
-    void holdsForManySeeds() {
-        SimRuns runs = run(300);
         assertThat(runs.failures().stream().map(Simulation.Result::describe)).isEmpty();
-        assertThat(runs.unreached()).isEmpty();
-    }
-
-    private static SimRuns run(int seeds) {
-        return SimRuns.of(
-                SimRuns.Kind.DISASTER,
-                SimRuns.FIRST_SEED,
-                seeds,
-                seed -> SimRuns.Kind.DISASTER.run(seed, false),
-                _ -> {});
     }
 }

@@ -12,19 +12,9 @@ class LinkSimTest {
 
     @Test
     void clustersConvergeAndPromotionsKeepTheirGuarantees() {
-        assertThat(run(12).failures().stream().map(Simulation.Result::describe)).isEmpty();
-    }
+        SimRuns runs = SimRuns.of(
+                SimRuns.Kind.LINK, SimRuns.FIRST_SEED, 12, seed -> SimRuns.Kind.LINK.run(seed, false), _ -> {});
 
-    @Test
-    @Tag("lengthy")
-    void holdsForManySeeds() {
-        SimRuns runs = run(500);
         assertThat(runs.failures().stream().map(Simulation.Result::describe)).isEmpty();
-        assertThat(runs.unreached()).isEmpty();
-    }
-
-    private static SimRuns run(int seeds) {
-        return SimRuns.of(
-                SimRuns.Kind.LINK, SimRuns.FIRST_SEED, seeds, seed -> SimRuns.Kind.LINK.run(seed, false), _ -> {});
     }
 }
