@@ -157,8 +157,10 @@ models-check: ## Check the TLA+ models (docs/development/models/README.md)
 	@test -n "$(TLA_TOOLS)" || { echo "models-check needs TLC: set TLA_TOOLS=/path/tla2tools.jar"; exit 1; }
 	docs/development/models/run.sh "$(TLA_TOOLS)"
 
-release-check: ## Run every check in stages that resume, and summarize them for this commit
-#> STAGES="local helm"  only these stages or groups; "summary" runs nothing
+release-check: ## Run the required checks of a release, in stages that resume
+#> STAGES="sim extended"  these stages or groups instead; "summary" runs nothing
+#> AGAIN=1  also run the stages that have passed on this tree
+#> CARRY="REASON"  keep the results of STAGES after a change that cannot affect them
 	@CHROMIUM='$(CHROMIUM)' NGINX='$(NGINX)' PROMETHEUS='$(PROMETHEUS)' REDIS_SERVER='$(REDIS_SERVER)' build/release-check $(STAGES)
 
 ##@ Benchmarks
@@ -256,8 +258,8 @@ named = $(E2E) '-Dit.test=$(1)' $(ALL_TAGS)
 E2E_RESULTS ?= $(CURDIR)/e2e/target/results
 SCENARIOS = $(if $(TEST),$(call named,$(TEST)),$(E2E) '-Dtest.groups.excluded=timing | chaos | experiment') \
 	  -De2e.kubectl=$(KUBECTL) -De2e.results=$(E2E_RESULTS)
-FEATURES = backup link security transaction watch
-FEATURE_TAG = $(if $(filter-out $(FEATURES),$(FEATURE)),$(error FEATURE is "$(FEATURE)", but must be one of: $(FEATURES)),$(FEATURE))
+FEATURES = backup link security transaction watch upgrade core
+FEATURE_TAG = $(if $(filter-out $(FEATURES),$(FEATURE)),$(error FEATURE is "$(FEATURE)", but must be one of: $(FEATURES)),$(subst core,!(backup | link | security | upgrade),$(FEATURE)))
 KILLABLE = -De2e.local.operator=process
 S3 = '-De2e.minio=$(MINIO)'
 
@@ -267,7 +269,7 @@ e2e: e2e-inputs jdk $(if $(FEATURE)$(TEST),,e2e-lengthy e2e-scenarios e2e-redis)
 #> TEST=LostDiskE2E  only these scenarios
 #> E2E_ARGS="-De2e.NAME=VALUE"  properties of the scenarios
 ifneq ($(FEATURE)$(TEST),)
-	$(SCENARIOS) $(S3) $(addprefix -Dgroups=,$(FEATURE_TAG)) $(if $(filter backup,$(FEATURE)),$(KILLABLE))
+	$(SCENARIOS) $(S3) $(if $(FEATURE),'-Dgroups=$(FEATURE_TAG)') $(if $(filter backup,$(FEATURE)),$(KILLABLE))
 endif
 
 e2e-inputs:
@@ -342,11 +344,12 @@ cap: jdk ## Measure each consistency level in a network partition (target/result
 CHAOS_SCALE = $(shell [ $$(getconf _NPROCESSORS_ONLN) -ge 4 ] || echo -De2e.chaos.load=35 -De2e.loops=1,2,3)
 CHAOS_RESULTS = $(REPORTS)
 # E2E_ARGS is repeated to override CHAOS_SCALE.
-CHAOS = $(call experiment,ChaosE2E,3g) -De2e.chaos.seconds=$(SECONDS) -De2e.chaos.seed=$(SEED) -De2e.chaos.link=$(LINK) \
+CHAOS = $(call experiment,ChaosE2E,3g) -De2e.chaos.seconds=$(SECONDS) -De2e.chaos.seed=$(SEED) -De2e.chaos.link=$(LINK) -De2e.chaos.injections=$(INJECTIONS) \
 	  -De2e.chaos.results=$(abspath $(CHAOS_RESULTS)) $(CHAOS_SCALE) $(E2E_ARGS)
 
 chaos: jdk ## Inject faults under load and check the histories (target/results)
 #> SECONDS=1800 SEED=1  duration and random seed
+#> INJECTIONS=5  injections of each fault type; checked if SECONDS is at least 360 for each
 #> LINK=1  also replicate to a secondary, and compare it with the store
 	$(CHAOS) $(KILLABLE)
 

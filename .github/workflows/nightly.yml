@@ -12,14 +12,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [lengthy, scenarios, sim, torture, mutation, chaos, chaos-link, dist]
+        stage: [lengthy, sim, torture, upgrade, core, backup, link, security, chaos, chaos-long, mutation, dist]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25", cache: maven}
       - uses: ./.github/actions/free-disk
       # Each run simulates the next 1,000 seeds. The step ends before the job's limit, so that its log is still uploaded.
-      - run: make release-check STAGES=${{ matrix.stage }} FIRST=${{ github.run_number }}000
+      - run: make release-check AGAIN=1 STAGES=${{ matrix.stage }} FIRST=${{ github.run_number }}000
         timeout-minutes: 340
       - uses: actions/upload-artifact@v7
         if: always()

@@ -2,6 +2,7 @@ package io.kvcluster.e2e.chaos;
 
 import io.kvcluster.e2e.chaos.ReplicaReader.ReplicaValue;
 import io.kvcluster.e2e.chaos.Violation.Guarantee;
+import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.watch.WatchChecker;
 import io.kvcluster.history.Action;
 import io.kvcluster.history.History;
@@ -25,10 +26,10 @@ import java.util.Set;
  */
 final class ChaosChecker {
     private static final double MAX_UNKNOWN_SHARE = 0.01;
+    static final long MIN_INJECTIONS = Settings.number("chaos.injections", 5);
     /** A run of this length must inject each fault type {@link #MIN_INJECTIONS} times. A shorter run reports that check as "not checked". */
-    static final Duration FULL_RUN_LENGTH = Duration.ofMinutes(30);
+    static final Duration FULL_RUN_LENGTH = Duration.ofMinutes(6 * MIN_INJECTIONS);
 
-    static final int MIN_INJECTIONS = 5;
     private static final int MIN_CLIENTS = 10;
     private static final int MIN_KEYS = 50;
     private static final int EXAMPLES = 5;

@@ -282,8 +282,8 @@ final class ChaosE2E {
                 FaultFigures.of(run),
                 problems,
                 target.name(),
-                command + " SECONDS=" + LENGTH.toSeconds() + " SEED=" + SEED + (LINK ? " LINK=1" : "") + other
-                        + arguments);
+                command + " SECONDS=" + LENGTH.toSeconds() + " INJECTIONS=" + ChaosChecker.MIN_INJECTIONS + " SEED="
+                        + SEED + (LINK ? " LINK=1" : "") + other + arguments);
         Path page = report.write(folder);
         return report.summary(page, Traffic.FOLDER);
     }

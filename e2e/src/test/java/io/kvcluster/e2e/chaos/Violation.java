@@ -26,7 +26,7 @@ record Violation(Guarantee guarantee, String message) {
         SERVICE_DURING_DRILLS(
                 "reads and deletes work with all disks full, and writes work during a quorum change with a member down"),
         RECOVERY_REQUESTED("the status requests a forced recovery if and only if data was destroyed"),
-        FAULTS_OFTEN("every fault type was injected at least 5 times (runs of 30 minutes or more)"),
+        FAULTS_OFTEN("every fault type was injected the required number of times"),
         CLIENTS_ENOUGH("at least 10 clients shared at least 50 hot keys, with unique values"),
         LOAD_ENOUGH("throughput between faults reaches the required minimum"),
         WATCH_ENOUGH(

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Current nodes must open every type of record that an earlier release left on disk. */
 @Tag(Scenario.LENGTHY)
+@Tag(Scenario.UPGRADE)
 final class EarlierDataIT {
     private static final int KEYS = 40;
     private static final int KILLED_MEMBER = 2;

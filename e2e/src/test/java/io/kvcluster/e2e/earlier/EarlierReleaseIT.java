@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Upgrades a cluster of an earlier release member by member and downgrades it again, on its existing data. The {@code
  * kv} of both releases must work at every stage.
  */
+@Tag(Scenario.UPGRADE)
 final class EarlierReleaseIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     static final String EARLIER = "cf8dbb8";

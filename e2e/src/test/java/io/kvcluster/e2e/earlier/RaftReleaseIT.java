@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compatibility with the first release that has Raft groups: its data, its nodes during a rolling upgrade, and its Java client. */
 @Tag(Scenario.TIER_2)
+@Tag(Scenario.UPGRADE)
 final class RaftReleaseIT {
     private static final String RELEASE = "b0fcee6";
     private static final int KEYS = 24;

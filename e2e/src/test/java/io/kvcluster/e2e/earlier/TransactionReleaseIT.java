@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compatibility with the first release that has idempotency keys. */
 @Tag(Scenario.TIER_2)
+@Tag(Scenario.UPGRADE)
 final class TransactionReleaseIT {
     private static final String RELEASE = "fe2e5f7";
     private static final int REQUESTS_PER_STAGE = 60;

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Ability.NEEDS_HELM)
 @Tag(Ability.NEEDS_S3)
 @Tag(Ability.NEEDS_EARLIER_IMAGES)
+@Tag(Scenario.UPGRADE)
 final class LinkUpgradeE2E {
     private static final int WRITES_PER_PHASE = 100;
 

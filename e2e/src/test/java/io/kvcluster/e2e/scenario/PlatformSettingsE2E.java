@@ -57,6 +57,7 @@ final class PlatformSettingsE2E {
     }
 
     @Test
+    @Tag(Scenario.UPGRADE)
     @Tag(Ability.NEEDS_EARLIER_IMAGES)
     void anUpgradeOfTheOperatorChangesNoServiceAndNoLabel(@TempDir Path directory) {
         Installation earlier = Installation.lastWithoutServiceSettings(directory);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Scenario.LENGTHY)
 @Tag(Ability.NEEDS_HELM)
 @Tag(Ability.NEEDS_EARLIER_IMAGES)
+@Tag(Scenario.UPGRADE)
 final class SecurityUpgradeE2E {
 
     private final Target target;
