@@ -1,17 +1,16 @@
 # "make docs" generates docs/reference/helm-values.md from this file.
 # Every value needs a comment directly above it that starts with "# --".
+# docs/guides/install.md explains images, pull policies, CRDs and permissions.
 
 image:
-  # -- Repository of the operator image. There is no public image: build it with `make images`, then load it into the
-  # Kubernetes nodes or push it to your registry.
+  # -- Repository of the operator image. There is no public image; build it with `make images`.
   repository: kvcluster/operator
-  # -- Tag of the operator image. Empty means the chart's `appVersion`, which `make images` builds.
+  # -- Tag of the operator image. Empty means the chart's `appVersion`.
   tag: ""
-  # -- Digest that pins the operator image, such as `sha256:` and 64 hexadecimal digits.
+  # -- Digest (`sha256:...`) that pins the operator image.
   digest: ""
   # -- Pull policy of the operator image. Empty means `IfNotPresent` if the repository includes a registry. Without a
-  # registry, a new release uses `Never`, so that it does not pull from a third party's Docker Hub account. See
-  # docs/guides/install.md for upgrades and `helm template`.
+  # registry, a new release uses `Never`, so that it does not pull from a third party's Docker Hub account.
   pullPolicy: ""
 
 # -- Image pull Secrets, as a list of `{name: ...}`. Storage pods use them too if their namespace has Secrets with these
@@ -19,19 +18,19 @@ image:
 imagePullSecrets: []
 
 nodeImage:
-  # -- Repository of the storage node image, for KvClusters that do not set `spec.image`.
+  # -- Repository of the storage node image, for KvClusters without `spec.image`.
   repository: kvcluster/storage-node
   # -- Tag of the storage node image. Empty means the chart's `appVersion`.
   tag: ""
-  # -- Digest that pins the storage node image. Setting or changing it restarts the pods that use this image.
+  # -- Digest that pins the storage node image. Setting or changing it restarts its pods.
   digest: ""
   # -- Pull policy of the storage node image, for KvClusters that omit `spec.image` and keep the default
   # `spec.imagePullPolicy`. Empty follows the same rule as `image.pullPolicy`.
   pullPolicy: ""
 
-# -- Number of operator pods, from 1 to 5. With leader election, one is active and the others are on standby.
+# -- Number of operator pods, from 1 to 5.
 replicas: 1
-# -- Elect the active operator pod with a Lease. Keep this enabled if you run more than one operator pod.
+# -- Elect one active operator pod with a Lease. Keep this enabled if you run several.
 leaderElection: true
 # -- Topology spread constraints of the operator pods. A constraint without `labelSelector` selects those pods. Unset
 # means that several pods prefer different nodes; `[]` disables that.
@@ -50,7 +49,7 @@ watchNamespaces: []
 
 crd:
   # -- Allow the operator to create and update the CRDs at startup. Helm creates them only at the first install. If
-  # false, apply them yourself before each upgrade. See docs/guides/install.md.
+  # false, apply them yourself before each upgrade.
   upgrade: true
 
 podTemplates:
@@ -60,13 +59,13 @@ podTemplates:
 
 security:
   # -- `spec.security.peerTls` of clusters that omit it: `Disabled`, `Auto` or `Required`. It also applies to existing
-  # clusters, and `Required` restarts pods that lack the security volume. See docs/guides/security.md.
+  # clusters, and `Required` restarts pods that lack the security volume.
   defaultPeerTls: Auto
   # -- `spec.security.clientAuth` of new clusters that omit it: `Disabled`, `Permissive` or `Required`. Existing clusters
   # keep their mode.
   defaultClientAuth: Disabled
-  # -- Time that clients have to load the new CA before the nodes use it, in a rotation that the annotation
-  # `kvcluster.io/renew=ca` requests and when the server certificate changes. A duration such as `90s`, `10m` or `24h`.
+  # -- How long clients have to load a new CA before the nodes use it. Applies after the annotation
+  # `kvcluster.io/renew=ca` and after a change of the server certificate.
   caRotationClientWait: 10m
 
 serviceAccount:
@@ -82,16 +81,15 @@ rbac:
   create: true
   # -- With `watchNamespaces`, also create a small ClusterRole that can update the CRDs and read and patch KvClusters.
   # Without it, a watched namespace that contains a KvCluster cannot be deleted, because its Role is deleted first.
-  # Unset means true for a new release; an upgrade keeps the previous setting, which is false for a release that
-  # predates this value.
+  # Unset means true for a new release; an upgrade keeps the previous setting.
   clusterWide:
   # -- Allow the operator to get, create and update Secrets, and to annotate pods so that they load a changed Secret at
   # once. TLS and authentication need this. If false, new clusters run without TLS, and existing certificates are not
-  # renewed. See docs/guides/install.md.
+  # renewed.
   secrets: true
 
-# -- Resource requests and limits of the operator container. The defaults are enough for about 45 clusters of three pods
-# (see docs/results/scale.md).
+# -- Resources of the operator container. The defaults are enough for about 45 clusters of three pods (see
+# docs/results/scale.md).
 resources:
   requests: {cpu: 50m, memory: 256Mi}
   limits: {memory: 384Mi}
@@ -107,22 +105,21 @@ priorityClassName: ""
 podAnnotations: {}
 # -- Additional labels of the operator pods.
 podLabels: {}
-# -- Additional environment variables of the operator container, as a list of Kubernetes `EnvVar` objects.
+# -- Additional `env` entries of the operator container.
 extraEnv: []
 
 console:
   # -- Serve the web console at `/console`, and the `/nodes`, `/mapping` and `/ring` endpoints, on port 8080 of the
-  # operator. They show the names, addresses and zones of pods in all watched namespaces, but no values. If
-  # false, the operator serves only health checks and metrics.
+  # operator. They show the names, addresses and zones of pods in all watched namespaces, but no values. Health checks
+  # and metrics are always served.
   enabled: true
   # -- Serve the console to any client that can reach port 8080, instead of only through `kubectl port-forward`. Unset
-  # means false for a new release; an upgrade keeps the previous setting, which is true for a release that predates this
-  # value.
+  # means false for a new release; an upgrade keeps the previous setting.
   anywhere:
 
 networkPolicy:
-  # -- Create a NetworkPolicy that restricts access to port 8080 of the operator. Kubelet probes are not affected.
-  # Requires a network plugin that enforces policies.
+  # -- Create a NetworkPolicy for port 8080 of the operator. Kubelet probes are not affected. Requires a network plugin
+  # that enforces policies.
   enabled: false
   # -- Allowed sources, as a list of `NetworkPolicyPeer` objects. Include Prometheus if it scrapes the operator. Empty
   # denies all sources.
@@ -142,13 +139,12 @@ metrics:
   # only objects with the label `release` set to its own release name.
   labels: {}
 
-# -- URL at which you publish the manual (the `docs` directory), such as `https://git.example.com/kvcluster/blob/main/docs`.
-# It is the base of each alert's `runbook_url`. If empty, the links are paths relative to the repository root.
+# -- URL at which you publish the `docs` directory, such as `https://git.example.com/kvcluster/blob/main/docs`. It is
+# the base of each alert's `runbook_url`. If empty, the links are paths relative to the repository root.
 docsUrl: ""
 
 dashboards:
-  # -- Create ConfigMaps with the dashboards `kvstore-consistency`, `kvstore-performance` and `kvstore-cap` for Grafana's
-  # sidecar to load.
+  # -- Create ConfigMaps with the Grafana dashboards `kvstore-consistency`, `kvstore-performance` and `kvstore-cap`.
   enabled: false
   # -- Namespace of the dashboard ConfigMaps. Empty means the release's namespace.
   namespace: ""
@@ -160,8 +156,7 @@ dashboards:
 otlpEndpoint: ""
 
 tracing:
-  # -- Install an OpenTelemetry collector and a Jaeger instance that keeps traces in memory, for evaluation only. See
-  # docs/guides/monitoring.md.
+  # -- Install an OpenTelemetry collector and a Jaeger instance that keeps traces in memory, for evaluation only.
   enabled: false
   # -- Image of the OpenTelemetry collector.
   collectorImage: otel/opentelemetry-collector:0.130.0

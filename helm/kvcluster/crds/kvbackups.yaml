@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "2"
+    kvcluster.io/revision: "3"
   name: kvbackups.kvcluster.io
 spec:
   group: kvcluster.io
@@ -71,7 +71,7 @@ spec:
                 default: 720h
                 description: How long after its creation the backup is protected from
                   retention. The newest completed backup of a cluster is kept beyond
-                  this time. A duration from 1s to 876000h, such as 1h30m or 7d. Immutable.
+                  this time. A duration from 1s to 876000h. Immutable.
                 maxLength: 32
                 minLength: 2
                 type: string
@@ -106,7 +106,7 @@ spec:
             default:
               observedGeneration: -1
             description: The progress and the result of the backup, written by the
-              operator.
+              operator. Times are in RFC 3339 format.
             properties:
               bytes:
                 description: Compressed size of the data that a restore reads. Backups
@@ -148,8 +148,7 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               expires:
-                description: Time after which retention may delete the backup, in
-                  RFC 3339 format.
+                description: Time after which retention may delete the backup.
                 type: string
               message:
                 description: Details of the state. For a problem, the cause and the
@@ -185,7 +184,7 @@ spec:
                 type: string
               time:
                 description: The backup contains every write that was acknowledged
-                  at quorum or above before this time, in RFC 3339 format.
+                  at quorum or above before this time.
                 type: string
             type: object
         required:

@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "24"
+    kvcluster.io/revision: "25"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -75,8 +75,8 @@ spec:
                 properties:
                   bytesPerSecond:
                     default: 20Mi
-                    description: Maximum rate at which each node reads data for snapshots,
-                      as a quantity such as 20Mi or a number of bytes. At least 64Ki.
+                    description: Maximum bytes per second that each node reads for
+                      snapshots, such as 20Mi. At least 64Ki.
                     maxLength: 16
                     minLength: 1
                     x-kubernetes-int-or-string: true
@@ -97,8 +97,7 @@ spec:
                   retention:
                     default: 168h
                     description: How far back point-in-time recovery reaches. KvBackups
-                      are kept independently of it. A duration from 1h to 87600h,
-                      such as 1h30m or 7d.
+                      are kept independently of it. A duration from 1h to 87600h.
                     maxLength: 32
                     minLength: 2
                     type: string
@@ -124,9 +123,9 @@ spec:
                         * 1.0 + 0.5)].all(millis, millis >= 3600000 && millis <= 315360000000)'
                   rpo:
                     default: 30s
-                    description: 'Recovery point objective: the target for the age
-                      of the newest archived recovery point. Changes are uploaded
-                      three times as often. A duration from 10s to 1h, such as 1m30s.'
+                    description: 'Recovery point objective: the target age of the
+                      newest archived recovery point. Changes are uploaded three times
+                      as often. A duration from 10s to 1h.'
                     maxLength: 32
                     minLength: 2
                     type: string
@@ -189,8 +188,7 @@ spec:
                       pathStyle:
                         description: If true, the bucket name is part of the URL's
                           path instead of its host name. Most self-hosted servers
-                          require this. Defaults to true if endpoint is set, and to
-                          false otherwise.
+                          require this. Defaults to true only if endpoint is set.
                         type: boolean
                       prefix:
                         description: Key prefix of the archive, such as prod or backups/prod.
@@ -265,7 +263,7 @@ spec:
                       keepFor:
                         default: 720h
                         description: How long each scheduled backup is kept. A duration
-                          from 1h to 87600h, such as 1h30m or 7d.
+                          from 1h to 87600h.
                         maxLength: 32
                         minLength: 2
                         type: string
@@ -437,8 +435,7 @@ spec:
                           pathStyle:
                             description: If true, the bucket name is part of the URL's
                               path instead of its host name. Most self-hosted servers
-                              require this. Defaults to true if endpoint is set, and
-                              to false otherwise.
+                              require this. Defaults to true only if endpoint is set.
                             type: boolean
                           prefix:
                             description: Key prefix of the archive, such as prod or
@@ -659,7 +656,7 @@ spec:
                             * 1000.0 + double(''0'' + self.replace(''ms'', ''x'').find(''[0-9.]+x'').find(''[0-9.]+''))
                             * 1.0 + 0.5)].all(millis, millis >= 0 && millis <= 10000)'
                       members:
-                        description: Overrides for individual followers.
+                        description: Overrides for up to 7 individual followers.
                         items:
                           properties:
                             max:
@@ -778,7 +775,7 @@ spec:
                   downAfter:
                     default: 5s
                     description: How long a member may be unreachable before it is
-                      reported as down. A duration from 2s to 10m, such as 1m30s.
+                      reported as down. A duration from 2s to 10m.
                     maxLength: 32
                     minLength: 2
                     type: string
@@ -808,7 +805,7 @@ spec:
                       Its partitions move to other members, provided that at least
                       replicationFactor members remain. If it returns after the replacement,
                       its data is erased and it joins as a new member. A duration
-                      from 10s to 168h, such as 1h30m or 7d, and at least downAfter.
+                      from 10s to 168h, and at least downAfter.
                     maxLength: 32
                     minLength: 2
                     type: string
@@ -860,7 +857,7 @@ spec:
                     * 1.0 + 0.5)'
               idempotencyPeriod:
                 description: How long the repetition of a request with an idempotency
-                  key returns the first result. Outages do not count. A duration from
+                  key returns the first result. Outages do not count towards it. From
                   10m to 168h; defaults to 10m. Changing it restarts the pods one
                   at a time.
                 maxLength: 32
@@ -888,7 +885,7 @@ spec:
                     * 1.0 + 0.5)].all(millis, millis >= 600000 && millis <= 604800000)'
               image:
                 description: Container image of the storage pods. Defaults to the
-                  node image configured in the operator (Helm value nodeImage).
+                  Helm value nodeImage.
                 maxLength: 512
                 minLength: 1
                 type: string
@@ -902,8 +899,7 @@ spec:
               imagePullPolicy:
                 default: IfNotPresent
                 description: Pull policy of the storage node image. If image is omitted,
-                  IfNotPresent selects the policy configured in the operator (Helm
-                  value nodeImage.pullPolicy).
+                  IfNotPresent selects the Helm value nodeImage.pullPolicy.
                 enum:
                 - Always
                 - IfNotPresent
@@ -933,9 +929,9 @@ spec:
                       rule: self.matches(r'^([A-Za-z0-9][-.A-Za-z0-9_]{0,252}|\[[0-9A-Fa-f:.]{2,45}\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$')
                   bytesPerSecond:
                     default: 20Mi
-                    description: Maximum rate at which each node sends the initial
-                      copy and later changes, as a quantity such as 20Mi or a number
-                      of bytes. From 1Ki to 1Ti.
+                    description: Maximum bytes per second at which each node sends
+                      the initial copy and later changes, such as 20Mi. From 1Ki to
+                      1Ti.
                     maxLength: 16
                     minLength: 1
                     x-kubernetes-int-or-string: true
@@ -972,11 +968,11 @@ spec:
                       reason: FieldValueInvalid
                       rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                   multiWriterPrefixes:
-                    description: Both clusters accept writes of the keys with these
-                      prefixes, and neither offers level Strong or conditional writes
-                      for them. An empty string selects all keys. The list must be
-                      the same in both clusters, and cannot change while they are
-                      linked. At most 64 prefixes of at most 1024 bytes.
+                    description: Key prefixes that both clusters can write. Level
+                      Strong and conditional writes are not available for these keys.
+                      An empty string selects all keys. The list must be the same
+                      in both clusters, and cannot change while they are linked. Each
+                      prefix has at most 1024 bytes.
                     items:
                       maxLength: 1024
                       type: string
@@ -995,10 +991,10 @@ spec:
                     type: boolean
                   replication:
                     default: Async
-                    description: 'Default for writes that do not specify one. Async:
-                      the other cluster receives a write after the response. Sync:
-                      before the response, so writes fail while the link is down.
-                      Sync takes effect once the initial copy is complete.'
+                    description: 'Replication mode of writes that do not specify one.
+                      Async: the other cluster receives a write after the response.
+                      Sync: before the response, so writes fail while the link is
+                      down. Sync takes effect once the initial copy is complete.'
                     enum:
                     - Async
                     - Sync
@@ -1020,17 +1016,16 @@ spec:
                 default: Leaderless
                 description: 'Replication mode. Leaderless: any replica coordinates
                   requests, using quorums. SingleLeader: one member accepts all writes
-                  and acknowledges each once quorums.write replicas have it; replicationFactor
-                  must equal replicas. The mode can be changed while the cluster is
-                  serving.'
+                  and acknowledges each once quorums.write replicas have it. The mode
+                  can be changed while the cluster is serving.'
                 enum:
                 - Leaderless
                 - SingleLeader
                 type: string
               partitions:
                 default: 64
-                description: Number of partitions into which the key space is divided.
-                  A partition is the unit of placement. Must be a power of two. Immutable.
+                description: Number of partitions of the key space, which are the
+                  units of placement. Must be a power of two. Immutable.
                 maximum: 1024.0
                 minimum: 8.0
                 type: integer
@@ -1069,19 +1064,18 @@ spec:
                   be deleted.
                 type: boolean
               podTemplate:
-                description: Strategic merge patch for the pod template that the operator
-                  generates. The storage container is named storage-node. The patch
-                  cannot change the labels, ports, environment variables or data volume
-                  that the operator manages.
+                description: Strategic merge patch for the generated pod template.
+                  The storage container is named storage-node. The patch cannot change
+                  the labels, ports, environment variables or data volume that the
+                  operator manages.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               quorums:
                 description: Read and write quorums of consistency level Eventual.
-                  Each defaults to a majority of replicationFactor. Level Quorum always
-                  uses a majority, and level All uses every replica. If read + write
-                  <= replicationFactor, reads may miss acknowledged writes and the
-                  operator sets the Warning condition. In SingleLeader mode, write
-                  applies at every consistency level and read is ignored.
+                  Level Quorum always uses a majority, and level All uses every replica.
+                  If read + write <= replicationFactor, reads may miss acknowledged
+                  writes and the operator sets the Warning condition. In SingleLeader
+                  mode, write applies at every consistency level and read is ignored.
                 properties:
                   read:
                     description: Number of replicas that must respond to a read. Must
@@ -1104,8 +1098,8 @@ spec:
                 type: boolean
               replicas:
                 default: 3
-                description: Number of storage pods. Pods are distributed round-robin
-                  across the zones. At least 1; to stop all pods, use stopped.
+                description: Number of storage pods, from 1 to partitions. To stop
+                  all pods, use stopped.
                 maximum: 256.0
                 type: integer
                 x-kubernetes-validations:
@@ -1137,8 +1131,7 @@ spec:
               resources:
                 description: Resource requests and limits of the storage container.
                   They replace the defaults, which request 250m of CPU and 1Gi of
-                  memory; a cluster that was created with the earlier defaults of
-                  100m and 512Mi keeps them. Values in podTemplate take precedence.
+                  memory. Values in podTemplate take precedence.
                 properties:
                   limits:
                     additionalProperties:
@@ -1146,9 +1139,8 @@ spec:
                       - type: integer
                       - type: string
                       x-kubernetes-int-or-string: true
-                    description: Maximum resources that the container may use. The
-                      node sizes its memory from limits.memory and needs at least
-                      512Mi.
+                    description: Maximum resources of the container. The node sizes
+                      its memory from limits.memory and needs at least 512Mi.
                     type: object
                   requests:
                     additionalProperties:
@@ -1196,8 +1188,9 @@ spec:
                   no pod, except to add the security volume to pods that lack it.
                 properties:
                   access:
-                    description: Rules that grant permissions. An identity has the
-                      permissions of all rules that name it, and no others. Requires
+                    description: Rules that grant permissions. Each names exactly
+                      one of serviceAccount, user and certificate. An identity has
+                      the permissions of all rules that name it, and no others. Requires
                       clientAuth, and has no effect while that is Disabled. At most
                       256 rules, with 100 KiB of JSON in total.
                     items:
@@ -1234,7 +1227,7 @@ spec:
                           description: Restricts Read and Write to the keys with these
                             prefixes, which are literal and have no wildcards. Omit
                             it for all keys. Not allowed with Admin or Replicate.
-                            From 1 to 16 prefixes of 1 to 128 bytes.
+                            Each has 1 to 128 bytes.
                           items:
                             maxLength: 128
                             type: string
@@ -1272,8 +1265,8 @@ spec:
                           type: array
                         user:
                           description: Name of the holder of an API token, as shown
-                            in errors and the audit log. Requires tokenSha256. The
-                            name admin is reserved.
+                            in errors and the audit log. Requires tokenSha256. It
+                            consists of letters, digits and -_.@, and admin is reserved.
                           maxLength: 63
                           minLength: 1
                           type: string
@@ -1372,7 +1365,9 @@ spec:
                       to the nodes. Disabled: plaintext. Auto: TLS once every pod
                       supports it, without restarting pods. Required: restarts pods
                       if necessary, and never falls back to plaintext. clientAuth
-                      Required implies Required. Defaults to the Helm value security.defaultPeerTls.'
+                      Required implies Required and excludes Disabled, because the
+                      peer port bypasses authorization. Defaults to the Helm value
+                      security.defaultPeerTls.'
                     enum:
                     - Auto
                     - Disabled
@@ -1572,8 +1567,8 @@ spec:
                     type: string
                   size:
                     default: 10Gi
-                    description: Size of each volume, as a quantity such as 10Gi or
-                      a number of bytes. At least 64Mi. Can be increased but not decreased.
+                    description: Size of each volume, such as 10Gi. At least 64Mi.
+                      Can be increased but not decreased.
                     maxLength: 24
                     minLength: 1
                     x-kubernetes-int-or-string: true
@@ -1649,10 +1644,11 @@ spec:
                       reason: FieldValueInvalid
                       rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$')
                   zones:
-                    description: Zone names, as values of the label in key. Pods are
-                      distributed round-robin across them. Zones can be added, and
-                      a zone without members can be removed. Removing a zone that
-                      has members is blocked until the zone is listed again.
+                    description: Distinct values of the label in key, at most as many
+                      as replicas. Pods are distributed round-robin across them. Zones
+                      can be added, and a zone without members can be removed. Removing
+                      a zone that has members is blocked until the zone is listed
+                      again.
                     items:
                       maxLength: 63
                       minLength: 1
@@ -1831,36 +1827,34 @@ spec:
             default:
               observedGeneration: -1
             description: The observed state of the cluster, written by the operator.
+              Times are in RFC 3339 format.
             properties:
               backup:
                 description: The recovery window and the latest backup. Omitted without
                   spec.backup.
                 properties:
                   earlierData:
-                    description: 'Describes the data in the archive that this cluster
-                      lacks: other clusters of the same name, and the state before
-                      each loss of data.'
+                    description: 'Archived data that this cluster lacks: other clusters
+                      of the same name, and the state before each loss of data.'
                     items:
                       type: string
                     type: array
                   earliestRecoveryTime:
                     description: Earliest time to which the cluster can be restored,
-                      apart from named backups, in RFC 3339 format. Updated when retention
-                      runs.
+                      apart from named backups. Updated when retention runs.
                     type: string
                   lastBackup:
                     description: Name of the newest completed KvBackup.
                     type: string
                   lastBackupTime:
-                    description: Recovery point of the newest completed KvBackup,
-                      in RFC 3339 format.
+                    description: Recovery point of the newest completed KvBackup.
                     type: string
                   lastRetentionTime:
-                    description: Time when retention last ran, in RFC 3339 format.
+                    description: Time when retention last ran.
                     type: string
                   nextScheduleTime:
-                    description: Time of the next scheduled backup, in RFC 3339 format.
-                      It is in the past while that backup cannot be created.
+                    description: Time of the next scheduled backup. It is in the past
+                      while that backup cannot be created.
                     type: string
                   retentionProgress:
                     description: Progress of a retention run that takes more than
@@ -1898,15 +1892,13 @@ spec:
                       description: The action or event that resolves the problem.
                       type: string
                     since:
-                      description: Time when the problem was first observed, in RFC
-                        3339 format.
+                      description: Time when the problem was first observed.
                       type: string
                   type: object
                 type: array
               conditions:
-                description: 'Standard Kubernetes conditions: Ready, Available, Progressing,
-                  Degraded, Warning and Secured; Recoverable with spec.backup; Restored
-                  with spec.bootstrap.restore; Linked with a link.'
+                description: Standard Kubernetes conditions, such as Ready, Available
+                  and Degraded.
                 items:
                   properties:
                     lastTransitionTime:
@@ -1940,8 +1932,7 @@ spec:
                   while there is no leader, and in Leaderless mode.
                 type: string
               link:
-                description: The link to another cluster that is in effect. Omitted
-                  if there is none.
+                description: The link that is in effect, if any.
                 properties:
                   address:
                     description: The address at which the nodes contact the other
@@ -1953,9 +1944,8 @@ spec:
                     type: integer
                   id:
                     description: ID of the link, which is the same in both clusters.
-                      To confirm the removal of spec.link, set the annotation kvcluster.io/unlink
-                      to this value. Omitted on a secondary that has not reached its
-                      primary yet.
+                      It is the value for the annotation kvcluster.io/unlink. Omitted
+                      on a secondary that has not reached its primary yet.
                     type: string
                   lagSeconds:
                     description: Replication lag of the slowest partition in either
@@ -2001,8 +1991,7 @@ spec:
                 items:
                   properties:
                     address:
-                      description: Current address of the pod. Omitted while it has
-                        none.
+                      description: Current address of the pod, if any.
                       type: string
                     epoch:
                       description: Ring epoch that the node last reported.
@@ -2024,7 +2013,7 @@ spec:
                         not live.'
                       type: string
                     since:
-                      description: Time when live last changed, in RFC 3339 format.
+                      description: Time when live last changed.
                       type: string
                     state:
                       description: 'State in the ring: JOINING, NORMAL, LEAVING or
@@ -2038,12 +2027,11 @@ spec:
                         node has reported it.
                       type: string
                     warmingUp:
-                      description: True while the node warms up after a start. A member
-                        then serves as a replica, but its pod is not Ready. Omitted
-                        otherwise.
+                      description: True while the node warms up after a start, and
+                        omitted otherwise.
                       type: boolean
                     zone:
-                      description: Zone of the pod. Omitted if it has none.
+                      description: Zone of the pod, if any.
                       type: string
                   type: object
                 type: array
@@ -2053,7 +2041,7 @@ spec:
                 type: integer
               operation:
                 description: The change of members, replication factor, quorums or
-                  mode that is in progress. Omitted if there is none.
+                  mode that is in progress, if any.
                 properties:
                   blockedBy:
                     description: Reason why the next step is waiting. Omitted while
@@ -2095,7 +2083,7 @@ spec:
                     description: Number of partitions that are currently moving.
                     type: integer
                   since:
-                    description: Time when the operation started, in RFC 3339 format.
+                    description: Time when the operation started.
                     type: string
                   type:
                     description: 'Kind of change: ScaleUp, ScaleDown, ChangeCopies
@@ -2104,10 +2092,8 @@ spec:
                     type: string
                 type: object
               phase:
-                description: 'One-word summary: Pending, Restoring, Copying, Starting,
-                  WarmingUp, Ready, Updating, Degraded, Unavailable, Paused, Stopping,
-                  Stopped, InvalidSpec or Invalid. Automation should use conditions
-                  instead.'
+                description: One-word summary, such as Starting, Ready or Degraded.
+                  Automation should use conditions instead.
                 type: string
               quorums:
                 description: Read and write quorums of consistency level Eventual,
@@ -2127,8 +2113,7 @@ spec:
                 properties:
                   completeUntil:
                     description: The restored data contains every write that the source
-                      acknowledged at level Quorum or above before this time, in RFC
-                      3339 format.
+                      acknowledged at level Quorum or above before this time.
                     type: string
                   loadedPartitions:
                     description: Number of source partitions that have been imported.
@@ -2158,8 +2143,7 @@ spec:
                     type: string
                 type: object
               ring:
-                description: Summary of the ring, the table that assigns partitions
-                  to members, as stored in its ConfigMap.
+                description: Summary of the ring, which assigns partitions to members.
                 properties:
                   clusterId:
                     description: Unique ID generated with the first ring. Every PVC
@@ -2183,22 +2167,18 @@ spec:
                 properties:
                   accessToAllKeys:
                     description: The identities that have a published rule without
-                      prefixes, and therefore access to all keys. Omitted if there
-                      are none.
+                      prefixes, and therefore access to all keys.
                     items:
                       type: string
                     type: array
                   caExpiry:
-                    description: Time when the CA certificate expires, in RFC 3339
-                      format.
+                    description: Time when the CA certificate expires.
                     type: string
                   caRotation:
-                    description: The current step of a CA rotation. Omitted if none
-                      is in progress.
+                    description: The current step of a CA rotation, if any.
                     type: string
                   certificateExpiry:
-                    description: Time when the node certificate expires, in RFC 3339
-                      format.
+                    description: Time when the node certificate expires.
                     type: string
                   clientAuth:
                     description: 'The published client authentication mode: Disabled,
@@ -2225,9 +2205,8 @@ spec:
                       every change of settings, rules or certificates.
                     type: integer
                   serverCertificateChange:
-                    description: Describes a change of the server certificate that
-                      waits for clients to load the ConfigMap NAME-trust. Omitted
-                      if none is waiting.
+                    description: A change of the server certificate that waits for
+                      clients to load the ConfigMap NAME-trust, if any.
                     type: string
                   updatedPods:
                     description: Number of pods that have loaded this revision.

@@ -68,7 +68,7 @@ public record Access(
         String serviceAccount,
 
         @JsonPropertyDescription(
-                "Name of the holder of an API token, as shown in errors and the audit log. Requires tokenSha256. The name admin is reserved.")
+                "Name of the holder of an API token, as shown in errors and the audit log. Requires tokenSha256. It consists of letters, digits and -_.@, and admin is reserved.")
         @Nullable @Size(min = 1, max = 63) @ValidationRule(
                 value = "self.matches(r'" + Access.USER + "')",
                 reason = "FieldValueInvalid",
@@ -90,7 +90,7 @@ public record Access(
         @Size(min = 1, max = 4) List<Permission> allow,
 
         @JsonPropertyDescription(
-                "Restricts Read and Write to the keys with these prefixes, which are literal and have no wildcards. Omit it for all keys. Not allowed with Admin or Replicate. From 1 to 16 prefixes of 1 to 128 bytes.")
+                "Restricts Read and Write to the keys with these prefixes, which are literal and have no wildcards. Omit it for all keys. Not allowed with Admin or Replicate. Each has 1 to 128 bytes.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         // Otherwise the API server drops a null before it validates the rule.
         @io.fabric8.generator.annotation.Nullable @Size(min = 1, max = Access.MAX_PREFIXES) @ValidationRule(

@@ -21,19 +21,19 @@ public record Backup(
         @JsonPropertyDescription("Stores the archive on a shared volume. Set either s3 or volume.") @Nullable VolumeLocation volume,
 
         @JsonPropertyDescription(
-                "Recovery point objective: the target for the age of the newest archived recovery point. Changes are uploaded three times as often. A duration from 10s to 1h, such as 1m30s.")
+                "Recovery point objective: the target age of the newest archived recovery point. Changes are uploaded three times as often. A duration from 10s to 1h.")
         @Default("30s")
         @DurationRange(min = "10s", max = "1h")
         String rpo,
 
         @JsonPropertyDescription(
-                "How far back point-in-time recovery reaches. KvBackups are kept independently of it. A duration from 1h to 87600h, such as 1h30m or 7d.")
+                "How far back point-in-time recovery reaches. KvBackups are kept independently of it. A duration from 1h to 87600h.")
         @Default("168h")
         @DurationRange(min = "1h", max = "87600h")
         String retention,
 
         @JsonPropertyDescription(
-                "Maximum rate at which each node reads data for snapshots, as a quantity such as 20Mi or a number of bytes. At least 64Ki.")
+                "Maximum bytes per second that each node reads for snapshots, such as 20Mi. At least 64Ki.")
         @Default("20Mi")
         @Size(min = 1, max = 16) @TextFormat(regex = "^[0-9]{1,9}(Ki|Mi|Gi|k|M|G)?$", mustBe = TextFormat.RATE)
         @ValidationRule(

@@ -21,8 +21,7 @@ public record BackupSchedule(
         @Default("UTC")
         @Size(min = 1, max = 64) String timeZone,
 
-        @JsonPropertyDescription(
-                "How long each scheduled backup is kept. A duration from 1h to 87600h, such as 1h30m or 7d.")
+        @JsonPropertyDescription("How long each scheduled backup is kept. A duration from 1h to 87600h.")
         @Default("720h")
         @DurationRange(min = "1h", max = "87600h")
         String keepFor) {

@@ -11,25 +11,25 @@ import org.jspecify.annotations.Nullable;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record BackupStatus(
         @JsonPropertyDescription(
-                "Earliest time to which the cluster can be restored, apart from named backups, in RFC 3339 format. Updated when retention runs.")
+                "Earliest time to which the cluster can be restored, apart from named backups. Updated when retention runs.")
         @Nullable String earliestRecoveryTime,
 
         @JsonPropertyDescription("Name of the newest completed KvBackup.") @Nullable String lastBackup,
 
-        @JsonPropertyDescription("Recovery point of the newest completed KvBackup, in RFC 3339 format.") @Nullable String lastBackupTime,
+        @JsonPropertyDescription("Recovery point of the newest completed KvBackup.") @Nullable String lastBackupTime,
 
-        @JsonPropertyDescription("Time when retention last ran, in RFC 3339 format.") @Nullable String lastRetentionTime,
+        @JsonPropertyDescription("Time when retention last ran.") @Nullable String lastRetentionTime,
 
         @JsonPropertyDescription(
                 "The value of the annotation kvcluster.io/apply-retention when the last retention run began.")
         @Nullable String retentionRequest,
 
         @JsonPropertyDescription(
-                "Time of the next scheduled backup, in RFC 3339 format. It is in the past while that backup cannot be created.")
+                "Time of the next scheduled backup. It is in the past while that backup cannot be created.")
         @Nullable String nextScheduleTime,
 
         @JsonPropertyDescription(
-                "Describes the data in the archive that this cluster lacks: other clusters of the same name, and the state before each loss of data.")
+                "Archived data that this cluster lacks: other clusters of the same name, and the state before each loss of data.")
         @Nullable List<String> earlierData,
 
         @JsonPropertyDescription(

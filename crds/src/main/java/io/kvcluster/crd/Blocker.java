@@ -18,7 +18,7 @@ public record Blocker(
         @JsonPropertyDescription("Description of the problem.")
         String message,
 
-        @JsonPropertyDescription("Time when the problem was first observed, in RFC 3339 format.") @Nullable String since,
+        @JsonPropertyDescription("Time when the problem was first observed.") @Nullable String since,
 
         @JsonPropertyDescription("The interval or event after which the operator checks again.") @Nullable String nextCheck,
 

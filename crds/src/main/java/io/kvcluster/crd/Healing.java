@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Healing(
         @JsonPropertyDescription(
-                "How long a member may be unreachable before it is reported as down. A duration from 2s to 10m, such as 1m30s.")
+                "How long a member may be unreachable before it is reported as down. A duration from 2s to 10m.")
         @Default("5s")
         @DurationRange(min = "2s", max = "10m")
         String downAfter,
 
         @JsonPropertyDescription(
-                "How long a member may be down before it is replaced. Its partitions move to other members, provided that at least replicationFactor members remain. If it returns after the replacement, its data is erased and it joins as a new member. A duration from 10s to 168h, such as 1h30m or 7d, and at least downAfter.")
+                "How long a member may be down before it is replaced. Its partitions move to other members, provided that at least replicationFactor members remain. If it returns after the replacement, its data is erased and it joins as a new member. A duration from 10s to 168h, and at least downAfter.")
         @Default("5m")
         @DurationRange(min = "10s", max = "168h")
         String replaceAfter) {

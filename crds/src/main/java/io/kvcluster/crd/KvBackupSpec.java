@@ -22,7 +22,7 @@ public record KvBackupSpec(
         String cluster,
 
         @JsonPropertyDescription(
-                "How long after its creation the backup is protected from retention. The newest completed backup of a cluster is kept beyond this time. A duration from 1s to 876000h, such as 1h30m or 7d. Immutable.")
+                "How long after its creation the backup is protected from retention. The newest completed backup of a cluster is kept beyond this time. A duration from 1s to 876000h. Immutable.")
         @Default("720h")
         @DurationRange(min = "1s", max = "876000h")
         @ValidationRule(

@@ -18,7 +18,7 @@ public record KvBackupStatus(
         @JsonPropertyDescription("Details of the state. For a problem, the cause and the remedy.") @Nullable String message,
 
         @JsonPropertyDescription(
-                "The backup contains every write that was acknowledged at quorum or above before this time, in RFC 3339 format.")
+                "The backup contains every write that was acknowledged at quorum or above before this time.")
         @Nullable String time,
 
         @JsonPropertyDescription("The value of bytes in readable form, such as 1.5Gi.") @Nullable String size,
@@ -34,7 +34,7 @@ public record KvBackupStatus(
 
         @JsonPropertyDescription("ID of the cluster, which names its directory in the archive.") @Nullable String clusterId,
 
-        @JsonPropertyDescription("Time after which retention may delete the backup, in RFC 3339 format.") @Nullable String expires,
+        @JsonPropertyDescription("Time after which retention may delete the backup.") @Nullable String expires,
 
         @JsonPropertyDescription("The metadata.generation that this status describes, or -1 before the first status.")
         @Nullable Long observedGeneration,

@@ -129,8 +129,7 @@ import org.jspecify.annotations.Nullable;
         reason = "FieldValueInvalid",
         message = "spec.resp can be set only when spec.conflictResolution is LastWriterWins: a Redis key has one value")
 public record KvClusterSpec(
-        @JsonPropertyDescription(
-                "Number of storage pods. Pods are distributed round-robin across the zones. At least 1; to stop all pods, use stopped.")
+        @JsonPropertyDescription("Number of storage pods, from 1 to partitions. To stop all pods, use stopped.")
         @Default("3")
         @ValidationRule(value = "self >= 1", reason = "FieldValueInvalid", message = KvClusterSpec.NO_REPLICAS)
         @Max(256) @SpecReplicas
@@ -141,11 +140,11 @@ public record KvClusterSpec(
         @Min(1) @Max(7) Integer replicationFactor,
 
         @JsonPropertyDescription(
-                "Read and write quorums of consistency level Eventual. Each defaults to a majority of replicationFactor. Level Quorum always uses a majority, and level All uses every replica. If read + write <= replicationFactor, reads may miss acknowledged writes and the operator sets the Warning condition. In SingleLeader mode, write applies at every consistency level and read is ignored.")
+                "Read and write quorums of consistency level Eventual. Level Quorum always uses a majority, and level All uses every replica. If read + write <= replicationFactor, reads may miss acknowledged writes and the operator sets the Warning condition. In SingleLeader mode, write applies at every consistency level and read is ignored.")
         @Nullable Quorums quorums,
 
         @JsonPropertyDescription(
-                "Replication mode. Leaderless: any replica coordinates requests, using quorums. SingleLeader: one member accepts all writes and acknowledges each once quorums.write replicas have it; replicationFactor must equal replicas. The mode can be changed while the cluster is serving.")
+                "Replication mode. Leaderless: any replica coordinates requests, using quorums. SingleLeader: one member accepts all writes and acknowledges each once quorums.write replicas have it. The mode can be changed while the cluster is serving.")
         @Default("Leaderless")
         Mode mode,
 
@@ -167,7 +166,7 @@ public record KvClusterSpec(
         String resolver,
 
         @JsonPropertyDescription(
-                "Number of partitions into which the key space is divided. A partition is the unit of placement. Must be a power of two. Immutable.")
+                "Number of partitions of the key space, which are the units of placement. Must be a power of two. Immutable.")
         @Default("64")
         @Min(8) @Max(1024) @ValidationRule(
                 value = "self in [8, 16, 32, 64, 128, 256, 512, 1024]",
@@ -188,25 +187,24 @@ public record KvClusterSpec(
                 "Zones across which pods and replicas are spread, with one StatefulSet per zone. If omitted, the cluster has one StatefulSet and no zones. Cannot be added or removed after creation.")
         @Nullable Topology topology,
 
-        @JsonPropertyDescription(
-                "Container image of the storage pods. Defaults to the node image configured in the operator (Helm value nodeImage).")
+        @JsonPropertyDescription("Container image of the storage pods. Defaults to the Helm value nodeImage.")
         @Nullable @Size(min = 1, max = 512) @TextFormat(
                 regex = "^[^\\s]+$",
                 mustBe = "an image reference without spaces, such as registry.example.com/storage-node:1.0")
         String image,
 
         @JsonPropertyDescription(
-                "Pull policy of the storage node image. If image is omitted, IfNotPresent selects the policy configured in the operator (Helm value nodeImage.pullPolicy).")
+                "Pull policy of the storage node image. If image is omitted, IfNotPresent selects the Helm value nodeImage.pullPolicy.")
         @Default("IfNotPresent")
         ImagePullPolicy imagePullPolicy,
 
         @JsonPropertyDescription(
-                "Strategic merge patch for the pod template that the operator generates. The storage container is named storage-node. The patch cannot change the labels, ports, environment variables or data volume that the operator manages.")
+                "Strategic merge patch for the generated pod template. The storage container is named storage-node. The patch cannot change the labels, ports, environment variables or data volume that the operator manages.")
         @Nullable @PreserveUnknownFields
         Map<String, Object> podTemplate,
 
         @JsonPropertyDescription(
-                "Resource requests and limits of the storage container. They replace the defaults, which request 250m of CPU and 1Gi of memory; a cluster that was created with the earlier defaults of 100m and 512Mi keeps them. Values in podTemplate take precedence.")
+                "Resource requests and limits of the storage container. They replace the defaults, which request 250m of CPU and 1Gi of memory. Values in podTemplate take precedence.")
         @Nullable Resources resources,
 
         @JsonPropertyDescription("The data volume of each pod.") @Default("{}")
@@ -230,7 +228,7 @@ public record KvClusterSpec(
         @Nullable @Min(0) @Max(600) Integer warmUpSeconds,
 
         @JsonPropertyDescription(
-                "How long the repetition of a request with an idempotency key returns the first result. Outages do not count. A duration from 10m to 168h; defaults to 10m. Changing it restarts the pods one at a time.")
+                "How long the repetition of a request with an idempotency key returns the first result. Outages do not count towards it. From 10m to 168h; defaults to 10m. Changing it restarts the pods one at a time.")
         @DurationRange(min = "10m", max = "168h")
         @Nullable String idempotencyPeriod,
 

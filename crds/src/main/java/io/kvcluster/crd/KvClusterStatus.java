@@ -17,7 +17,7 @@ public record KvClusterStatus(
         @Nullable Long observedGeneration,
 
         @JsonPropertyDescription(
-                "One-word summary: Pending, Restoring, Copying, Starting, WarmingUp, Ready, Updating, Degraded, Unavailable, Paused, Stopping, Stopped, InvalidSpec or Invalid. Automation should use conditions instead.")
+                "One-word summary, such as Starting, Ready or Degraded. Automation should use conditions instead.")
         @Nullable String phase,
 
         @JsonPropertyDescription("Number of storage pods, excluding those being deleted.") @Nullable @StatusReplicas
@@ -40,27 +40,24 @@ public record KvClusterStatus(
                 "Version of the storage nodes. Lists several versions if the nodes differ, as during an upgrade.")
         @Nullable String version,
 
-        @JsonPropertyDescription(
-                "Summary of the ring, the table that assigns partitions to members, as stored in its ConfigMap.")
-        @Nullable RingStatus ring,
+        @JsonPropertyDescription("Summary of the ring, which assigns partitions to members.") @Nullable RingStatus ring,
 
         @JsonPropertyDescription(
-                "The change of members, replication factor, quorums or mode that is in progress. Omitted if there is none.")
+                "The change of members, replication factor, quorums or mode that is in progress, if any.")
         @Nullable Operation operation,
 
         @JsonPropertyDescription("Progress or result of spec.bootstrap.restore.") @Nullable RestoreStatus restore,
 
         @JsonPropertyDescription("The recovery window and the latest backup. Omitted without spec.backup.") @Nullable BackupStatus backup,
 
-        @JsonPropertyDescription("The link to another cluster that is in effect. Omitted if there is none.") @Nullable LinkState link,
+        @JsonPropertyDescription("The link that is in effect, if any.") @Nullable LinkState link,
 
         @JsonPropertyDescription("The published security settings and the expiry of the certificates.") @Nullable SecurityState security,
 
         @JsonPropertyDescription("The members of the ring, and the pods that have yet to join it.")
         List<MemberStatus> members,
 
-        @JsonPropertyDescription(
-                "Standard Kubernetes conditions: Ready, Available, Progressing, Degraded, Warning and Secured; Recoverable with spec.backup; Restored with spec.bootstrap.restore; Linked with a link.")
+        @JsonPropertyDescription("Standard Kubernetes conditions, such as Ready, Available and Degraded.")
         List<Condition> conditions,
 
         @JsonPropertyDescription("Problems that block the operator's progress, each with a remedy.")

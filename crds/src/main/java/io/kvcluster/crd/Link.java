@@ -34,7 +34,7 @@ public record Link(
         String credentialsSecret,
 
         @JsonPropertyDescription(
-                "Both clusters accept writes of the keys with these prefixes, and neither offers level Strong or conditional writes for them. An empty string selects all keys. The list must be the same in both clusters, and cannot change while they are linked. At most 64 prefixes of at most 1024 bytes.")
+                "Key prefixes that both clusters can write. Level Strong and conditional writes are not available for these keys. An empty string selects all keys. The list must be the same in both clusters, and cannot change while they are linked. Each prefix has at most 1024 bytes.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         @Size(max = Link.MAX_PREFIXES) @ValidationRule(
                 value = "self.all(prefix, size(bytes(prefix)) <= 1024)",
@@ -43,12 +43,12 @@ public record Link(
         List<String> multiWriterPrefixes,
 
         @JsonPropertyDescription(
-                "Default for writes that do not specify one. Async: the other cluster receives a write after the response. Sync: before the response, so writes fail while the link is down. Sync takes effect once the initial copy is complete.")
+                "Replication mode of writes that do not specify one. Async: the other cluster receives a write after the response. Sync: before the response, so writes fail while the link is down. Sync takes effect once the initial copy is complete.")
         @Default("Async")
         Replication replication,
 
         @JsonPropertyDescription(
-                "Maximum rate at which each node sends the initial copy and later changes, as a quantity such as 20Mi or a number of bytes. From 1Ki to 1Ti.")
+                "Maximum bytes per second at which each node sends the initial copy and later changes, such as 20Mi. From 1Ki to 1Ti.")
         @Default("20Mi")
         @Size(min = 1, max = 16) @TextFormat(regex = Link.RATE, mustBe = TextFormat.RATE)
         @ValidationRule(

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record LinkState(
         @JsonPropertyDescription(
-                "ID of the link, which is the same in both clusters. To confirm the removal of spec.link, set the annotation kvcluster.io/unlink to this value. Omitted on a secondary that has not reached its primary yet.")
+                "ID of the link, which is the same in both clusters. It is the value for the annotation kvcluster.io/unlink. Omitted on a secondary that has not reached its primary yet.")
         @Nullable String id,
 
         @JsonPropertyDescription("Primary or Secondary.") Link.Role role,

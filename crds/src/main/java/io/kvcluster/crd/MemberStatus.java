@@ -13,9 +13,9 @@ public record MemberStatus(
 
         @JsonPropertyDescription("ID of the pod's data directory. Omitted until the node has reported it.") @Nullable String storeId,
 
-        @JsonPropertyDescription("Zone of the pod. Omitted if it has none.") @Nullable String zone,
+        @JsonPropertyDescription("Zone of the pod, if any.") @Nullable String zone,
 
-        @JsonPropertyDescription("Current address of the pod. Omitted while it has none.") @Nullable String address,
+        @JsonPropertyDescription("Current address of the pod, if any.") @Nullable String address,
 
         @JsonPropertyDescription(
                 "State in the ring: JOINING, NORMAL, LEAVING or REPLACED. LOST_STORE means that the pod no longer has the member's data directory. A pod that is not a member shows the phase that its node reports, or PENDING before the first report.")
@@ -24,11 +24,9 @@ public record MemberStatus(
         @JsonPropertyDescription("Whether the operator can reach the node.")
         boolean live,
 
-        @JsonPropertyDescription(
-                "True while the node warms up after a start. A member then serves as a replica, but its pod is not Ready. Omitted otherwise.")
-        @Nullable Boolean warmingUp,
+        @JsonPropertyDescription("True while the node warms up after a start, and omitted otherwise.") @Nullable Boolean warmingUp,
 
-        @JsonPropertyDescription("Time when live last changed, in RFC 3339 format.") @Nullable String since,
+        @JsonPropertyDescription("Time when live last changed.") @Nullable String since,
 
         @JsonPropertyDescription("Number of partitions that the ring assigns to the member.")
         int ownedPartitions,

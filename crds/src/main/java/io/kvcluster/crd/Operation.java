@@ -44,7 +44,7 @@ public record Operation(
 
         @JsonPropertyDescription("Reason why the next step is waiting. Omitted while a step is running.") @Nullable String blockedBy,
 
-        @JsonPropertyDescription("Time when the operation started, in RFC 3339 format.") @Nullable String since) {
+        @JsonPropertyDescription("Time when the operation started.") @Nullable String since) {
 
     @SuppressWarnings("ConstantValue") // The lists are absent from a status written by an earlier release.
     public Operation {

@@ -19,7 +19,7 @@ public record ReplicationDelay(
         @Nullable @DurationRange(min = "0ms", max = "10s")
         String max,
 
-        @JsonPropertyDescription("Overrides for individual followers.") @Size(max = 7) List<MemberDelay> members) {
+        @JsonPropertyDescription("Overrides for up to 7 individual followers.") @Size(max = 7) List<MemberDelay> members) {
 
     @SuppressWarnings("ConstantValue") // The list may be absent from the JSON.
     public ReplicationDelay {

@@ -14,7 +14,7 @@ public record Resources(
         Map<String, Quantity> requests,
 
         @JsonPropertyDescription(
-                "Maximum resources that the container may use. The node sizes its memory from limits.memory and needs at least 512Mi.")
+                "Maximum resources of the container. The node sizes its memory from limits.memory and needs at least 512Mi.")
         Map<String, Quantity> limits) {
     public Resources {
         requests = CommonMetadata.sorted(requests);

@@ -18,7 +18,7 @@ public record RestoreStatus(
         @JsonPropertyDescription("ID of the cluster whose archive is restored.") @Nullable String sourceClusterId,
 
         @JsonPropertyDescription(
-                "The restored data contains every write that the source acknowledged at level Quorum or above before this time, in RFC 3339 format.")
+                "The restored data contains every write that the source acknowledged at level Quorum or above before this time.")
         @Nullable String completeUntil,
 
         @JsonPropertyDescription("Number of partitions of the source cluster.") @Nullable Integer partitions,

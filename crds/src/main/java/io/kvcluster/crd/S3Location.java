@@ -43,7 +43,7 @@ public record S3Location(
         String endpoint,
 
         @JsonPropertyDescription(
-                "If true, the bucket name is part of the URL's path instead of its host name. Most self-hosted servers require this. Defaults to true if endpoint is set, and to false otherwise.")
+                "If true, the bucket name is part of the URL's path instead of its host name. Most self-hosted servers require this. Defaults to true only if endpoint is set.")
         @Nullable Boolean pathStyle,
 
         @JsonPropertyDescription(

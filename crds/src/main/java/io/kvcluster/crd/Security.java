@@ -34,11 +34,11 @@ public record Security(
         @Nullable ClientAuth clientAuth,
 
         @JsonPropertyDescription(
-                "Mutual TLS between the nodes, and from the operator to the nodes. Disabled: plaintext. Auto: TLS once every pod supports it, without restarting pods. Required: restarts pods if necessary, and never falls back to plaintext. clientAuth Required implies Required. Defaults to the Helm value security.defaultPeerTls.")
+                "Mutual TLS between the nodes, and from the operator to the nodes. Disabled: plaintext. Auto: TLS once every pod supports it, without restarting pods. Required: restarts pods if necessary, and never falls back to plaintext. clientAuth Required implies Required and excludes Disabled, because the peer port bypasses authorization. Defaults to the Helm value security.defaultPeerTls.")
         @Nullable PeerTls peerTls,
 
         @JsonPropertyDescription(
-                "Rules that grant permissions. An identity has the permissions of all rules that name it, and no others. Requires clientAuth, and has no effect while that is Disabled. At most 256 rules, with 100 KiB of JSON in total.")
+                "Rules that grant permissions. Each names exactly one of serviceAccount, user and certificate. An identity has the permissions of all rules that name it, and no others. Requires clientAuth, and has no effect while that is Disabled. At most 256 rules, with 100 KiB of JSON in total.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         @Size(max = Security.MAX_RULES) List<Access> access,
 

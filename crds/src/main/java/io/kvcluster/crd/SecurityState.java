@@ -19,11 +19,11 @@ public record SecurityState(
                 "The stage of peer TLS. Off: the cluster has no certificates. Accept: nodes accept TLS and connect with plaintext. Connect: nodes connect with TLS and still accept plaintext. Strict: nodes accept only TLS.")
         PeerTlsStage peerTls,
 
-        @JsonPropertyDescription("The current step of a CA rotation. Omitted if none is in progress.") @Nullable String caRotation,
+        @JsonPropertyDescription("The current step of a CA rotation, if any.") @Nullable String caRotation,
 
-        @JsonPropertyDescription("Time when the node certificate expires, in RFC 3339 format.") @Nullable String certificateExpiry,
+        @JsonPropertyDescription("Time when the node certificate expires.") @Nullable String certificateExpiry,
 
-        @JsonPropertyDescription("Time when the CA certificate expires, in RFC 3339 format.") @Nullable String caExpiry,
+        @JsonPropertyDescription("Time when the CA certificate expires.") @Nullable String caExpiry,
 
         @JsonPropertyDescription(
                 "Revision of the Secret NAME-node. It increases with every change of settings, rules or certificates.")
@@ -32,11 +32,11 @@ public record SecurityState(
         @JsonPropertyDescription("Number of pods that have loaded this revision.") @Nullable Integer updatedPods,
 
         @JsonPropertyDescription(
-                "Describes a change of the server certificate that waits for clients to load the ConfigMap NAME-trust. Omitted if none is waiting.")
+                "A change of the server certificate that waits for clients to load the ConfigMap NAME-trust, if any.")
         @Nullable String serverCertificateChange,
 
         @JsonPropertyDescription(
-                "The identities that have a published rule without prefixes, and therefore access to all keys. Omitted if there are none.")
+                "The identities that have a published rule without prefixes, and therefore access to all keys.")
         @Nullable List<String> accessToAllKeys) {
     /** The type of the condition that reports unprotected traffic. */
     public static final String CONDITION = "Secured";

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Storage(
         @JsonPropertyDescription(
-                "Size of each volume, as a quantity such as 10Gi or a number of bytes. At least 64Mi. Can be increased but not decreased.")
+                "Size of each volume, such as 10Gi. At least 64Mi. Can be increased but not decreased.")
         @Default("10Gi")
         @Size(min = 1, max = 24) @TextFormat(
                 regex = "^[0-9]{1,15}(\\.[0-9]{1,3})?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?$",

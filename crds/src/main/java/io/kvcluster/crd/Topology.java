@@ -24,7 +24,7 @@ public record Topology(
         String key,
 
         @JsonPropertyDescription(
-                "Zone names, as values of the label in key. Pods are distributed round-robin across them. Zones can be added, and a zone without members can be removed. Removing a zone that has members is blocked until the zone is listed again.")
+                "Distinct values of the label in key, at most as many as replicas. Pods are distributed round-robin across them. Zones can be added, and a zone without members can be removed. Removing a zone that has members is blocked until the zone is listed again.")
         @Required
         @Size(min = 1, max = 16) @ValidationRule(
                 value = "self.all(z, self.exists_one(y, y == z))",

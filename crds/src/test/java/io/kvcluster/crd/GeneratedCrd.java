@@ -113,7 +113,8 @@ final class GeneratedCrd {
         root.getProperties().get("spec").setDescription("The cluster to back up, and how long to keep the backup.");
         root.getProperties()
                 .get("status")
-                .setDescription("The progress and the result of the backup, written by the operator.");
+                .setDescription(
+                        "The progress and the result of the backup, written by the operator. Times are in RFC 3339 format.");
     }
 
     private static void finishCluster(JSONSchemaProps root) {
@@ -122,7 +123,8 @@ final class GeneratedCrd {
         root.getProperties().get("spec").setDescription("The desired state of the cluster.");
         root.getProperties()
                 .get("status")
-                .setDescription("The observed state of the cluster, written by the operator.");
+                .setDescription(
+                        "The observed state of the cluster, written by the operator. Times are in RFC 3339 format.");
         // A free-form object: the generator's additionalProperties would refuse strings.
         root.getProperties().get("spec").getProperties().get("podTemplate").setAdditionalProperties(null);
         Map<String, JSONSchemaProps> spec = root.getProperties().get("spec").getProperties();

@@ -16,14 +16,14 @@ final class IdempotencyOption {
             names = "--idempotency-key",
             paramLabel = "ID",
             description =
-                    "Make the command safe to repeat: for spec.idempotencyPeriod, the same command with the same ID returns the first outcome and changes nothing. ID has 1 to 255 characters, such as a UUID. The write uses level strong.")
+                    "Make the command safe to repeat: within spec.idempotencyPeriod, the same command with the same ID returns the first outcome and changes nothing. ID has 1 to 255 characters, such as a UUID. The write uses level strong.")
     private @Nullable String key;
 
     @Option(
             names = "--first-attempt",
             paramLabel = "TIME",
             description =
-                    "With --idempotency-key: when the command first ran, such as 2026-05-01T12:00:00Z. A repetition that is too late then fails instead of being applied again.")
+                    "With --idempotency-key, the time when the command first ran, such as 2026-05-01T12:00:00Z. A repetition after spec.idempotencyPeriod then fails instead of being applied again.")
     private @Nullable Instant firstAttempt;
 
     private final Instant started = Instant.now().truncatedTo(ChronoUnit.MILLIS);

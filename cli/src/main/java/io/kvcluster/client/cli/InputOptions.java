@@ -15,8 +15,7 @@ final class InputOptions {
     @Option(
             names = "--format",
             defaultValue = "auto",
-            description =
-                    "Input format: auto, json, csv, consul, etcd, redis or debian-packages. Default: auto, which detects the format from the content.",
+            description = "Input format: auto, json, csv, consul, etcd, redis or debian-packages. Default: auto.",
             paramLabel = "FORMAT")
     private InputFormat format;
 
