@@ -2,42 +2,61 @@ package io.kvcluster.e2e.docs;
 
 import static io.kvcluster.e2e.docs.Markdown.code;
 import static io.kvcluster.e2e.docs.Markdown.escape;
+import static io.kvcluster.e2e.docs.Markdown.link;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.kvcluster.crd.DurationText;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Generates the reference of a resource from its CRD, with one section per object in the schema. */
 final class CrdReference {
+    /** Has the standard fields of Kubernetes, which the page only names. */
+    private static final String CONDITIONS = "status.conditions";
+
+    private static final Pattern REASON = Pattern.compile(", because |: ");
+
     private final Markdown page;
+    /** The path of the first object that has these fields. */
+    private final Map<List<List<String>>, String> described = new HashMap<>();
 
     private CrdReference(String kind) {
         page = new Markdown(kind + " reference", "the CRD");
     }
 
     /** @throws IllegalArgumentException if a field has no description */
-    static String generate(String crdYaml, String seeAlso) throws IOException {
+    static String generate(String crdYaml, String introduction, String exampleName, String exampleSpec)
+            throws IOException {
         JsonNode crd = new YAMLMapper().readTree(crdYaml).get("spec");
         JsonNode version = crd.at("/versions/0");
         JsonNode schema = version.at("/schema/openAPIV3Schema");
         String kind = crd.at("/names/kind").asText();
         CrdReference reference = new CrdReference(kind);
         Markdown page = reference.page;
+        page.paragraph("This page lists the fields of a %s, as `kubectl explain %s.spec` does. The resource is %s."
+                .formatted(
+                        kind,
+                        crd.at("/names/shortNames/0").asText(),
+                        crd.get("scope").asText().toLowerCase(Locale.ROOT)));
+        page.codeBlock(
+                "yaml",
+                "apiVersion: %s/%s\nkind: %s\nmetadata: {name: %s}\nspec: %s"
+                        .formatted(
+                                crd.get("group").asText(),
+                                version.get("name").asText(),
+                                kind,
+                                exampleName,
+                                exampleSpec));
         page.paragraph(description(kind, schema));
-        page.table(
-                List.of("API version", "Kind", "Short names", "Scope"),
-                List.of(List.of(
-                        code(crd.get("group").asText() + "/"
-                                + version.get("name").asText()),
-                        code(kind),
-                        codeList(crd.at("/names/shortNames")),
-                        crd.get("scope").asText())));
-        page.paragraph("`kubectl explain " + crd.at("/names/singular").asText() + ".spec` shows the same descriptions. "
-                + seeAlso);
+        page.paragraph(introduction);
         reference.rules(rules(schema));
         schema.get("properties").forEachEntry(reference::section);
         return page.toString();
@@ -45,47 +64,41 @@ final class CrdReference {
 
     private void section(String path, JsonNode field) {
         JsonNode object = element(field);
-        page.heading(path.contains(".") ? 3 : 2, code(path));
-        page.paragraph(description(path, field));
-        boolean isSpec = path.startsWith("spec");
         List<List<String>> rows = new ArrayList<>();
-        List<String> rules = new ArrayList<>(rules(object));
-        for (Map.Entry<String, JsonNode> entry : object.get("properties").properties()) {
-            String name = entry.getKey();
-            JsonNode child = entry.getValue();
-            String childPath = path + "." + name;
-            String label = hasSection(child)
-                    ? "[" + code(name) + "](#" + MarkdownDocument.anchor(childPath) + ")"
-                    : code(name);
-            String description = description(childPath, child);
-            rows.add(
-                    isSpec
-                            ? List.of(label, type(child), defaultValue(object, name), allowedValues(child), description)
-                            : List.of(label, type(child), description));
-            if (!hasSection(child)) {
-                rules.addAll(rules(child));
-            }
-        }
-        page.table(
-                isSpec
-                        ? List.of("Field", "Type", "Default", "Allowed values", "Description")
-                        : List.of("Field", "Type", "Description"),
-                rows);
-        rules(rules);
+        Map<String, JsonNode> nested = new LinkedHashMap<>();
         object.get("properties").forEachEntry((name, child) -> {
-            if (hasSection(child)) {
-                section(path + "." + name + (child.has("items") ? "[]" : ""), child);
+            String childPath = path + "." + name;
+            if (element(child).has("properties") && !childPath.equals(CONDITIONS)) {
+                nested.put(childPath + (child.has("items") ? "[]" : ""), child);
+            } else {
+                rows.add(List.of(code(name), values(object, name), description(childPath, child)));
             }
         });
+        boolean isTopLevel = !path.contains(".");
+        page.heading(isTopLevel ? 2 : 3, code(path));
+        page.paragraph(description(path, field));
+        String first = rows.isEmpty() ? null : described.putIfAbsent(rows, path);
+        if (first == null) {
+            page.table(List.of("Field", "Type", "Description"), rows);
+        } else {
+            page.paragraph("It has the same fields as " + link(code(first), first) + ".");
+        }
+        if (!nested.isEmpty()) {
+            page.paragraph(nested.keySet().stream()
+                    .map(child -> link(code(child.substring(path.length() + 1)), child))
+                    .collect(Collectors.joining(", ", "Nested objects: ", ".")));
+        }
+        // The descriptions state the other rules, so only those that add a reason are listed.
+        if (isTopLevel) {
+            rules(rules(object).stream().filter(REASON.asPredicate()).toList());
+        }
+        nested.forEach(this::section);
     }
 
     private void rules(List<String> messages) {
         if (!messages.isEmpty()) {
-            page.paragraph("Validation rules:");
-            page.paragraph(messages.stream()
-                    .distinct()
-                    .map(message -> "- " + escape(message) + ".")
-                    .collect(Collectors.joining("\n")));
+            page.paragraph("These rules also apply:");
+            page.list(messages.stream().map(message -> escape(message) + "."));
         }
     }
 
@@ -101,10 +114,6 @@ final class CrdReference {
         return schema.has("items") ? schema.get("items") : schema;
     }
 
-    private static boolean hasSection(JsonNode schema) {
-        return element(schema).has("properties");
-    }
-
     private static String description(String path, JsonNode schema) {
         String description = schema.path("description").asText();
         if (description.isBlank()) {
@@ -114,50 +123,52 @@ final class CrdReference {
         return escape(description);
     }
 
+    /** Returns the type of a field, its limits and its default. */
+    private static String values(JsonNode object, String name) {
+        JsonNode field = object.get("properties").get(name);
+        JsonNode value = field.get("default");
+        if (value != null) {
+            return type(field) + "; default " + code(value.isTextual() ? value.asText() : value.toString());
+        }
+        boolean required = object.path("required")
+                .valueStream()
+                .anyMatch(each -> each.asText().equals(name));
+        return type(field) + (required ? "; required" : "");
+    }
+
     private static String type(JsonNode schema) {
+        if (schema.has("enum")) {
+            return codeList(schema.get("enum"));
+        }
         if (schema.path("x-kubernetes-int-or-string").asBoolean()) {
-            return "integer or string";
+            return "quantity";
+        }
+        if (rules(schema).stream().anyMatch(message -> message.endsWith(DurationText.FORM))) {
+            return "duration";
         }
         if (schema.has("items")) {
-            return "list of " + type(schema.get("items"));
+            return "list" + range(schema.path("minItems"), schema.path("maxItems")) + " of "
+                    + type(schema.get("items"));
         }
-        return schema.has("additionalProperties")
-                ? "map of " + type(schema.get("additionalProperties"))
-                : schema.path("type").asText();
+        if (schema.has("properties")) {
+            return schema.get("properties")
+                    .propertyStream()
+                    .map(property -> code(property.getKey()))
+                    .collect(Collectors.joining(", ", "objects with ", ""));
+        }
+        if (schema.has("additionalProperties")) {
+            return "map of " + type(schema.get("additionalProperties"));
+        }
+        return schema.path("type").asText()
+                + range(schema.path("minLength"), schema.path("maxLength"))
+                + range(schema.path("minimum"), schema.path("maximum"));
     }
 
-    private static String defaultValue(JsonNode object, String name) {
-        JsonNode value = object.get("properties").get(name).get("default");
-        if (value != null) {
-            return code(value.isTextual() ? value.asText() : value.toString());
-        }
-        return object.path("required")
-                        .valueStream()
-                        .anyMatch(each -> each.asText().equals(name))
-                ? "Required"
-                : "";
-    }
-
-    private static String allowedValues(JsonNode schema) {
-        List<String> parts = new ArrayList<>(List.of(
-                codeList(schema.path("enum")),
-                range(schema.path("minimum"), schema.path("maximum"), ""),
-                range(schema.path("minLength"), schema.path("maxLength"), " characters"),
-                range(schema.path("minItems"), schema.path("maxItems"), " items")));
-        if (schema.has("pattern")) {
-            parts.add("matches " + code(schema.get("pattern").asText()));
-        }
-        String perItem = schema.has("items") ? allowedValues(schema.get("items")) : "";
-        parts.add(perItem.isEmpty() ? "" : "each: " + perItem);
-        parts.removeIf(String::isEmpty);
-        return String.join("; ", parts);
-    }
-
-    private static String range(JsonNode min, JsonNode max, String unit) {
+    private static String range(JsonNode min, JsonNode max) {
         if (min.isMissingNode()) {
-            return max.isMissingNode() ? "" : "at most " + max.asLong() + unit;
+            return max.isMissingNode() ? "" : " (≤" + max.asLong() + ")";
         }
-        return (max.isMissingNode() ? "at least " + min.asLong() : min.asLong() + " to " + max.asLong()) + unit;
+        return max.isMissingNode() ? " (≥" + min.asLong() + ")" : " (" + min.asLong() + "–" + max.asLong() + ")";
     }
 
     private static String codeList(JsonNode values) {

@@ -35,8 +35,10 @@ final class HelmValuesReference {
             reference.readMap(parser, "");
         }
         Markdown page = new Markdown("Helm values reference", "helm/kvcluster/values.yaml");
-        page.paragraph("These are the values of the [Helm chart](../../helm/kvcluster/README.md). "
-                + "Set them with `--set` or `--values`; see the [installation guide](../guides/install.md).");
+        page.paragraph(
+                "Set these values of the [Helm chart](../../helm/kvcluster/README.md) with `--set` or `--values` "
+                        + "when you [install the operator](../guides/install.md):");
+        page.codeBlock("sh", "helm install kv helm/kvcluster --set replicas=2");
         page.table(List.of("Value", "Default", "Description"), reference.rows);
         return page.toString();
     }

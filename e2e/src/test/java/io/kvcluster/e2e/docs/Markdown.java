@@ -3,6 +3,7 @@ package io.kvcluster.e2e.docs;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Builds a Markdown page from blocks. */
 final class Markdown {
@@ -25,8 +26,12 @@ final class Markdown {
         }
     }
 
-    void codeBlock(String text) {
-        paragraph("```text\n" + text.stripTrailing() + "\n```");
+    void codeBlock(String language, String text) {
+        paragraph("```" + language + "\n" + text.stripTrailing() + "\n```");
+    }
+
+    void list(Stream<String> items) {
+        paragraph(items.map(item -> "- " + item).collect(Collectors.joining("\n")));
     }
 
     /** Appends a table, unless it has no rows. */
@@ -45,6 +50,11 @@ final class Markdown {
 
     static String code(String text) {
         return "`" + text + "`";
+    }
+
+    /** Links to a heading on the same page. */
+    static String link(String text, String heading) {
+        return "[" + text + "](#" + MarkdownDocument.anchor(heading) + ")";
     }
 
     /** Escapes the characters of plain text that Markdown would interpret. Code spans are kept. */

@@ -19,13 +19,11 @@ final class RedisReference {
     static String generate(String page) {
         Map<String, List<String>> rows = new LinkedHashMap<>();
         for (RedisCommand command : CommandTable.all()) {
-            String group = command.group().name();
-            String row = "| " + group.charAt(0) + group.substring(1).toLowerCase(Locale.ROOT) + " | COMMANDS | "
-                    + inside(command) + " | " + permissions(command) + " |\n";
+            String row = "| COMMANDS | " + inside(command) + " | " + permissions(command) + " |\n";
             rows.computeIfAbsent(row, _ -> new ArrayList<>())
                     .add("`" + command.name().toUpperCase(Locale.ROOT) + "`");
         }
-        StringBuilder table = new StringBuilder("| Group | Commands | Allowed inside | Needs |\n|---|---|---|---|\n");
+        StringBuilder table = new StringBuilder("| Commands | Allowed inside | Needs |\n|---|---|---|\n");
         rows.forEach((row, names) -> table.append(row.replace("COMMANDS", String.join(", ", names))));
         return page.substring(0, page.indexOf(START)) + START + "\n" + table + "\n" + page.substring(page.indexOf(END));
     }

@@ -22,8 +22,11 @@ class ReferencePagesTest {
     void kvClusterReferenceIsCurrent() throws IOException {
         assertCurrent(
                 "kvcluster.md",
-                CrdReference.generate(
-                        Files.readString(CRD), "The [status reference](status.md) explains conditions and blockers."));
+                CrdReference.generate(Files.readString(CRD), """
+                        Numbers in parentheses limit a value or its length. A duration has the units w, d, h, m, s \
+                        and ms in this order, such as `1h30m`. The API server rejects a malformed value with a \
+                        message that states the format. The [status reference](status.md) lists phases and conditions.
+                        """, "demo", "{replicas: 3, storage: {size: 1Gi}}"));
     }
 
     @Test
@@ -32,7 +35,9 @@ class ReferencePagesTest {
                 "kvbackup.md",
                 CrdReference.generate(
                         Files.readString(CRD.resolveSibling("kvbackups.yaml")),
-                        "The [backup guide](../guides/backup.md) describes how to create and restore backups."));
+                        "See the [backup guide](../guides/backup.md), and the [notation of types](kvcluster.md).",
+                        "before-upgrade",
+                        "{cluster: demo}"));
     }
 
     @Test
@@ -70,7 +75,7 @@ class ReferencePagesTest {
     void undocumentedCrdFieldIsRejected() throws IOException {
         String crd = Files.readString(CRD)
                 .replace("description: Name of the cluster that last responded at the address.", "title: None");
-        assertThatThrownBy(() -> CrdReference.generate(crd, ""))
+        assertThatThrownBy(() -> CrdReference.generate(crd, "", "demo", "{}"))
                 .hasMessageContaining("status.link.remoteCluster has no description");
     }
 
