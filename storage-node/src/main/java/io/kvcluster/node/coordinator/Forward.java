@@ -95,25 +95,30 @@ final class Forward {
     }
 
     /**
-     * A forwarded request at level strong is addressed to the leader, which would promote the key. A read is therefore
-     * forwarded at quorum, which is also linearizable and reaches the leader if the key is Raft-owned.
+     * <b>Must</b>: a request at level strong is forwarded at quorum, which is also linearizable and reaches the leader if
+     * the key is Raft-owned. At strong, it would be addressed to the leader: a follower would refuse it, and the leader would promote the key.
      */
     private Command command() {
-        if (execution.command() instanceof Command.Get get && execution.level() == ConsistencyLevel.STRONG) {
-            return new Command.Get(get.key(), get.request().withLevel(ConsistencyLevel.QUORUM));
-        }
-        return execution.command();
+        Command command = execution.command();
+        return execution.level() == ConsistencyLevel.STRONG
+                ? command.withRequest(command.request().withLevel(ConsistencyLevel.QUORUM))
+                : command;
     }
 
     private Outcome atRequestedLevel(Outcome outcome) {
-        if (outcome instanceof Outcome.Read read && execution.level() == ConsistencyLevel.STRONG) {
-            Outcome.ServingInfo by = read.servedBy();
-            return new Outcome.Read(
-                    read.siblings(),
-                    read.contextToken(),
-                    new Outcome.ServingInfo(by.node(), execution.level(), by.replicas(), by.ringEpoch()));
+        if (execution.level() != ConsistencyLevel.STRONG) {
+            return outcome;
         }
-        return outcome;
+        return switch (outcome) {
+            case Outcome.Read read -> new Outcome.Read(read.siblings(), read.contextToken(), atStrong(read.servedBy()));
+            case Outcome.Applied write ->
+                new Outcome.Applied(write.version(), write.contextToken(), atStrong(write.servedBy()));
+            default -> outcome;
+        };
+    }
+
+    private static Outcome.ServingInfo atStrong(Outcome.ServingInfo by) {
+        return new Outcome.ServingInfo(by.node(), ConsistencyLevel.STRONG, by.replicas(), by.ringEpoch());
     }
 
     private void handleFailure(Member to, PeerFailure why) {

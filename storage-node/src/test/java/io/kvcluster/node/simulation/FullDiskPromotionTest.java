@@ -81,6 +81,28 @@ class FullDiskPromotionTest {
         }
     }
 
+    /** Without a link to the leader, the node forwards the delete to a follower. */
+    @ParameterizedTest
+    @EnumSource(names = {"QUORUM", "STRONG"})
+    void aFullNodeThatIsNoReplicaServesAStrongDelete(ConsistencyLevel writtenAt) {
+        script = new MoveScript(4, 3, 2, 2, NodeSetup.DEFAULT);
+        script.awaitSettled();
+        script.electLeaders();
+        Key key = script.keyOf(0);
+        SimMachine outsider = MoveScript.firstNotIn(
+                script.cluster.machines, script.machines(script.ring().replicas(0)));
+        applied(script.put(outsider, key, "value", writtenAt));
+        outsider.setDiskFull(true);
+        script.cut(outsider, List.of(script.leader(0)));
+        script.cluster.world.runForMillis(2_000);
+
+        assertThat(script.delete(outsider, key, ConsistencyLevel.STRONG))
+                .isInstanceOfSatisfying(
+                        Outcome.Applied.class,
+                        deleted -> assertThat(deleted.servedBy().level()).isEqualTo(ConsistencyLevel.STRONG));
+        assertThat(script.get(outsider, key, ConsistencyLevel.STRONG)).isEmpty();
+    }
+
     /** Another program takes the free space, including most of the reserve. */
     private List<Key> storeAndFillDisks(int count, int valueBytes) {
         List<Key> keys =
