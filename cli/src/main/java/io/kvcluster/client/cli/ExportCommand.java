@@ -131,7 +131,7 @@ final class ExportCommand implements Callable<Integer> {
                     + " keys have several values (siblings). At level local, only the newest of each is exported");
         }
         if (file.equals("-")) {
-            output.hint(Units.count(exporter.exported()) + " keys in " + Units.duration(elapsed(begin)));
+            output.hint(Units.count(exporter.exported(), "key") + " in " + Units.duration(elapsed(begin)));
             return;
         }
         output.result(json, out -> {

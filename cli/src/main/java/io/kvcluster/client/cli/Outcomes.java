@@ -14,6 +14,7 @@ import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.Remedies;
+import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.client.records.Bytes;
 import java.util.Base64;
 import java.util.List;
@@ -139,13 +140,13 @@ final class Outcomes {
     }
 
     static String summary(String operation, ByteString key, WriteOutcome.Applied applied) {
-        return "%s '%s' applied: version %d, %s, %d replicas, by %s"
+        return "%s '%s' applied: version %d, %s, %s, by %s"
                 .formatted(
                         operation,
                         KeyText.of(key),
                         applied.version(),
                         applied.servedBy().level().label(),
-                        applied.servedBy().replicas(),
+                        Units.count(applied.servedBy().replicas(), "replica"),
                         applied.servedBy().node());
     }
 
@@ -169,7 +170,8 @@ final class Outcomes {
     static void printUnknown(
             Output output, String operation, ByteString key, WriteOutcome.Unknown unknown, String advice) {
         output.error(operation + " '" + KeyText.abbreviated(key)
-                + "' has an unknown outcome: it may have been applied, or may still be. " + unknown.message() + " ["
+                + "' has an unknown outcome: it may have been applied, or may still be. Cause: " + unknown.message()
+                + " ["
                 + unknown.reason() + "]\n" + advice);
     }
 

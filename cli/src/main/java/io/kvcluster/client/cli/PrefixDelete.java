@@ -60,7 +60,7 @@ final class PrefixDelete {
             }
         }
         output.result(json.put("count", count), _ -> {});
-        output.hint(Units.count(count) + " keys would be deleted. Nothing was changed.");
+        output.hint(Units.count(count, "key") + " would be deleted. Nothing was changed.");
         explainWildcard(count);
         return ExitCode.OK;
     }
@@ -93,7 +93,7 @@ final class PrefixDelete {
         }
         output.result(
                 Output.object().put("deleted", deleted).put("failed", failed).put("unknown", unknown),
-                out -> out.println(Units.count(deleted) + " keys deleted"));
+                out -> out.println(Units.count(deleted, "key") + " deleted"));
         if (failed + unknown == 0) {
             explainWildcard(deleted);
             return ExitCode.OK;
