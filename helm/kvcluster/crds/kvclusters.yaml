@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "25"
+    kvcluster.io/revision: "26"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -1997,7 +1997,8 @@ spec:
                       description: Ring epoch that the node last reported.
                       type: integer
                     live:
-                      description: Whether the operator can reach the node.
+                      description: Whether the operator can reach the node, and the
+                        node still has the member's data directory.
                       type: boolean
                     name:
                       description: Name of the pod.

@@ -21,7 +21,8 @@ public record MemberStatus(
                 "State in the ring: JOINING, NORMAL, LEAVING or REPLACED. LOST_STORE means that the pod no longer has the member's data directory. A pod that is not a member shows the phase that its node reports, or PENDING before the first report.")
         String state,
 
-        @JsonPropertyDescription("Whether the operator can reach the node.")
+        @JsonPropertyDescription(
+                "Whether the operator can reach the node, and the node still has the member's data directory.")
         boolean live,
 
         @JsonPropertyDescription("True while the node warms up after a start, and omitted otherwise.") @Nullable Boolean warmingUp,
