@@ -30,3 +30,4 @@ spec:
       claimName: demo-backups
   resp:
     scripts: true
+    splitLargeTransactions: true

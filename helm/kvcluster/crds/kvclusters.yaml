@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "26"
+    kvcluster.io/revision: "27"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -1568,7 +1568,8 @@ spec:
                   size:
                     default: 10Gi
                     description: Size of each volume, such as 10Gi. At least 64Mi.
-                      Can be increased but not decreased.
+                      Can be increased. Can be decreased only to status.volumeSize,
+                      which withdraws an increase that the StorageClass refused.
                     maxLength: 24
                     minLength: 1
                     x-kubernetes-int-or-string: true
@@ -1578,12 +1579,6 @@ spec:
                         + '' but must be at least 64Mi'''
                       reason: FieldValueInvalid
                       rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''64Mi''))
-                        >= 0'
-                    - message: spec.storage.size may only grow
-                      messageExpression: '''spec.storage.size may only grow: it was
-                        '' + string(oldSelf) + '' and cannot become '' + string(self)'
-                      reason: FieldValueForbidden
-                      rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(string(oldSelf)))
                         >= 0'
                     - message: spec.storage.size must be a positive quantity such
                         as 10Gi or 1.5T, with at most three decimals and one of the
@@ -2220,6 +2215,12 @@ spec:
                 description: Version of the storage nodes. Lists several versions
                   if the nodes differ, as during an upgrade.
                 type: string
+              volumeSize:
+                description: The smallest size that a PVC of the cluster requests.
+                  It stays below spec.storage.size if the StorageClass refuses an
+                  expansion.
+                maxLength: 32
+                type: string
             type: object
         required:
         - spec
@@ -2239,6 +2240,15 @@ spec:
           rule: '!has(self.spec.link) || self.spec.link.role != ''Secondary'' || (has(oldSelf.spec.link)
             && oldSelf.spec.link.role == ''Secondary'') || (has(oldSelf.status) &&
             has(oldSelf.status.link) && oldSelf.status.link.role == ''Secondary'')'
+        - fieldPath: .spec.storage.size
+          message: spec.storage.size may only grow
+          messageExpression: '''spec.storage.size may only grow: it was '' + string(oldSelf.spec.storage.size)
+            + '' and cannot become '' + string(self.spec.storage.size)'
+          reason: FieldValueForbidden
+          rule: '!has(self.spec.storage) || !has(oldSelf.spec.storage) || !isQuantity(string(self.spec.storage.size))
+            || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size)))
+            >= 0 || (has(oldSelf.status) && has(oldSelf.status.volumeSize) && quantity(string(self.spec.storage.size)).compareTo(quantity(oldSelf.status.volumeSize))
+            >= 0)'
     served: true
     storage: true
     subresources:

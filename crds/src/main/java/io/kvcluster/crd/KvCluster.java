@@ -37,6 +37,16 @@ import org.jspecify.annotations.Nullable;
         reason = "FieldValueForbidden",
         message =
                 "spec.link.role can be Secondary only when the cluster is created, because a secondary must start empty")
+@ValidationRule(
+        value = "!has(self.spec.storage) || !has(oldSelf.spec.storage) || !isQuantity(string(self.spec.storage.size))"
+                + " || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) >= 0"
+                + " || (has(oldSelf.status) && has(oldSelf.status.volumeSize)"
+                + " && quantity(string(self.spec.storage.size)).compareTo(quantity(oldSelf.status.volumeSize)) >= 0)",
+        fieldPath = ".spec.storage.size",
+        reason = "FieldValueForbidden",
+        message = "spec.storage.size may only grow",
+        messageExpression = "'spec.storage.size may only grow: it was ' + string(oldSelf.spec.storage.size)"
+                + " + ' and cannot become ' + string(self.spec.storage.size)")
 @AdditionalPrinterColumn(name = "READY", type = AdditionalPrinterColumn.Type.STRING, jsonPath = ".status.ready")
 @AdditionalPrinterColumn(name = "RF", type = AdditionalPrinterColumn.Type.INTEGER, jsonPath = ".spec.replicationFactor")
 @AdditionalPrinterColumn(name = "R/W", type = AdditionalPrinterColumn.Type.STRING, jsonPath = ".status.quorums")

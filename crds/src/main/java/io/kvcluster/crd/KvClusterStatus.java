@@ -3,6 +3,7 @@ package io.kvcluster.crd;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.generator.annotation.Size;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.model.annotation.LabelSelector;
 import io.fabric8.kubernetes.model.annotation.StatusReplicas;
@@ -65,7 +66,11 @@ public record KvClusterStatus(
 
         @JsonPropertyDescription(
                 "One-word summary of the condition Recoverable: Off without spec.backup, or Starting, Current, Behind, Failing or Stopped.")
-        @Nullable String backupState) {
+        @Nullable String backupState,
+
+        @JsonPropertyDescription(
+                "The smallest size that a PVC of the cluster requests. It stays below spec.storage.size if the StorageClass refuses an expansion.")
+        @Nullable @Size(max = 32) String volumeSize) {
 
     @SuppressWarnings("ConstantValue") // Lists may be absent from the JSON.
     public KvClusterStatus {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Storage(
         @JsonPropertyDescription(
-                "Size of each volume, such as 10Gi. At least 64Mi. Can be increased but not decreased.")
+                "Size of each volume, such as 10Gi. At least 64Mi. Can be increased. Can be decreased only to status.volumeSize, which withdraws an increase that the StorageClass refused.")
         @Default("10Gi")
         @Size(min = 1, max = 24) @TextFormat(
                 regex = "^[0-9]{1,15}(\\.[0-9]{1,3})?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?$",
@@ -30,12 +30,6 @@ public record Storage(
                 reason = "FieldValueInvalid",
                 message = "spec.storage.size must be at least 64Mi",
                 messageExpression = "'spec.storage.size is ' + string(self) + ' but must be at least 64Mi'")
-        @ValidationRule(
-                value = "!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0",
-                reason = "FieldValueForbidden",
-                message = "spec.storage.size may only grow",
-                messageExpression =
-                        "'spec.storage.size may only grow: it was ' + string(oldSelf) + ' and cannot become ' + string(self)")
         String size,
 
         @JsonPropertyDescription(

@@ -1,6 +1,7 @@
 package io.kvcluster.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -12,6 +13,7 @@ import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.operator.Operator;
 import io.kvcluster.operator.OperatorConfig;
+import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,6 +50,8 @@ class VolumeGrowthTest {
                     .allMatch(pod -> pod.getMetadata().getOwnerReferences().stream()
                             .anyMatch(owner -> owner.getUid().equals(setUid(client)))));
             assertThat(pods(client)).isEqualTo(pods);
+            assertThatThrownBy(() -> resize(client, "10Gi"))
+                    .hasMessageContaining("spec.storage.size may only grow: it was 20Gi and cannot become 10Gi");
         }
     }
 
@@ -57,18 +61,7 @@ class VolumeGrowthTest {
         try (FakeFleet fleet = new FakeFleet(folder, 2);
                 KubernetesClient client = fleet.client();
                 Operator _ = Operator.start(OperatorConfig.inProcess("node:1"), client)) {
-            client.load(new java.io.ByteArrayInputStream("""
-                            apiVersion: storage.k8s.io/v1
-                            kind: StorageClass
-                            metadata: {name: fixed}
-                            provisioner: example.com/fixed
-                            ---
-                            apiVersion: kvcluster.io/v1beta1
-                            kind: KvCluster
-                            metadata: {name: c0, namespace: default}
-                            spec: {storage: {storageClassName: fixed}}
-                            """.getBytes(StandardCharsets.UTF_8)))
-                    .create();
+            createWithFixedVolumes(client);
             await().until(() -> fleet.inPhase("Ready") == 1);
             String set = setUid(client);
             resize(client, "20Gi");
@@ -94,6 +87,39 @@ class VolumeGrowthTest {
             assertThat(sizes(client)).containsOnly("10Gi");
             assertThat(setUid(client)).isEqualTo(set);
         }
+    }
+
+    @Test
+    void aRefusedExpansionCanBeWithdrawn() throws Exception {
+        try (FakeFleet fleet = new FakeFleet(folder, 1);
+                KubernetesClient client = fleet.client();
+                Operator _ = Operator.start(OperatorConfig.inProcess("node:1"), client)) {
+            createWithFixedVolumes(client);
+            await().until(() -> fleet.inPhase("Ready") == 1);
+            resize(client, "20Gi");
+            await().until(() -> blockers(client).size() == 3);
+
+            assertThatThrownBy(() -> resize(client, "9Gi")).hasMessageContaining("may only grow");
+            resize(client, "10Gi");
+
+            await().until(() -> fleet.inPhase("Ready") == 1 && blockers(client).isEmpty());
+            assertThat(sizes(client)).containsOnly("10Gi");
+        }
+    }
+
+    private static void createWithFixedVolumes(KubernetesClient client) {
+        client.load(new ByteArrayInputStream("""
+                        apiVersion: storage.k8s.io/v1
+                        kind: StorageClass
+                        metadata: {name: fixed}
+                        provisioner: example.com/fixed
+                        ---
+                        apiVersion: kvcluster.io/v1beta1
+                        kind: KvCluster
+                        metadata: {name: c0, namespace: default}
+                        spec: {storage: {storageClassName: fixed}}
+                        """.getBytes(StandardCharsets.UTF_8)))
+                .create();
     }
 
     private static void resize(KubernetesClient client, String size) {

@@ -108,8 +108,8 @@ final class VolumesE2E {
     }
 
     /**
-     * Volumes are expanded if the storage class allows it; otherwise the status reports the reason. No pod restarts in
-     * either case.
+     * Volumes are expanded if the storage class allows it; otherwise the status reports the reason, and the change can
+     * be withdrawn. No pod restarts in either case.
      */
     @Test
     void volumesGrowWithoutAnyPodBeingTouched() {
@@ -117,6 +117,7 @@ final class VolumesE2E {
         cluster.apply(Spec.of(target).with("partitions", 16));
         cluster.awaitSettled();
         Map<String, String> before = cluster.incarnations();
+        String size = templates(cluster).getFirst();
         try (Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("grown"))) {
             cluster.patchSpec("{\"storage\": {\"size\": \"512Mi\"}}");
             cluster.awaitStatus(
@@ -125,6 +126,10 @@ final class VolumesE2E {
             if (isGrown(cluster)) {
                 cluster.awaitSettled();
                 assertThat(templates(cluster)).allMatch("512Mi"::equals);
+            } else if (cluster.blockers().stream()
+                    .anyMatch(blocker -> blocker.check().equals("GrowVolumeFailed"))) {
+                cluster.patchSpec("{\"storage\": {\"size\": \"" + size + "\"}}");
+                cluster.awaitSettled();
             }
             TrafficReport report = traffic.stop();
             assertThat(report.failures()).isEmpty();

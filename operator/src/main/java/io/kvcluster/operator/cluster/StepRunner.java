@@ -433,7 +433,8 @@ final class StepRunner {
                     "PersistentVolumeClaim/" + grow.claim(),
                     "failed to resize PersistentVolumeClaim/" + grow.claim() + " from " + grow.from() + " to "
                             + grow.to() + ": " + message,
-                    "set allowVolumeExpansion on the StorageClass; until then the pods keep running at the current size");
+                    "set allowVolumeExpansion on the StorageClass, or set spec.storage.size back to " + grow.from()
+                            + "; until then the pods keep running at the current size");
         }
         return Wait.ofFailedStep(
                 step.name(),

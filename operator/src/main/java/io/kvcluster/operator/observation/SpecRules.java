@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,8 +61,12 @@ public final class SpecRules {
         KvClusterSpec applied = cluster.getSpec();
         Optional<KvClusterSpec> last =
                 lastValid(cluster).filter(spec -> refused.apply(spec).isEmpty());
-        List<String> problems =
-                problems(cluster.getMetadata().getName(), applied, last.orElse(null), mayBeSecondary(cluster));
+        List<String> problems = problems(
+                cluster.getMetadata().getName(),
+                applied,
+                last.orElse(null),
+                mayBeSecondary(cluster),
+                Optional.ofNullable(cluster.getStatus()).map(KvClusterStatus::volumeSize));
         if (problems.isEmpty() && applied != null) {
             problems.addAll(refused.apply(applied));
         }
@@ -74,11 +79,15 @@ public final class SpecRules {
      * @param before the last valid spec, for checking immutable fields
      */
     public static List<String> problems(String name, @Nullable KvClusterSpec spec, @Nullable KvClusterSpec before) {
-        return problems(name, spec, before, false);
+        return problems(name, spec, before, false, Optional.empty());
     }
 
     private static List<String> problems(
-            String name, @Nullable KvClusterSpec spec, @Nullable KvClusterSpec before, boolean mayBeSecondary) {
+            String name,
+            @Nullable KvClusterSpec spec,
+            @Nullable KvClusterSpec before,
+            boolean mayBeSecondary,
+            Optional<String> volumeSize) {
         SpecRules rules = new SpecRules();
         rules.require(name.length() <= 30, "metadata.name is " + name + " but may have at most 30 characters");
         rules.require(
@@ -126,7 +135,7 @@ public final class SpecRules {
                     .overlayProblems(spec.podTemplate()));
         }
         if (before != null) {
-            rules.unchanged(spec, before);
+            rules.unchanged(spec, before, volumeSize);
             rules.require(
                     mayBeSecondary || !spec.hasLinkRole(Link.Role.SECONDARY) || before.hasLinkRole(Link.Role.SECONDARY),
                     "spec.link.role can be Secondary only when the cluster is created, because a secondary must start empty");
@@ -306,7 +315,7 @@ public final class SpecRules {
                 .isPresent();
     }
 
-    private void unchanged(KvClusterSpec spec, KvClusterSpec before) {
+    private void unchanged(KvClusterSpec spec, KvClusterSpec before, Optional<String> volumeSize) {
         require(
                 spec.partitions().equals(before.partitions()),
                 "spec.partitions is immutable: it was " + before.partitions() + " and cannot become "
@@ -322,7 +331,8 @@ public final class SpecRules {
         String size = spec.storage().size();
         require(
                 !SIZE.matcher(size).matches()
-                        || bytes(size).compareTo(bytes(before.storage().size())) >= 0,
+                        || Stream.concat(Stream.of(before.storage().size()), volumeSize.stream())
+                                .anyMatch(least -> bytes(size).compareTo(bytes(least)) >= 0),
                 "spec.storage.size may only grow: it was " + before.storage().size() + " and cannot become " + size);
         require(
                 String.valueOf(spec.storage().storageClassName())

@@ -18,6 +18,7 @@ import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.security.SecurityResult;
+import io.kvcluster.operator.volumes.Pvcs;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.time.Instant;
@@ -126,7 +127,8 @@ public final class StatusCalculator {
                 members,
                 all,
                 blockers(before, waits, observation.now()),
-                Recoverability.state(all));
+                Recoverability.state(all),
+                Pvcs.smallestRequest(observation).orElse(null));
     }
 
     /** Returns the status of a cluster that has never had a valid spec. */
@@ -164,6 +166,7 @@ public final class StatusCalculator {
                         conditions.warning(effectiveSpec.problems(), Optional.empty(), List.of()),
                         conditions.secured(security)),
                 blockers(before, waits, now),
+                null,
                 null);
     }
 

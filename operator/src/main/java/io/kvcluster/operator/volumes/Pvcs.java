@@ -18,6 +18,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -89,6 +90,11 @@ public final class Pvcs {
                 .map(claim -> new TooSmall(
                         claim.getMetadata().getName(), claim.getMetadata().getUid(), requested(claim), wanted))
                 .toList();
+    }
+
+    /** Returns status.volumeSize. */
+    public static Optional<String> smallestRequest(Observation observation) {
+        return inUse(observation).map(Pvcs::requested).min(Comparator.comparing(Pvcs::bytes));
     }
 
     /** Returns a wait for each PVC whose capacity is still below its request. */

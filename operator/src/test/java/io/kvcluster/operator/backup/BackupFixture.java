@@ -130,6 +130,7 @@ final class BackupFixture {
                 List.of(),
                 List.of(recoverable),
                 List.of(),
+                null,
                 null);
     }
 

@@ -177,7 +177,8 @@ final class ConsoleFixture implements AutoCloseable {
                         s.members(),
                         conditions,
                         s.blockedBy(),
-                        s.backupState()),
+                        s.backupState(),
+                        s.volumeSize()),
                 now);
         backups = List.of(
                 backup("new", null),
