@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Normal starts and restarts raise no Warning event, and no status in between suggests a recovery or a restore. */
+/** Normal starts and restarts raise no Warning event, and no status in between suggests a recovery, a restore or a network fault. */
 @Scenario
 @Tag(Scenario.LENGTHY)
 final class CalmOperationE2E {
@@ -40,6 +40,7 @@ final class CalmOperationE2E {
 
             cluster.patchSpec("{\"replicas\": 3, \"replicationFactor\": 3, \"defaultConsistency\": \"Strong\"}");
             cluster.awaitSettled();
+            cluster.restart("calm-2", () -> cluster.patchSpec("{\"electionTimeoutMillis\": 1500}"));
             cluster.restart(
                     "calm-2",
                     () -> cluster.pods()
@@ -100,7 +101,8 @@ final class CalmOperationE2E {
                 .extracting(event -> event.getReason() + ": " + event.getMessage())
                 .isEmpty();
         assertThat(statuses.stream()
-                        .filter(Pattern.compile("kv recover|force-recovery|kv restore|\"Unavailable\"|the watch failed")
+                        .filter(Pattern.compile(
+                                        "kv recover|force-recovery|kv restore|network policies|\"Unavailable\"|the watch failed")
                                 .asPredicate()))
                 .isEmpty();
         cluster.delete();

@@ -74,6 +74,15 @@ public final class Startup {
                         .isPresent();
     }
 
+    /** Returns whether the pod's container was started within the grace period of a start. */
+    public static boolean hasStartedRecently(Observation observation, String name) {
+        return observation
+                .pod(name)
+                .flatMap(pod -> startedAt(observation, pod))
+                .filter(start -> isWithin(start, START_GRACE, observation))
+                .isPresent();
+    }
+
     /** Replaces the remedy of each wait that is normal for now, so that it raises no event. It gets one if it outlasts the grace period. */
     public static List<Wait> withGracePeriod(Observation observation, List<Wait> waits) {
         if (observation.ring().stream().flatMap(ring -> ring.members().stream()).anyMatch(observation::hasLostStore)) {

@@ -57,6 +57,11 @@ final class ClusterStart {
                 && Startup.isStarting(observation, member.getName());
     }
 
+    /** Whether the member has just started, and may still be opening its connections. */
+    static boolean isConnecting(Observation observation, Member member) {
+        return Startup.hasStartedRecently(observation, member.getName()) && changedRecently(observation, member);
+    }
+
     private static boolean wasStarting(Observation observation) {
         return Stream.ofNullable(observation.cluster().getStatus())
                 .flatMap(before -> before.conditions().stream())

@@ -5,6 +5,8 @@ import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.ReplicaStates;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -60,8 +62,26 @@ enum MemberProblem {
                 .flatMap(member -> of(states, member).stream())
                 .sorted()
                 .findFirst()
-                .map(problem ->
-                        Problem.of(problem.reason, problem.members(states) + ": " + problem.cause, problem.remedy));
+                .map(problem -> (problem == DISCONNECTED ? connecting(states) : Optional.<Problem>empty())
+                        .orElseGet(() -> Problem.of(
+                                problem.reason, problem.members(states) + ": " + problem.cause, problem.remedy)));
+    }
+
+    /** Returns a start as the cause, if each missing connection involves a member that has just started. */
+    private static Optional<Problem> connecting(ReplicaStates states) {
+        Map<Boolean, List<Member>> connecting = states.ring().members().stream()
+                .filter(member -> isEstablished(states.observation(), member))
+                .collect(Collectors.partitioningBy(member -> ClusterStart.isConnecting(states.observation(), member)));
+        List<Member> others = connecting.getOrDefault(false, List.of());
+        if (others.stream().anyMatch(one -> others.stream().anyMatch(other -> !states.areConnected(one, other)))) {
+            return Optional.empty();
+        }
+        String names = connecting.getOrDefault(true, List.of()).stream()
+                .map(Member::getName)
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return Optional.of(
+                new Problem(ClusterStart.REASON, "starting: " + names + "; the members are connecting to each other"));
     }
 
     private String members(ReplicaStates states) {

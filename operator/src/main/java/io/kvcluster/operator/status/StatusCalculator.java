@@ -208,7 +208,9 @@ public final class StatusCalculator {
             return hasReason(conditions, "Available", ClusterStart.REASON) ? ClusterStart.REASON : "Unavailable";
         }
         if (is(conditions, "Degraded")) {
-            return membersStart && hasReason(conditions, "Degraded", "MembersMissing") ? "Updating" : "Degraded";
+            boolean starting = hasReason(conditions, "Degraded", ClusterStart.REASON)
+                    || (membersStart && hasReason(conditions, "Degraded", "MembersMissing"));
+            return starting ? "Updating" : "Degraded";
         }
         if (is(conditions, "Progressing")
                 || observation.pods().values().stream().anyMatch(PodView::isTerminating)) {

@@ -108,10 +108,38 @@ class StartupTest {
         assertThat(world.cluster().getStatus().phase()).isEqualTo("Unavailable");
     }
 
+    @Test
+    void aRestartedMemberHasTimeToConnect() {
+        createDisconnected("demo-0");
+        world.nodes().steadySince(FakeKubernetes.uid("demo-0"), FakeKubernetes.NOW.plusSeconds(10));
+
+        warningsAt(11);
+        assertThat(world.cluster().getStatus().phase()).isEqualTo("Updating");
+        assertThat(status()).contains("starting: demo-0").doesNotContain("network policies");
+
+        warningsAt(26);
+        assertThat(world.cluster().getStatus().phase()).isEqualTo("Degraded");
+        assertThat(status()).contains("network policies");
+    }
+
+    @Test
+    void aMemberThatLosesItsConnectionsLaterIsReportedAtOnce() {
+        createDisconnected("demo-0");
+        world.nodes().steadySince(FakeKubernetes.uid("demo-0"), FakeKubernetes.NOW.plusSeconds(200));
+
+        warningsAt(201);
+        assertThat(world.cluster().getStatus().phase()).isEqualTo("Degraded");
+        assertThat(status()).contains("network policies");
+    }
+
     /** Makes the pod one that was created at second 1 and does not run yet. */
     private void create(String name) {
-        world.pending(name)
-                .unreachableFromPeers(name)
+        world.pending(name);
+        createDisconnected(name);
+    }
+
+    private void createDisconnected(String name) {
+        world.unreachableFromPeers(name)
                 .pod(
                         name,
                         pod -> pod.edit()
