@@ -28,14 +28,14 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(SystemEnvironment.class);
 
-    /** Limits the wait for the loops' running tasks, which could otherwise write files after {@link #close}. */
+    /** Limits the wait for the tasks of loops and workers, which could otherwise write files after {@link #close}. */
     private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
     private final Clock clock;
     private final Disk disk;
     private final MemoryBudget memory;
     private final List<ThreadLoop> loops = new CopyOnWriteArrayList<>();
-    private final List<Worker> workers = new CopyOnWriteArrayList<>();
+    private final List<ThreadWorker> workers = new CopyOnWriteArrayList<>();
     private final String threadPrefix;
 
     /** Replaces the halt of the process, for a scratch node. */
@@ -113,7 +113,7 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
 
     @Override
     public Worker newWorker(String name, int threads, int queue, long stackBytes) {
-        Worker worker = new ThreadWorker(threadPrefix + name, threads, queue, stackBytes, haltOnFailure(name));
+        ThreadWorker worker = new ThreadWorker(threadPrefix + name, threads, queue, stackBytes, haltOnFailure(name));
         workers.add(worker);
         return worker;
     }
@@ -171,6 +171,9 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
         try {
             for (ThreadLoop loop : loops) {
                 loop.awaitStop(Duration.ofNanos(deadline - System.nanoTime()));
+            }
+            for (ThreadWorker worker : workers) {
+                worker.awaitStop(Duration.ofNanos(deadline - System.nanoTime()));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

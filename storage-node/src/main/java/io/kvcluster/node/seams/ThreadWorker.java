@@ -1,5 +1,6 @@
 package io.kvcluster.node.seams;
 
+import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -50,5 +51,10 @@ final class ThreadWorker implements Environment.Worker {
     @Override
     public void close() {
         pool.shutdown();
+    }
+
+    /** Waits until a closed worker has run its remaining tasks. */
+    void awaitStop(Duration limit) throws InterruptedException {
+        var _ = pool.awaitTermination(limit.toNanos(), TimeUnit.NANOSECONDS);
     }
 }
