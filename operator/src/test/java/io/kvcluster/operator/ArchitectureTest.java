@@ -74,7 +74,7 @@ class ArchitectureTest {
                 .whereLayer("security")
                 .mayOnlyBeAccessedByLayers("cluster", "status", "root")
                 .whereLayer("volumes")
-                .mayOnlyBeAccessedByLayers("cluster", "moves")
+                .mayOnlyBeAccessedByLayers("cluster", "moves", "status")
                 .whereLayer("definition")
                 .mayOnlyBeAccessedByLayers("backup", "cluster", "root")
                 .whereLayer("observation")
