@@ -38,7 +38,8 @@ public record BarChart(
         double width = Math.min(MAX_BAR_WIDTH, groupWidth * 0.7 / Math.max(1, parts.size()));
         for (int group = 0; group < groups.size(); group++) {
             double middle = Canvas.LEFT + groupWidth * (group + 0.5);
-            canvas.xTick(middle, groups.get(group));
+            // A label such as "kvcluster, HTTP, quorum" is wider than its bar.
+            canvas.xTick(middle, groups.get(group).split(", ", 3));
             for (int part = 0; part < parts.size(); part++) {
                 bar(canvas, y, middle + (part - parts.size() / 2.0) * width, width, part, group);
             }

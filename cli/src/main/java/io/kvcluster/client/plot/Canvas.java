@@ -80,9 +80,13 @@ final class Canvas {
                 (LEFT + RIGHT) / 2, BOTTOM + 40, escape(label));
     }
 
-    void xTick(double x, String label) {
+    void xTick(double x, String... lines) {
         add("<line class=\"axis\" x1=\"%.1f\" x2=\"%.1f\" y1=\"%.1f\" y2=\"%.1f\"/>", x, x, BOTTOM, BOTTOM + 4);
-        add("<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"middle\">%s</text>", x, BOTTOM + 19, escape(label));
+        for (int line = 0; line < lines.length; line++) {
+            add(
+                    "<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"middle\">%s</text>",
+                    x, BOTTOM + 19 + 13 * line, escape(lines[line]));
+        }
     }
 
     String end() {
