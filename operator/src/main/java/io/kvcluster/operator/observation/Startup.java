@@ -60,9 +60,11 @@ public final class Startup {
         ObjectMeta metadata = pod.pod().getMetadata();
         if (pod.isTerminating()) {
             // The pod of a dead Kubernetes node is deleted too, but long after it went down.
+            // The kubelet's final delete sets the grace period to 0, and replaces the time of the first delete.
             Instant stopped = down.orElse(observation.now());
             return isWithin(stopped, START_GRACE, observation)
                     && time(metadata.getDeletionTimestamp())
+                            .filter(_ -> !Objects.equals(metadata.getDeletionGracePeriodSeconds(), 0L))
                             .map(end -> end.minusSeconds(
                                     Objects.requireNonNullElse(metadata.getDeletionGracePeriodSeconds(), 0L)))
                             .filter(deleted -> deleted.isAfter(stopped.plus(TOLERANCE)))

@@ -109,6 +109,25 @@ class StartupTest {
     }
 
     @Test
+    void theFinalRemovalOfAStoppedPodIsPartOfItsRestart() {
+        world = FakeKubernetes.settled("{replicas: 1, replicationFactor: 1}");
+        world.podTerminating("demo-0").dead("demo-0");
+        warningsAt(0);
+
+        world.pod(
+                "demo-0",
+                pod -> pod.edit()
+                        .editMetadata()
+                        .withDeletionTimestamp(FakeKubernetes.NOW.plusSeconds(4).toString())
+                        .withDeletionGracePeriodSeconds(0L)
+                        .endMetadata()
+                        .build());
+
+        warningsAt(4);
+        assertThat(world.cluster().getStatus().phase()).isEqualTo("Starting");
+    }
+
+    @Test
     void aRestartedMemberHasTimeToConnect() {
         createDisconnected("demo-0");
         world.nodes().steadySince(FakeKubernetes.uid("demo-0"), FakeKubernetes.NOW.plusSeconds(10));
