@@ -41,6 +41,11 @@ record WarmUpHost(NodeCore core, NodeHealth health, boolean restored) implements
     }
 
     @Override
+    public boolean isUnlinkedAfterTimeout() {
+        return core.peers().isUnlinkedAfterTimeout();
+    }
+
+    @Override
     public List<Loop> coreLoops() {
         return core.loops();
     }

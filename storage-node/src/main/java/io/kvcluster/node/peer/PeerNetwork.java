@@ -166,6 +166,15 @@ public final class PeerNetwork implements Peers {
                         peer.foreground.established != null ? !peer.warmingUp : !anyHasReported && !peer.linkAttempted);
     }
 
+    /**
+     * Returns true if the node has no link and a handshake has timed out. Unlike a refused connection, that does not show
+     * that a peer is down: a cold node with little CPU can be too slow for its handshakes. Thread-safe.
+     */
+    public boolean isUnlinkedAfterTimeout() {
+        return links.pending().hasAnyTimedOut()
+                && peers.all().stream().allMatch(peer -> peer.foreground.established == null);
+    }
+
     /** Returns true if any peer has reported that it has data for clients. Thread-safe. */
     public boolean anyPeerHasData() {
         return peers.all().stream().anyMatch(peer -> peer.hasData);

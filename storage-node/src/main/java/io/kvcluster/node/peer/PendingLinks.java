@@ -24,6 +24,7 @@ final class PendingLinks {
     private final PeerLinks links;
     private final Set<LinkSession> opening = new LinkedHashSet<>();
     private boolean stopped;
+    private volatile boolean timedOut;
 
     PendingLinks(PeerConfig config, PeerContext wiring, PeerLinks links) {
         this.config = config;
@@ -105,10 +106,16 @@ final class PendingLinks {
         for (LinkSession session : new ArrayList<>(opening)) {
             if (nowNanos - session.startedNanos > config.helloTimeout().toNanos()) {
                 opening.remove(session);
+                timedOut = true;
                 session.close(
                         "no Hello received within " + config.helloTimeout().toMillis() + " ms");
             }
         }
+    }
+
+    /** Returns whether any handshake has timed out since the node started. Thread-safe. */
+    boolean hasAnyTimedOut() {
+        return timedOut;
     }
 
     void stop() {

@@ -17,12 +17,16 @@ final class OutageDetector {
     /** A node that keeps stalling must not lengthen a real outage by more than this. */
     private static final long MAX_DOUBT_NANOS = Duration.ofSeconds(5).toNanos();
 
+    /** The longer limit after handshakes have timed out. A node without links cannot serve a quorum anyway. */
+    private static final long MAX_UNLINKED_DOUBT_NANOS = Duration.ofSeconds(15).toNanos();
+
     private final WarmUp.Host host;
     private final Clock clock;
     private final AtomicInteger pendingProbes = new AtomicInteger();
     private long probedNanos;
     private long stalledNanos;
     private long servedNanos;
+    private long maxDoubtNanos = MAX_DOUBT_NANOS;
 
     OutageDetector(WarmUp.Host host, Clock clock) {
         this.host = host;
@@ -36,10 +40,15 @@ final class OutageDetector {
         probeLoops(now);
         if (!host.clientsAreWaiting()) {
             servedNanos = now;
+            maxDoubtNanos = MAX_DOUBT_NANOS;
             return false;
         }
-        boolean inDoubt = host.awaitsFirstHeartbeat() || now - stalledNanos < RECOVERY_NANOS;
-        return !inDoubt || now - servedNanos >= MAX_DOUBT_NANOS;
+        boolean unlinked = host.isUnlinkedAfterTimeout();
+        if (unlinked) {
+            maxDoubtNanos = MAX_UNLINKED_DOUBT_NANOS;
+        }
+        boolean inDoubt = unlinked || host.awaitsFirstHeartbeat() || now - stalledNanos < RECOVERY_NANOS;
+        return !inDoubt || now - servedNanos >= maxDoubtNanos;
     }
 
     private void probeLoops(long now) {

@@ -44,6 +44,9 @@ public final class WarmUp {
         /** Whether a peer that may take clients has not reported its state yet. */
         boolean awaitsFirstHeartbeat();
 
+        /** Whether the node has no link to any peer, and a handshake has timed out. */
+        boolean isUnlinkedAfterTimeout();
+
         /** The loops that read the peers' heartbeats. */
         List<Loop> coreLoops();
 

@@ -208,6 +208,26 @@ class HandshakeTest {
     }
 
     @Test
+    void onlyATimeoutLeavesANodeWithoutLinksInDoubtAboutItsPeers() {
+        Node a = cluster.startNode("a", "a", 1);
+        cluster.startNode("b", "b", 1);
+        cluster.linkAll();
+        cluster.awaitLinked();
+        cluster.kill("b");
+        cluster.world.runForMillis(5_000);
+        assertThat(a.peerNetwork.isUnlinkedAfterTimeout()).isFalse();
+
+        Node b = cluster.startNode("b", "b", 2);
+        b.pause();
+        cluster.world.runUntil("a handshake times out", 10_000, a.peerNetwork::isUnlinkedAfterTimeout);
+
+        b.resume();
+        cluster.linkAll();
+        cluster.awaitLinked();
+        assertThat(a.peerNetwork.isUnlinkedAfterTimeout()).isFalse();
+    }
+
+    @Test
     void linksFromNonMembersAreBounded() {
         cluster.start("a");
         List<RawPeer> strangers = new ArrayList<>();

@@ -18,6 +18,7 @@ class WarmUpTest implements WarmUp.Host, WarmUp.Workload {
     private final List<Result> results = new ArrayList<>();
     private boolean clientsWait;
     private boolean awaitsHeartbeat;
+    private boolean unlinked;
     private boolean catchingUp;
     private boolean stopping;
     private boolean lacksMemory;
@@ -86,6 +87,43 @@ class WarmUpTest implements WarmUp.Host, WarmUp.Workload {
         start();
         assertThat(after(4_100)).containsExactly(Result.OUTAGE);
         assertThat(started).isZero();
+    }
+
+    @Test
+    void handshakesThatTimeOutAreNoOutage() {
+        clientsWait = true;
+        awaitsHeartbeat = true;
+        start();
+        awaitsHeartbeat = false;
+        unlinked = true;
+        assertThat(after(8_000)).isEmpty();
+        unlinked = false;
+        awaitsHeartbeat = true;
+        assertThat(after(1_000)).isEmpty();
+
+        awaitsHeartbeat = false;
+        clientsWait = false;
+        assertThat(after(1_000)).isEmpty();
+        assertThat(started).isOne();
+    }
+
+    @Test
+    void aLateLinkToAPeerThatTakesNoClientsIsAnOutageAtOnce() {
+        clientsWait = true;
+        unlinked = true;
+        start();
+        assertThat(after(2_000)).isEmpty();
+        unlinked = false;
+        assertThat(after(100)).containsExactly(Result.OUTAGE);
+    }
+
+    @Test
+    void peersThatNeverAnswerAHandshakeAreAnOutage() {
+        clientsWait = true;
+        unlinked = true;
+        start();
+        assertThat(after(13_900)).isEmpty();
+        assertThat(after(200)).containsExactly(Result.OUTAGE);
     }
 
     @Test
@@ -184,6 +222,11 @@ class WarmUpTest implements WarmUp.Host, WarmUp.Workload {
     @Override
     public boolean awaitsFirstHeartbeat() {
         return awaitsHeartbeat;
+    }
+
+    @Override
+    public boolean isUnlinkedAfterTimeout() {
+        return unlinked;
     }
 
     @Override
