@@ -71,8 +71,8 @@ public final class Startup {
                             .isEmpty();
         }
         return !hasFailed(pod)
-                && startedAt(observation, pod)
-                        .filter(start -> isWithin(start, START_GRACE, observation) && !hasFinishedStart(pod, start))
+                && recentStart(observation, pod)
+                        .filter(start -> !hasFinishedStart(pod, start))
                         .isPresent();
     }
 
@@ -80,9 +80,12 @@ public final class Startup {
     public static boolean hasStartedRecently(Observation observation, String name) {
         return observation
                 .pod(name)
-                .flatMap(pod -> startedAt(observation, pod))
-                .filter(start -> isWithin(start, START_GRACE, observation))
+                .flatMap(pod -> recentStart(observation, pod))
                 .isPresent();
+    }
+
+    private static Optional<Instant> recentStart(Observation observation, PodView pod) {
+        return startedAt(observation, pod).filter(start -> isWithin(start, START_GRACE, observation));
     }
 
     /** Replaces the remedy of each wait that is normal for now, so that it raises no event. It gets one if it outlasts the grace period. */

@@ -62,9 +62,12 @@ enum MemberProblem {
                 .flatMap(member -> of(states, member).stream())
                 .sorted()
                 .findFirst()
-                .map(problem -> (problem == DISCONNECTED ? connecting(states) : Optional.<Problem>empty())
-                        .orElseGet(() -> Problem.of(
-                                problem.reason, problem.members(states) + ": " + problem.cause, problem.remedy)));
+                .map(problem -> problem.describe(states));
+    }
+
+    private Problem describe(ReplicaStates states) {
+        Problem general = Problem.of(reason, members(states) + ": " + cause, remedy);
+        return this == DISCONNECTED ? connecting(states).orElse(general) : general;
     }
 
     /** Returns a start as the cause, if each missing connection involves a member that has just started. */
