@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "27"
+    kvcluster.io/revision: "28"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -2241,7 +2241,7 @@ spec:
             && oldSelf.spec.link.role == ''Secondary'') || (has(oldSelf.status) &&
             has(oldSelf.status.link) && oldSelf.status.link.role == ''Secondary'')'
         - fieldPath: .spec.storage.size
-          message: spec.storage.size may only grow
+          message: spec.storage.size may only grow, or return to status.volumeSize
           messageExpression: '''spec.storage.size may only grow: it was '' + string(oldSelf.spec.storage.size)
             + '' and cannot become '' + string(self.spec.storage.size)'
           reason: FieldValueForbidden

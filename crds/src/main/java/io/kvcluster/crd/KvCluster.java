@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
                 + " && quantity(string(self.spec.storage.size)).compareTo(quantity(oldSelf.status.volumeSize)) >= 0)",
         fieldPath = ".spec.storage.size",
         reason = "FieldValueForbidden",
-        message = "spec.storage.size may only grow",
+        message = "spec.storage.size may only grow, or return to status.volumeSize",
         messageExpression = "'spec.storage.size may only grow: it was ' + string(oldSelf.spec.storage.size)"
                 + " + ' and cannot become ' + string(self.spec.storage.size)")
 @AdditionalPrinterColumn(name = "READY", type = AdditionalPrinterColumn.Type.STRING, jsonPath = ".status.ready")
