@@ -123,7 +123,7 @@ final class Discovery {
 
     /** Asks the node itself whether it wants clients, because its peers learn of a change later. */
     private void probe(Node node) {
-        node.send(HealthCheck.METHOD, Empty.getDefaultInstance(), TIMEOUT_NANOS, response -> {
+        node.sendUntraced(HealthCheck.METHOD, Empty.getDefaultInstance(), TIMEOUT_NANOS, response -> {
             switch (response) {
                 case UnaryCall.CallResult.Success(Int32Value status, Node unused) -> {
                     node.setServing(HealthCheck.isServing(status));
@@ -158,7 +158,7 @@ final class Discovery {
                 .setKey(ByteString.copyFromUtf8("kvcluster.probe." + nanoTime.getAsLong()))
                 .setConsistency(Consistency.QUORUM)
                 .build();
-        node.send(KvServiceGrpc.getGetMethod(), read, TIMEOUT_NANOS, response -> {
+        node.sendUntraced(KvServiceGrpc.getGetMethod(), read, TIMEOUT_NANOS, response -> {
             boolean serves = true;
             if (response instanceof UnaryCall.CallResult.Failed<GetResponse>(CallFailure failure, Node unused)) {
                 serves = failure.isNotFound() || failure.isAccessError();
@@ -182,7 +182,7 @@ final class Discovery {
         if (running.compareAndSet(false, true)) {
             refreshRequested = false;
             lastQueried = node;
-            node.send(ClusterServiceGrpc.getGetRingMethod(), RING_REQUEST, TIMEOUT_NANOS, answer -> {
+            node.sendUntraced(ClusterServiceGrpc.getGetRingMethod(), RING_REQUEST, TIMEOUT_NANOS, answer -> {
                 switch (answer) {
                     case UnaryCall.CallResult.Success(var response, Node at) -> fetchNodes(response.getRing(), at);
                     case UnaryCall.CallResult.Failed(CallFailure failure, Node at) -> onRefreshFailure(failure, at);
@@ -192,7 +192,7 @@ final class Discovery {
     }
 
     private void fetchNodes(RingTable table, Node node) {
-        node.send(
+        node.sendUntraced(
                 ClusterServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance(), TIMEOUT_NANOS, answer -> {
                     switch (answer) {
                         case UnaryCall.CallResult.Success(GetNodesResponse response, Node at) -> {

@@ -80,17 +80,18 @@ final class Node {
                 : channels.get(Math.floorMod(next.getAndIncrement(), channels.size()));
     }
 
+    /** Sends a request of the client itself, such as a probe, which belongs in no trace. */
+    <Q, R> void sendUntraced(
+            MethodDescriptor<Q, R> method, Q request, long timeoutNanos, Consumer<UnaryCall.CallResult<R>> callback) {
+        send(method, request, timeoutNanos, CallerTrace.UNSAMPLED, callback);
+    }
+
     /**
      * Sends one request, over the session if possible and as a unary call otherwise.
      *
+     * @param traceparent the caller's span; empty for none
      * @param callback called exactly once, on a thread of the client or on the calling thread
      */
-    <Q, R> void send(
-            MethodDescriptor<Q, R> method, Q request, long timeoutNanos, Consumer<UnaryCall.CallResult<R>> callback) {
-        send(method, request, timeoutNanos, "", callback);
-    }
-
-    /** @param traceparent the caller's span; empty for none */
     <Q, R> void send(
             MethodDescriptor<Q, R> method,
             Q request,

@@ -48,7 +48,9 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
                 .withStreamTracerFactory(listener.new TransportWatch());
-        ClientCall<Q, R> call = channel.newCall(method, options);
+        ClientCall<Q, R> call = traceparent.equals(CallerTrace.UNSAMPLED)
+                ? CallerTrace.withoutSampling(() -> channel.newCall(method, options))
+                : channel.newCall(method, options);
         Metadata headers = new Metadata();
         if (!traceparent.isEmpty()) {
             headers.put(TRACEPARENT, traceparent);

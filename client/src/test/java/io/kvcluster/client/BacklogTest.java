@@ -152,7 +152,7 @@ class BacklogTest {
 
     private CompletableFuture<CallFailure> put(String key, ByteString value, Duration timeout) {
         CompletableFuture<CallFailure> failure = new CompletableFuture<>();
-        node.send(KvServiceGrpc.getPutMethod(), request(key, value), timeout.toNanos(), completing(failure));
+        node.send(KvServiceGrpc.getPutMethod(), request(key, value), timeout.toNanos(), "", completing(failure));
         return failure;
     }
 

@@ -291,7 +291,8 @@ class CredentialsTest {
 
     private static UnaryCall.CallResult<GetRingResponse> getRing(Node node) {
         CompletableFuture<UnaryCall.CallResult<GetRingResponse>> result = new CompletableFuture<>();
-        node.send(ClusterServiceGrpc.getGetRingMethod(), Discovery.RING_REQUEST, PATIENCE.toNanos(), result::complete);
+        node.sendUntraced(
+                ClusterServiceGrpc.getGetRingMethod(), Discovery.RING_REQUEST, PATIENCE.toNanos(), result::complete);
         return result.join();
     }
 

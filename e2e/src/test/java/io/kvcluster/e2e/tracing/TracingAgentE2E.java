@@ -128,7 +128,7 @@ final class TracingAgentE2E {
                     .contains(
                             "PUT /kv/{key}", "GET /kv/{key}", "GET /read/{key}", "GET /kv", "GET /keys", "POST /batch")
                     .contains("kvcluster.v1.KvService/Get", "kvcluster.v1.KvService/Session")
-                    .noneMatch(name -> name.contains("Health"));
+                    .noneMatch(name -> name.contains("Health") || name.contains("ClusterService"));
 
             Span request = only(spans, HTTP_TRACE, "PUT /kv/{key}");
             assertThat(request.parent()).isEqualTo(CALLER);
