@@ -142,8 +142,10 @@ final class LocalTarget implements Target {
                 Ability.S3,
                 Ability.PROXY,
                 Ability.THREE_ZONES,
-                Ability.SATURATION,
                 Ability.LOCAL_MODE);
+        if (Boolean.parseBoolean(Settings.text("saturation").orElse("true"))) {
+            abilities.add(Ability.SATURATION);
+        }
         if (operatorIsProcess) {
             abilities.add(Ability.KILL_OPERATOR);
         }
