@@ -6,10 +6,12 @@ import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
+import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.change.MemberReports;
 import io.kvcluster.ring.change.StoreReport;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +40,26 @@ final class StoreReports {
                 .filter(NodeReport::warmingUp)
                 .map(NodeReport::storeId)
                 .collect(Collectors.toSet());
-        return new MemberReports(reports, warmingUp);
+        return new MemberReports(reports, warmingUp, disconnectedStores(observation));
+    }
+
+    private static Set<String> disconnectedStores(Observation observation) {
+        Map<Member, NodeReport> live = new HashMap<>();
+        observation.ring().stream()
+                .flatMap(ring -> ring.members().stream())
+                .forEach(member -> observation.report(member).ifPresent(report -> live.put(member, report)));
+        Set<String> disconnected = new HashSet<>();
+        live.forEach((member, report) -> {
+            long connected = live.entrySet().stream()
+                    .filter(other -> !other.getKey().equals(member))
+                    .filter(other ->
+                            report.canReach(other.getKey()) && other.getValue().canReach(member))
+                    .count();
+            if (live.size() > 1 && 2 * connected <= live.size() - 1) {
+                disconnected.add(member.getStoreId());
+            }
+        });
+        return disconnected;
     }
 
     /** Returns a wait if two pods have the same store ID. Their reports are ambiguous, so no decision may use them. */

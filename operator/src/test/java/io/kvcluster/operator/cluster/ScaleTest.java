@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,25 @@ class ScaleTest {
 
         cold.clear();
         assertSettled(stage.run(), 6, 3);
+    }
+
+    /** The single copy could serve before, but a move needs a quorum of the target replicas too. */
+    @Test
+    void partitionsMoveToNewMembersOnlyOnceTheyAreConnected() {
+        AtomicBoolean connected = new AtomicBoolean();
+        ClusterSimulator stage = ClusterSimulator.settled("{replicas: 1, replicationFactor: 1, partitions: 32}")
+                .modifyReports((pod, report) ->
+                        report.peers.replaceAll((peer, up) -> up && (connected.get() || peer.equals(report.storeId))))
+                .applySpec(THREE)
+                .run();
+        assertThat(stage.members()).hasSize(3);
+        assertThat(stage.executedSteps).noneMatch(step -> step.contains("starts moving"));
+        assertThat(stage.status().phase()).isNotEqualTo("Unavailable");
+        assertThat(stage.status().operation().blockedBy())
+                .endsWith(", a target replica, is not connected to most of the other members");
+
+        connected.set(true);
+        assertSettled(stage.run(), 3, 3);
     }
 
     /**

@@ -15,17 +15,20 @@ import java.util.Set;
 public final class MemberReports {
     private final Map<String, StoreReport> byStoreId = new LinkedHashMap<>();
     private final Set<String> warmingUp;
+    private final Set<String> disconnected;
 
     public MemberReports(Collection<StoreReport> reports) {
-        this(reports, Set.of());
+        this(reports, Set.of(), Set.of());
     }
 
     /**
      * @param warmingUp the IDs of the stores whose nodes have just started, and are still slow
+     * @param disconnected the IDs of the stores that are not connected to a majority of the other live members
      * @throws IllegalArgumentException if a store has more than one report
      */
-    public MemberReports(Collection<StoreReport> reports, Set<String> warmingUp) {
+    public MemberReports(Collection<StoreReport> reports, Set<String> warmingUp, Set<String> disconnected) {
         this.warmingUp = Set.copyOf(warmingUp);
+        this.disconnected = Set.copyOf(disconnected);
         for (StoreReport report : reports) {
             if (byStoreId.put(report.storeId(), report) != null) {
                 throw new IllegalArgumentException("duplicate report for store " + report.storeId());
@@ -49,6 +52,10 @@ public final class MemberReports {
 
     boolean isWarmingUp(Member member) {
         return warmingUp.contains(member.getStoreId());
+    }
+
+    boolean isDisconnected(Member member) {
+        return disconnected.contains(member.getStoreId());
     }
 
     /** Returns whether the member is live and has no suspect partitions. */

@@ -91,7 +91,7 @@ final class MoveScheduler {
         boolean orphaned = members(current.getReplicasList()).stream().allMatch(Member::getDiskGone);
         Move.Builder move = target.move(partition);
         Optional<String> obstacle = checkTargetsLive(current.getReplicasList(), to)
-                .or(() -> checkTargetsWarm(partition, current.getReplicasList(), to))
+                .or(() -> checkTargetsResponsive(partition, current.getReplicasList(), to))
                 .or(() -> QuorumChange.blockingReason(
                         current, members(current.getReplicasList()), move.build(), members(to), reports))
                 .or(() -> orphaned ? Optional.empty() : checkCopyCanStart(partition, current.getReplicasList(), to));
@@ -129,14 +129,20 @@ final class MoveScheduler {
     }
 
     /** Writes need a quorum of the targets as soon as a move starts. A lost replica is rebuilt at once nevertheless. */
-    private Optional<String> checkTargetsWarm(int partition, List<Integer> from, List<Integer> to) {
+    private Optional<String> checkTargetsResponsive(int partition, List<Integer> from, List<Integer> to) {
         if (hasReplacedReplica(partition)) {
             return Optional.empty();
         }
-        return members(difference(to, from)).stream()
-                .filter(reports::isWarmingUp)
-                .findFirst()
-                .map(member -> member.getName() + ", a target replica, is warming up");
+        for (Member member : members(difference(to, from))) {
+            if (reports.isWarmingUp(member)) {
+                return Optional.of(member.getName() + ", a target replica, is warming up");
+            }
+            if (reports.isDisconnected(member)) {
+                return Optional.of(
+                        member.getName() + ", a target replica, is not connected to most of the other members");
+            }
+        }
+        return Optional.empty();
     }
 
     private Optional<String> checkCopyCanStart(int partition, List<Integer> from, List<Integer> to) {
