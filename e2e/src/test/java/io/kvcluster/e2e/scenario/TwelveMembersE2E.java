@@ -64,7 +64,11 @@ final class TwelveMembersE2E {
             traffic.awaitMore(500, target.patience());
             publishCosts(cluster);
 
-            FaultInterval loss = loseZone(cluster, traffic);
+            List<MemberStatus> victims = cluster.status().orElseThrow().members().stream()
+                    .filter(member -> target.zones().getLast().equals(member.zone()))
+                    .toList();
+            FaultInterval loss =
+                    loseZone(cluster, victims.stream().map(MemberStatus::name).toList(), traffic);
             FaultInterval restart = FaultInterval.measure("rolling restart", () -> restartAll(cluster));
 
             TrafficReport report = traffic.stop();
@@ -75,7 +79,8 @@ final class TwelveMembersE2E {
                     .with("operations", report.operations().size())
                     .with("failed", report.failures().size())
                     .publish();
-            OperationsInFlight.assertNothingElseFailed(report, loss.extendedBy(target.lossDetectionTime()));
+            OperationsInFlight.assertNothingElseFailed(
+                    report, loss, victims.stream().map(MemberStatus::address).toList(), target.lossDetectionTime());
             PreloadedKeys.assertPresent(cluster, traffic.newestAcknowledged());
             CheckResults results = HistoryChecker.linearizable().check(report.history());
             assertThat(results.passed()).as("%s", results).isTrue();
@@ -84,11 +89,7 @@ final class TwelveMembersE2E {
     }
 
     /** The zone returns before its members are replaced. */
-    private FaultInterval loseZone(Cluster cluster, Traffic traffic) {
-        List<String> victims = cluster.status().orElseThrow().members().stream()
-                .filter(member -> target.zones().getLast().equals(member.zone()))
-                .map(MemberStatus::name)
-                .toList();
+    private FaultInterval loseZone(Cluster cluster, List<String> victims, Traffic traffic) {
         assertThat(victims).hasSize(MEMBERS / 3);
         FaultInterval loss = FaultInterval.measure("loss of a zone", () -> victims.forEach(target::killNode));
         cluster.awaitStatus("degraded", _ -> cluster.has("Degraded", "True"));
