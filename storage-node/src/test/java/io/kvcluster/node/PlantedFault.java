@@ -419,6 +419,7 @@ public enum PlantedFault {
     ACKNOWLEDGE_COVERED_WRITE(
             patch("coordinator.QuorumWrite", "known.highestOf(dot.actor()) == dot.hlc()", "known.covers(dot)")),
     RETRY_WRITE_THAT_HAS_SPREAD(patch("coordinator.QuorumWrite", "(mayHaveSpread() &&", "(resent &&")),
+    RETRY_COLLECTED_WRITE(patch("consensus.LeaderExecutor", "replica.stateMachine().repairedUpTo()", "0")),
     SALVAGE_TRUSTS_MISSED_WRITE(patch("replica.Salvage", "meta.ownership() != KeyOwnership.OWNED", "true")),
     KEEP_RESURRECTED_RAFT_RECORD(patch("replica.LateWrites", "!mayBeResurrected", "true")),
     REFUSE_WRITE_THAT_A_REPLICA_HOLDS(

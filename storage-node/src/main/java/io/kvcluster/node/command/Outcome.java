@@ -20,12 +20,33 @@ public sealed interface Outcome {
      *
      * @param siblings the key's concurrent versions, greatest dot first; the key is not found if none is live
      * @param contextToken opaque causal context of the read, which also covers known tombstones
+     * @param promotion set by the Raft leader if it has recently promoted the key; clients do not see it
      */
-    record Read(List<Version> siblings, byte[] contextToken, ServingInfo servedBy) implements Outcome {
+    record Read(
+            List<Version> siblings,
+            byte[] contextToken,
+            ServingInfo servedBy,
+            @Nullable Promotion promotion) implements Outcome {
         public Read {
             siblings = List.copyOf(siblings);
         }
+
+        public Read(List<Version> siblings, byte[] contextToken, ServingInfo servedBy) {
+            this(siblings, contextToken, servedBy, null);
+        }
+
+        public Read with(Promotion recent) {
+            return new Read(siblings, contextToken, servedBy, recent);
+        }
     }
+
+    /**
+     * What the promotion of a key found on the fenced replicas.
+     *
+     * @param adoptedHlc the timestamp of the quorum write that the Raft group adopted; 0 if the key was absent
+     * @param horizonHlc no quorum held a write with a later timestamp, not even one that was deleted and collected
+     */
+    record Promotion(long adoptedHlc, long horizonHlc) {}
 
     /**
      * The transaction succeeded.

@@ -4,6 +4,7 @@ import com.google.common.collect.EvictingQueue;
 import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.command.RequestContext.Condition;
 import io.kvcluster.node.coordinator.GroupLeaders.Callback;
@@ -23,6 +24,7 @@ import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.SiblingMeta;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.raft.Effect;
+import io.kvcluster.raft.Term;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -491,6 +493,7 @@ final class LeaderExecutor {
             if (may && meta != null && meta.ownership() == KeyOwnership.OWNED && version(meta) == 0) {
                 Optional<KeyRecord> gone = replica.stateMachine().buildRecord(meta, null, Expiry.NEVER);
                 if (gone.isPresent()) {
+                    context.recentPromotions().remove(key);
                     replica.propose(key, gone.get().withOwnership(KeyOwnership.RELEASED), IGNORE_OUTCOME);
                 } else {
                     whenTimestampReserved(meta, () -> release(key));
@@ -550,7 +553,8 @@ final class LeaderExecutor {
 
         @Override
         public void fenced(KeyRecord merged) {
-            if (merged.siblings().isEmpty() && proposeFirstWrite(merged.meta())) {
+            Runnable promoted = whenPromoted(merged);
+            if (merged.siblings().isEmpty() && proposeFirstWrite(merged.meta(), promoted)) {
                 retryWaiting(key);
                 return;
             }
@@ -565,7 +569,7 @@ final class LeaderExecutor {
             Effect.Refused.Cause why = replica.propose(key, adopted.get(), new Proposal() {
                 @Override
                 public void committed() {
-                    context.events().keyPromoted(partition);
+                    promoted.run();
                 }
             });
             if (why == null) {
@@ -575,8 +579,24 @@ final class LeaderExecutor {
             }
         }
 
+        /**
+         * Returns the task to run once the key's first entry is committed.
+         *
+         * <p><b>Must</b>: the horizon includes the watermark. A write below it may have been read, deleted and collected.
+         */
+        private Runnable whenPromoted(KeyRecord merged) {
+            Term promotedIn = replica.term();
+            Outcome.Promotion found = new Outcome.Promotion(
+                    merged.greatest().map(Dot::hlc).orElse(0L),
+                    Math.max(merged.greatestHlc(), replica.stateMachine().repairedUpTo()));
+            return () -> {
+                context.recentPromotions().add(key, promotedIn, found);
+                context.events().keyPromoted(partition);
+            };
+        }
+
         /** An absent key has nothing to adopt, so a waiting write can be its first entry. Returns false if there is no such write. */
-        private boolean proposeFirstWrite(RecordMeta absent) {
+        private boolean proposeFirstWrite(RecordMeta absent, Runnable promoted) {
             List<Waiter> waiting = Objects.requireNonNull(promotions.get(key));
             FirstWrite candidate = waiting.getFirst().write();
             if (candidate == null) {
@@ -592,7 +612,7 @@ final class LeaderExecutor {
                 waiting.removeFirst();
                 Callback callback = candidate.callback();
                 propose(key, first, callback, () -> {
-                    context.events().keyPromoted(partition);
+                    promoted.run();
                     callback.written(first);
                 });
             });

@@ -2,6 +2,7 @@ package io.kvcluster.node.consensus;
 
 import com.google.protobuf.ByteString;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.coordinator.GroupLeaders.Callback;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
@@ -153,6 +154,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         shutdown.tick(ticks);
         if (++ticks % MAINTENANCE_TICKS == 0) {
             findAbandonedFences();
+            context.recentPromotions().evict();
             marking = setup.markerMillis() != 0 && raftSupport.mayHaveTransactions();
             openEagerGroups();
             releaseDeletedKeys();
@@ -548,6 +550,13 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     boolean holds(int partition, Key key, long version) {
         RecordMeta meta = setup.replicas().get(partition).stateMachine().visibleMeta(key);
         return meta != null && meta.ownership() == KeyOwnership.OWNED && meta.greatestHlc() >= version;
+    }
+
+    Outcome.@Nullable Promotion recentPromotion(int partition, Key key) {
+        Hosted hosted = groups.get(partition);
+        return hosted == null
+                ? null
+                : context.recentPromotions().find(key, hosted.replica().term());
     }
 
     /** False while the log is still being loaded, and if this replica has lost entries: an acknowledged write may be missing then. */

@@ -26,6 +26,7 @@ record RaftContext(
         RaftLog log,
         Supplier<LogSpace> space,
         PromotionBudget promotions,
+        RecentPromotions recentPromotions,
         RaftMemory memory,
         EntryLoader loader,
         RaftGroups.StateTransfers stateTransfers,

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The entry point of this package: routes calls to the Raft groups on each partition's loop. */
 public final class RaftGroups implements GroupLeaders {
+    /** Recent promotions may take this fraction of the memory for Raft entries, in addition to it. */
+    private static final int RECENT_PROMOTIONS_DIVISOR = 32;
+
     /**
      * Dependencies.
      *
@@ -145,8 +148,10 @@ public final class RaftGroups implements GroupLeaders {
         PromotionBudget.Granted granted = new PromotionBudget.Granted(new AtomicLong(), new AtomicLong());
         for (int i = 0; i < setup.node().loops().size(); i++) {
             RandomGenerator random = setup.randoms().get();
+            long memoryBytes =
+                    setup.settings().memoryBytes() / setup.node().loops().size();
             RaftMemory memory = new RaftMemory(
-                    setup.settings().memoryBytes() / setup.node().loops().size(),
+                    memoryBytes,
                     () -> disk.headroomBytes().getAsLong()
                             / setup.node().loops().size(),
                     setup.node().memory().account(MemoryUse.RAFT));
@@ -160,6 +165,10 @@ public final class RaftGroups implements GroupLeaders {
                     setup.storage().log(),
                     disk.space(),
                     new PromotionBudget(disk, setup.node().clock(), granted),
+                    new RecentPromotions(
+                            memoryBytes / RECENT_PROMOTIONS_DIVISOR,
+                            setup.node().memory().account(MemoryUse.RAFT),
+                            setup.node().clock()),
                     memory,
                     new EntryLoader(setup.storage().log(), memory),
                     setup.callbacks().stateTransfers(),
@@ -450,6 +459,11 @@ public final class RaftGroups implements GroupLeaders {
     @Override
     public boolean holds(int partition, Key key, long version) {
         return loopOf(partition).holds(partition, key, version);
+    }
+
+    @Override
+    public Outcome.@Nullable Promotion recentPromotion(int partition, Key key) {
+        return loopOf(partition).recentPromotion(partition, key);
     }
 
     @Override

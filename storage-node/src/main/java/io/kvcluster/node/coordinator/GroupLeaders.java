@@ -33,6 +33,9 @@ public interface GroupLeaders {
     /** Whether a local read returns this version of a Raft-owned key or a later one. */
     boolean holds(int partition, Key key, long version);
 
+    /** Null unless this node has recently promoted the key, in the group's current term. */
+    Outcome.@Nullable Promotion recentPromotion(int partition, Key key);
+
     /**
      * Waits until the local index includes every entry now in the local Raft log. A write is acknowledged before it
      * reaches the index.
@@ -193,6 +196,11 @@ public interface GroupLeaders {
         @Override
         public boolean holds(int partition, Key key, long version) {
             return false;
+        }
+
+        @Override
+        public Outcome.@Nullable Promotion recentPromotion(int partition, Key key) {
+            return null;
         }
 
         @Override

@@ -193,7 +193,10 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
     public void read(@Nullable KeyRecord record, long decidedMillis) {
         execution.trace().responded(node.name());
         if (!finished) {
-            finish(execution.readOutcome(record, decidedMillis, servingInfo()));
+            Outcome outcome = execution.readOutcome(record, decidedMillis, servingInfo());
+            Outcome.Promotion promotion = groups.recentPromotion(
+                    execution.partition(), execution.command().key());
+            finish(promotion != null && outcome instanceof Outcome.Read read ? read.with(promotion) : outcome);
         }
     }
 

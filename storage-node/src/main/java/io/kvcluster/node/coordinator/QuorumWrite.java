@@ -238,11 +238,32 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
         } else if (known.highestOf(dot.actor()) == dot.hlc() || isHeldByMajority()) {
             finish(applied(record));
         } else if (known.covers(dot) || (mayHaveSpread() && known.greatestHlc() >= dot.hlc())) {
-            finish(unknownAfterPromotion());
+            resolveFromPromotion(record, read.promotion());
         } else {
-            execution.replaceRefusalWith(unknownAfterPromotion());
-            redirectToLeader();
+            retryThroughRaft();
         }
+    }
+
+    /**
+     * Later writes have changed the context, so only the promotion itself shows the outcome. If it adopted a later quorum write,
+     * that one replaced this write, as it would have without a promotion.
+     *
+     * @param promotion null if the leader has changed since, or runs an earlier release
+     */
+    private void resolveFromPromotion(KeyRecord record, Outcome.@Nullable Promotion promotion) {
+        long timestamp = record.greatest().orElseThrow().hlc();
+        if (promotion != null && promotion.adoptedHlc() >= timestamp) {
+            finish(applied(record));
+        } else if (promotion != null && promotion.horizonHlc() < timestamp) {
+            retryThroughRaft();
+        } else {
+            finish(unknownAfterPromotion());
+        }
+    }
+
+    private void retryThroughRaft() {
+        execution.replaceRefusalWith(unknownAfterPromotion());
+        redirectToLeader();
     }
 
     /** False if every other replica refused the first attempt, so that none can have accepted a write-back. */

@@ -9,6 +9,7 @@ import io.kvcluster.node.command.Transaction;
 import io.kvcluster.proto.kv.Consistency;
 import io.kvcluster.proto.peer.ForwardAnswer;
 import io.kvcluster.proto.peer.ForwardRequest;
+import io.kvcluster.proto.peer.RecentPromotion;
 import io.kvcluster.proto.peer.UnchangedKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,6 +144,11 @@ public final class ForwardCodec {
 
     public static ForwardAnswer encode(Outcome outcome) {
         ForwardAnswer.Builder response = ForwardAnswer.newBuilder();
+        if (outcome instanceof Outcome.Read read && read.promotion() instanceof Outcome.Promotion promotion) {
+            response.setPromotion(RecentPromotion.newBuilder()
+                    .setAdoptedHlc(promotion.adoptedHlc())
+                    .setHorizonHlc(promotion.horizonHlc()));
+        }
         return switch (outcome) {
             case Outcome.Applied applied ->
                 response.setWritten(ResponseCodec.encode(applied, 0)).build();
@@ -164,7 +170,7 @@ public final class ForwardCodec {
      * Decodes a response. An unrecognized type yields an unknown outcome, because the operation may have been applied.
      */
     public static Outcome decode(ForwardAnswer response) {
-        return switch (response.getOutcomeCase()) {
+        Outcome outcome = switch (response.getOutcomeCase()) {
             case GOT -> ResponseCodec.decode(response.getGot());
             case WRITTEN -> ResponseCodec.decode(response.getWritten());
             case TXN -> TxnCodec.decode(response.getTxn());
@@ -173,5 +179,9 @@ public final class ForwardCodec {
                 new Outcome.Unknown(
                         Reason.INTERNAL, "the coordinator sent a response type that this node does not support");
         };
+        RecentPromotion promotion = response.getPromotion();
+        return response.hasPromotion() && outcome instanceof Outcome.Read read
+                ? read.with(new Outcome.Promotion(promotion.getAdoptedHlc(), promotion.getHorizonHlc()))
+                : outcome;
     }
 }

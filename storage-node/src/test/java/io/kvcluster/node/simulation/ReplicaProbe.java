@@ -120,6 +120,10 @@ record ReplicaProbe(MoveScript script, SimMachine machine, int partition) {
     }
 
     /** Marks the replica as repaired, as anti-entropy repair does. That does not restore its Raft log. */
+    void raiseWatermark(long hlc) {
+        this.<Boolean>call(done -> replica().repair().raiseRepairedUpTo(hlc, () -> done.accept(true)));
+    }
+
     void clearSuspicion() {
         this.<Boolean>call(done -> replica().repair().clearSuspicion(() -> done.accept(true)));
     }

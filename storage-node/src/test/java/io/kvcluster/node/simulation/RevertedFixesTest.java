@@ -38,6 +38,10 @@ class RevertedFixesTest {
                         () -> new WriteDuringPromotionTest().aDelayedWriteThatWasReadAndReplacedDoesNotComeBack(),
                         WriteDuringPromotionTest.VALUE),
                 new FaultScript(
+                        PlantedFault.RETRY_COLLECTED_WRITE,
+                        () -> new WriteDuringPromotionTest().aWriteBelowTheWatermarkIsNotRetried(),
+                        WriteDuringPromotionTest.VALUE),
+                new FaultScript(
                         PlantedFault.SALVAGE_TRUSTS_MISSED_WRITE,
                         () -> new WriteDuringPromotionTest().aMissedWriteDoesNotCountAsTheReplacementOfADamagedValue(),
                         WriteDuringPromotionTest.VALUE),

@@ -119,6 +119,73 @@ class WriteDuringPromotionTest {
         assertThat(script.get(leader, key, ConsistencyLevel.STRONG)).containsExactly("new");
     }
 
+    /** The leader's own later write covers the dot, as when a Redis SET races with the key's first INCR. */
+    @Test
+    void aWriteThatThePromotionAdoptedIsAcknowledgedAfterTheLeaderReplacedIt() {
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
+        MoveScript script = strong.script;
+        SimMachine leader = strong.leader();
+        SimMachine slow = strong.followers().getLast();
+        strong.followers().forEach(each -> new ReplicaProbe(script, each, StrongScript.PARTITION).fence(strong.key));
+        script.cluster.network.partitionOneWay(leader.name, slow.name);
+
+        AtomicReference<Outcome> outcome = script.putAsync(leader, strong.key, "raced", ConsistencyLevel.EVENTUAL);
+        strong.runForMillis(5);
+        assertThat(strong.get(strong.key)).containsExactly("raced");
+        strong.put(strong.key, "later");
+        assertThat(outcome.get()).isNull();
+        script.heal();
+
+        script.await("the write ends", () -> outcome.get() != null);
+        applied(outcome.get());
+        assertThat(strong.get(strong.key)).containsExactly("later");
+    }
+
+    @Test
+    void aMissedWriteIsRetriedAfterLaterRaftWrites() {
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
+        AtomicReference<Outcome> outcome =
+                putAndIsolate(strong.script, strong.followers().getFirst(), strong.key);
+        strong.put(strong.key, "later");
+        strong.script.heal();
+
+        strong.script.await("the write ends", () -> outcome.get() != null);
+        applied(outcome.get());
+        assertThat(strong.get(strong.key)).containsExactly("new");
+    }
+
+    @Test
+    void aMissedWriteIsNotRetriedIfThePromotionAdoptedALaterOne() {
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
+        AtomicReference<Outcome> outcome =
+                putAndIsolate(strong.script, strong.followers().getFirst(), strong.key);
+        applied(strong.script.put(strong.leader(), strong.key, "adopted", ConsistencyLevel.QUORUM));
+        strong.put(strong.key, "later");
+        strong.script.heal();
+
+        strong.script.await("the write ends", () -> outcome.get() != null);
+        applied(outcome.get());
+        assertThat(strong.get(strong.key)).containsExactly("later");
+    }
+
+    /** The leader finds the same as if the write had been read, deleted and collected. */
+    @Test
+    void aWriteBelowTheWatermarkIsNotRetried() {
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.DEFAULT);
+        SimMachine coordinator = strong.followers().getFirst();
+        AtomicReference<Outcome> outcome = putAndIsolate(strong.script, coordinator, strong.key);
+        long written = new ReplicaProbe(strong.script, coordinator, StrongScript.PARTITION)
+                .record(strong.key)
+                .greatestHlc();
+        new ReplicaProbe(strong.script, strong.leader(), StrongScript.PARTITION).raiseWatermark(written);
+        strong.put(strong.key, "later");
+        strong.script.heal();
+
+        strong.script.await("the write ends", () -> outcome.get() != null);
+        assertThat(strong.get(strong.key)).as(VALUE).containsExactly("later");
+        assertThat(outcome.get()).isInstanceOf(Outcome.Unknown.class);
+    }
+
     /** A replica refuses like this for a long time after a release, until it has collected the tombstone. */
     @ParameterizedTest(name = "{0} ms after the replica stopped")
     @ValueSource(ints = {0, 1_000})
