@@ -17,8 +17,7 @@ final class OperationsInFlight {
     private OperationsInFlight() {}
 
     static void assertNothingElseFailed(TrafficReport report, FaultInterval fault) {
-        assertThat(report.failuresBegunBefore(fault)).hasSizeLessThanOrEqualTo(MAX_IN_FLIGHT);
-        assertThat(report.failuresBegunAfter(fault)).isEmpty();
+        assertNothingElseFailed(report, fault, List.of(), Duration.ZERO);
     }
 
     /**
@@ -38,7 +37,10 @@ final class OperationsInFlight {
                     .filter(operation -> operation.invokedNanos() - first < detectionTime.toNanos())
                     .forEach(unexplained::remove);
         }
-        assertThat(report.failuresBegunBefore(loss)).hasSizeLessThanOrEqualTo(MAX_IN_FLIGHT);
+        assertThat(report.failuresBegunBefore(loss))
+                .hasSizeLessThanOrEqualTo(MAX_IN_FLIGHT)
+                .as("operations that failed before the fault")
+                .noneMatch(operation -> operation.completedNanos() < loss.fromNanos());
         assertThat(unexplained).isEmpty();
     }
 }
