@@ -119,11 +119,11 @@ record ReplicaProbe(MoveScript script, SimMachine machine, int partition) {
         return call(done -> done.accept(core().groups().applied(partition)));
     }
 
-    /** Marks the replica as repaired, as anti-entropy repair does. That does not restore its Raft log. */
     void raiseWatermark(long hlc) {
         this.<Boolean>call(done -> replica().repair().raiseRepairedUpTo(hlc, () -> done.accept(true)));
     }
 
+    /** Marks the replica as repaired, as anti-entropy repair does. That does not restore its Raft log. */
     void clearSuspicion() {
         this.<Boolean>call(done -> replica().repair().clearSuspicion(() -> done.accept(true)));
     }
