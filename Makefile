@@ -256,7 +256,8 @@ scan: tools images ## Check both images for known vulnerabilities (needs Docker 
 E2E = MVN=$(MVN) e2e/run -De2e.require=$(REQUIRE) $(E2E_ARGS)
 named = $(E2E) '-Dit.test=$(1)' $(ALL_TAGS)
 E2E_RESULTS ?= $(CURDIR)/e2e/target/results
-SCENARIOS = $(if $(TEST),$(call named,$(TEST)),$(E2E) '-Dtest.groups.excluded=timing | chaos | experiment') \
+SCENARIOS = $(if $(and $(TEST),$(WITHOUT)),$(error WITHOUT is "$(WITHOUT)", but cannot be combined with TEST)) \
+	  $(if $(TEST),$(call named,$(TEST)),$(E2E) '-Dtest.groups.excluded=timing | chaos | experiment$(if $(WITHOUT), | ($(WITHOUT)))') \
 	  -De2e.kubectl=$(KUBECTL) -De2e.results=$(E2E_RESULTS)
 FEATURES = backup link security transaction watch upgrade core
 FEATURE_TAG = $(if $(filter-out $(FEATURES),$(FEATURE)),$(error FEATURE is "$(FEATURE)", but must be one of: $(FEATURES)),$(subst core,!(backup | link | security | upgrade),$(FEATURE)))
@@ -267,6 +268,7 @@ e2e e2e-scenarios e2e-k8s: KUBECTL ?= $(shell command -v kubectl)
 e2e: e2e-inputs jdk $(if $(FEATURE)$(TEST),,e2e-lengthy e2e-scenarios e2e-redis) ## Run all local scenarios and the lengthy tests of all modules
 #> FEATURE=backup  only the scenarios of this feature
 #> TEST=LostDiskE2E  only these scenarios
+#> WITHOUT=security  omit the scenarios that match this tag expression
 #> E2E_ARGS="-De2e.NAME=VALUE"  properties of the scenarios
 ifneq ($(FEATURE)$(TEST),)
 	$(SCENARIOS) $(S3) $(if $(FEATURE),'-Dgroups=$(FEATURE_TAG)') $(if $(filter backup,$(FEATURE)),$(KILLABLE))
@@ -310,7 +312,7 @@ SUITE = scenarios
 e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
 #> KUBECONFIG=FILE FAULTS=FILE  the Kubernetes, and its fault commands
 #> OPERATOR_IMAGE= NODE_IMAGE=  images available on its machines
-#> FEATURE= TEST= E2E_ARGS=  as for e2e
+#> FEATURE= TEST= WITHOUT= E2E_ARGS=  as for e2e
 #> SUITE=chaos|overload  run that target there instead (needs S3_HOST)
 	$(if $(K8S_$(SUITE)),,$(error SUITE is "$(SUITE)", but must be scenarios, chaos, overload, restart, healing or protected))
 	$(if $(and $(FEATURE)$(TEST),$(filter-out scenarios,$(SUITE))),$(error SUITE=$(SUITE) cannot be combined with FEATURE or TEST))
