@@ -12,7 +12,6 @@ import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.result.Results;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
-import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.e2e.traffic.FaultInterval;
 import io.kvcluster.e2e.traffic.Traffic;
@@ -37,11 +36,8 @@ import org.junit.jupiter.api.Test;
 final class TwelveMembersE2E {
     private static final int MEMBERS = 12;
     private static final Duration LIMIT = Duration.ofMinutes(15);
-    /** When the zone returns, four JVMs start at once and take clients without a warm-up. The result reports the delay. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(5 * Settings.slowness());
-
     private static final TrafficPlan LOW = new TrafficPlan(
-                    "twelve", 6, 600, Duration.ofMillis(250), Level.QUORUM, TIMEOUT, 50, 0)
+                    "twelve", 6, 600, Duration.ofMillis(250), Level.QUORUM, Duration.ofSeconds(5), 50, 0)
             .mixedWith(Level.STRONG);
 
     private final Target target;
