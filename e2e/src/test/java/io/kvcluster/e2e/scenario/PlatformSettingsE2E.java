@@ -174,7 +174,8 @@ final class PlatformSettingsE2E {
         expectEvent(cluster, "spec.replicas or spec.stopped", () -> patch(set, "{spec: {replicas: 2}}"));
         await("the added pod is removed")
                 .atMost(target.patience())
-                .until(() -> cluster.statefulSets().getFirst().getSpec().getReplicas() == 1);
+                .until(() -> cluster.statefulSets().getFirst().getSpec().getReplicas() == 1
+                        && cluster.pods().size() == 1);
         assertThat(cluster.events(REVERTED)).hasSize(6);
     }
 
@@ -189,7 +190,7 @@ final class PlatformSettingsE2E {
         change(cluster, "{resources: {limits: {memory: 512m}}}");
         assertThat(cluster.condition("Warning").orElseThrow().getMessage())
                 .contains("invalid", "memory is 512m", "512Mi");
-        assertThat(cluster.status().orElseThrow().phase()).isEqualTo("InvalidSpec");
+        cluster.awaitStatus("in the phase InvalidSpec", status -> "InvalidSpec".equals(status.phase()));
         await("the event")
                 .atMost(target.patience())
                 .untilAsserted(
