@@ -315,7 +315,7 @@ e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
 #> FEATURE= TEST= WITHOUT= E2E_ARGS=  as for e2e
 #> SUITE=chaos|overload  run that target there instead (needs S3_HOST)
 	$(if $(K8S_$(SUITE)),,$(error SUITE is "$(SUITE)", but must be scenarios, chaos, overload, restart, healing or protected))
-	$(if $(and $(FEATURE)$(TEST),$(filter-out scenarios,$(SUITE))),$(error SUITE=$(SUITE) cannot be combined with FEATURE or TEST))
+	$(if $(and $(FEATURE)$(TEST)$(WITHOUT),$(filter-out scenarios,$(SUITE))),$(error SUITE=$(SUITE) cannot be combined with FEATURE, TEST or WITHOUT))
 	$(K8S_$(SUITE)) -De2e.target=kubernetes -De2e.kubeconfig=$(KUBECONFIG) '-De2e.faults=$(abspath $(FAULTS))' $(IMAGES) \
 	  -De2e.chart=$(CURDIR)/helm/kvcluster -De2e.operator.node=$(OPERATOR_NODE) -De2e.auditLog=$(AUDIT_LOG) \
 	  -De2e.s3.host=$(S3_HOST) $(S3) -De2e.sharedStorageClass=$(SHARED_STORAGE_CLASS) \
