@@ -12,6 +12,7 @@ import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.result.Results;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
+import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.e2e.traffic.FaultInterval;
 import io.kvcluster.e2e.traffic.Traffic;
@@ -36,8 +37,18 @@ import org.junit.jupiter.api.Test;
 final class TwelveMembersE2E {
     private static final int MEMBERS = 12;
     private static final Duration LIMIT = Duration.ofMinutes(15);
+    /** A client waits for a lost machine until it has closed the connection. */
+    private static final Duration SILENCE_NOTICED = Duration.ofSeconds(15);
+
+    /**
+     * With few cores, the starting members take the CPU from the others and from the clients for seconds. A longer
+     * timeout then measures the latency instead of limiting it.
+     */
+    private static final Duration TIMEOUT = Duration.ofSeconds(
+            Settings.number("twelve.timeoutSeconds", Runtime.getRuntime().availableProcessors() < 4 ? 30 : 5));
+
     private static final TrafficPlan LOW = new TrafficPlan(
-                    "twelve", 6, 600, Duration.ofMillis(250), Level.QUORUM, Duration.ofSeconds(5), 50, 0)
+                    "twelve", 6, 600, Duration.ofMillis(250), Level.QUORUM, TIMEOUT, 50, 0)
             .mixedWith(Level.STRONG);
 
     private final Target target;
@@ -79,13 +90,16 @@ final class TwelveMembersE2E {
                     .with("restartSeconds", seconds(restart))
                     .with("operations", report.operations().size())
                     .with("slowestSuccessMillis", report.percentileMicros(100) / 1000)
+                    .with(
+                            "slowestOutsideLossMillis",
+                            report.slowestOutside(loss, SILENCE_NOTICED).toMillis())
                     .with("failed", report.failures().size())
                     .publish();
-            OperationsInFlight.assertNothingElseFailed(
-                    report, loss, victims.stream().map(MemberStatus::address).toList(), target.lossDetectionTime());
             PreloadedKeys.assertPresent(cluster, traffic.newestAcknowledged());
             CheckResults results = HistoryChecker.linearizable().check(report.history());
             assertThat(results.passed()).as("%s", results).isTrue();
+            OperationsInFlight.assertNothingElseFailed(
+                    report, loss, victims.stream().map(MemberStatus::address).toList(), target.lossDetectionTime());
         }
         cluster.delete();
     }

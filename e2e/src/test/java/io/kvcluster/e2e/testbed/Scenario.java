@@ -19,7 +19,7 @@ public @interface Scenario {
     /** Tag of long or repeated scenarios. Only {@code make e2e} and runs on Kubernetes include them. */
     String LENGTHY = "lengthy";
 
-    /** Tag of scenarios with a large cluster. On Kubernetes, the release check runs them in a stage of their own. */
+    /** Tag of scenarios with a large cluster. The release check runs them in stages of their own. */
     String MANY_MEMBERS = "many-members";
 
     // Tags of features, which FEATURE selects.

@@ -60,6 +60,14 @@ public record TrafficReport(History history) {
                 .orElse(Duration.ofDays(1));
     }
 
+    /** Returns the longest latency among the operations that did not complete during the fault, or this soon after it. */
+    public Duration slowestOutside(FaultInterval fault, Duration after) {
+        return Duration.ofNanos(where(operation -> !fault.covers(operation.completedNanos(), after)).stream()
+                .mapToLong(operation -> operation.completedNanos() - operation.invokedNanos())
+                .max()
+                .orElseThrow());
+    }
+
     /** Returns the longest interval between two acknowledgements of one client. */
     public Duration longestGap() {
         long longest = 0;
