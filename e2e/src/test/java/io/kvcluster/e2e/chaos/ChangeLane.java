@@ -101,10 +101,18 @@ final class ChangeLane implements Runnable {
     /** A zone can be cut only at this stage, and node faults pause while the new members warm up. So the next step waits for the cut. */
     private void scaleUp() {
         long cuts = state.injections(FaultKind.ZONE_CUT);
-        change(FaultKind.SCALE_UP, "3 to 6", "{\"replicas\": 6}", SIX_MEMBERS);
+        change(FaultKind.SCALE_UP, "3 to 6", this::addMembers, SIX_MEMBERS);
         if (kinds.contains(FaultKind.ZONE_CUT) && cuts < ChaosChecker.MIN_INJECTIONS) {
             state.await("a zone is cut", LIMIT, () -> state.isOver() || state.injections(FaultKind.ZONE_CUT) > cuts);
         }
+    }
+
+    /** The node lane waits only for the members of the ring, so it is held back until the new pods are members. */
+    private void addMembers() {
+        state.withNodeLock(() -> {
+            patch("{\"replicas\": 6}");
+            state.await("the new pods are members", LIMIT, () -> state.health.hasMembers(SIX_MEMBERS.members()));
+        });
     }
 
     private void scaleDown() {
@@ -139,9 +147,17 @@ final class ChangeLane implements Runnable {
     }
 
     private void change(FaultKind kind, String subject, String spec, Shape wanted) {
+        change(kind, subject, () -> patch(spec), wanted);
+    }
+
+    private void patch(String spec) {
+        state.withApi(() -> cluster.patchSpec(spec));
+    }
+
+    private void change(FaultKind kind, String subject, Runnable begin, Shape wanted) {
         AtomicBoolean done = new AtomicBoolean();
         FaultInterval fault = FaultInterval.measure(kind.label(), () -> {
-            state.withApi(() -> cluster.patchSpec(spec));
+            begin.run();
             done.set(state.await(kind.label() + " is done", LIMIT, () -> state.health.hasShape(wanted)));
         });
         shape = wanted;

@@ -42,6 +42,11 @@ final class ClusterHealth {
         return cluster.ring().filter(ring -> memberProblems(ring).isEmpty()).isPresent();
     }
 
+    /** Returns true if the ring has this many members, in any state. */
+    boolean hasMembers(int count) {
+        return cluster.ring().filter(ring -> ring.members().size() == count).isPresent();
+    }
+
     String describe() {
         return cluster.ring()
                 .map(ring -> "epoch " + ring.epoch() + ", " + memberProblems(ring))
