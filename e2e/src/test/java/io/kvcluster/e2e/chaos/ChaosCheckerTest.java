@@ -348,6 +348,15 @@ class ChaosCheckerTest {
     }
 
     @Test
+    void attributesAnUnknownOutcomeToTheLatestFaultThatExcusesIt(@TempDir Path folder) throws IOException {
+        onlyFault(FaultKind.PAUSE);
+        addFault(FaultKind.KILL_9);
+        unknownWrite(10_100, 10_200, "in the grace period of the pause, and during the kill");
+
+        assertThat(page(folder)).contains("| kill -9 (kv-0) | in the grace period");
+    }
+
+    @Test
     void detectsTooManyUnknownOutcomesDuringFaults() {
         for (int i = 0; i < 20; i++) {
             put(quorum, "q-unknown-" + i, "v" + i, 60, Outcome.unknown("timeout"));

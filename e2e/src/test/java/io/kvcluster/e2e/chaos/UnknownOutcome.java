@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * A write whose outcome is unknown, and its circumstances.
  *
  * @param target the container to which the client sent it; empty if the reason names none
- * @param cause the node fault that excuses it
+ * @param cause the latest node fault that excuses it
  */
 record UnknownOutcome(
         Operation operation, String reason, Optional<Containers.Start> target, Optional<InjectedFault> cause) {
@@ -37,7 +37,8 @@ record UnknownOutcome(
                             target(operation, reason, run.containers()),
                             run.faults().stream()
                                     .filter(fault -> fault.excuses(operation))
-                                    .findFirst()));
+                                    .max(Comparator.comparingLong(
+                                            fault -> fault.fault().fromNanos()))));
                 }
             }
         }
