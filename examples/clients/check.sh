@@ -9,7 +9,7 @@ for tool in python3 go; do
     command -v "$tool" > /dev/null || missing="$missing $tool"
 done
 if [ -n "$missing" ]; then
-    echo "examples-check needs python3 (3.10 or newer) and go (1.25 or newer); not found:$missing" >&2
+    echo "examples-check needs python3 (3.15 or newer) and go (1.27 or newer); not found:$missing" >&2
     exit 1
 fi
 

@@ -1,6 +1,6 @@
 module example.com/redis-integrations
 
-go 1.26.8
+go 1.27.0
 
 require (
 	github.com/go-redsync/redsync/v4 v4.18.1
@@ -10,5 +10,5 @@ require (
 require (
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect
 	go.uber.org/atomic v1.12.0 // indirect
-	golang.org/x/sys v0.50.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
 )
