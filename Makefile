@@ -7,8 +7,7 @@ SHELL := /bin/bash
 .PHONY: $(shell sed -n 's/^\([a-z0-9-]*\):.*/\1/p' Makefile)
 JAVA_HOME := $(shell build/jdk25)
 export JAVA_HOME
-# The wrapper downloads Maven if none is installed.
-MVN := $(if $(shell command -v mvn),mvn,./mvnw)
+MVN := $(shell build/maven)
 # Suppresses the JDK 25 warnings that Maven's own libraries cause.
 export MAVEN_OPTS := $(MAVEN_OPTS) --sun-misc-unsafe-memory-access=allow
 # Tests and benchmarks start their own clusters, which the credentials of the caller do not fit.
@@ -186,7 +185,7 @@ TAG_VALUES = --set image.tag=$(IMAGE_TAG),nodeImage.tag=$(IMAGE_TAG)
 IMAGE_ARGS = $(if $(BASE_IMAGE),--build-arg BASE_IMAGE=$(BASE_IMAGE))
 
 # Each image contains a CycloneDX SBOM, built as target/sbom.cdx.json in its module.
-SBOM = org.cyclonedx:cyclonedx-maven-plugin:2.9.1:makeBom -DoutputFormat=json -DoutputName=sbom.cdx -DincludeTestScope=false \
+SBOM = org.cyclonedx:cyclonedx-maven-plugin:2.9.3:makeBom -DoutputFormat=json -DoutputName=sbom.cdx -DincludeTestScope=false \
 	  -DincludeProvidedScope=false -DprojectType=application -Dcyclonedx.skipAttach=true
 
 image-inputs: jdk

@@ -41,14 +41,13 @@
     <!-- For the client library and the modules that it depends on. Their tests use Java 25. -->
     <library.java.release>21</library.java.release>
     <javaoperatorsdk.version>5.5.0</javaoperatorsdk.version>
+    <!-- fabric8 8 uses Jackson 3, but the operator SDK needs fabric8 7 and Jackson 2. -->
     <fabric8.version>7.9.0</fabric8.version>
     <grpc.version>1.86.0</grpc.version>
     <netty.version>4.2.22.Final</netty.version>
-    <!-- The newest generator available. Its stubs work with later gRPC versions. -->
-    <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
-    <protobuf-maven-plugin.version>3.10.2</protobuf-maven-plugin.version>
+    <protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
     <guava.version>33.8.0-jre</guava.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <gson.version>2.15.0</gson.version>
@@ -60,12 +59,13 @@
     <protoc.version>4.33.2</protoc.version>
     <lz4.version>1.17.1</lz4.version>
     <kotlin.version>2.5.0</kotlin.version>
+    <!-- MapDB does not accept version 11 or newer. -->
     <eclipse-collections.version>10.4.0</eclipse-collections.version>
     <prometheus.version>1.10.0</prometheus.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-agent.version>2.34.0</opentelemetry-agent.version>
-    <aws-sdk.version>2.61.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>10.11.1</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
@@ -76,22 +76,23 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <cel.version>0.15.0</cel.version>
-    <json-schema-validator.version>2.0.0</json-schema-validator.version>
+    <!-- Version 3 is the same library for Jackson 3. -->
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <lincheck.version>3.7</lincheck.version>
-    <byte-buddy.version>1.18.3</byte-buddy.version>
-    <archunit.version>1.5.0</archunit.version>
-    <pitest.version>1.22.0</pitest.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
+    <archunit.version>1.5.1</archunit.version>
+    <pitest.version>1.30.2</pitest.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <s3proxy.version>2.7.0</s3proxy.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <s3proxy.version>4.1.0</s3proxy.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <spotless.version>3.11.0</spotless.version>
+    <spotless.version>3.12.0</spotless.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -196,10 +197,10 @@
     <finalName>${project.artifactId}</finalName>
     <pluginManagement>
       <plugins>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.4.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
           <configuration>
             <archive>
               <addMavenDescriptor>false</addMavenDescriptor>
@@ -210,13 +211,13 @@
         </plugin>
         <plugin>
           <!-- Source jars for the client library and its dependencies, ring and proto. -->
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.3.1</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.5.0</version>
           <executions><execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution></executions>
         </plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
           <executions>
             <!-- Programs run as "java -cp X.jar:lib/*" in the images, in local mode and in the kv launcher. -->
             <execution>
@@ -267,14 +268,14 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.5.0</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
         <executions>
           <execution>
             <id>rules</id><goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
                 <requireJavaVersion><version>[25,)</version><message>kvcluster builds with JDK 25 or newer: use "make test" (it finds one), or set JAVA_HOME to a JDK 25.</message></requireJavaVersion>
-                <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
+                <requireMavenVersion><version>[3.10,)</version><message>kvcluster builds with Maven 3.10 or newer: use make or ./mvnw, which download it.</message></requireMavenVersion>
                 <dependencyConvergence/>
               </rules>
             </configuration>
@@ -282,7 +283,7 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.14.0</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
         <configuration>
           <release>${java.release}</release>
           <parameters>true</parameters>
@@ -304,7 +305,7 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.3</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
         <configuration>
           <argLine>-Xmx1g -XX:+UseSerialGC ${runtime.flags} ${argLine}</argLine>
           <excludedGroups>${test.groups.excluded}</excludedGroups>
@@ -312,7 +313,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.5.3</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version>
         <configuration>
           <argLine>-Xmx1g -XX:+UseSerialGC ${runtime.flags} ${argLine}</argLine>
           <includes><include>**/*IT.java</include><include>**/*E2E.java</include></includes>

@@ -75,6 +75,15 @@ class BuildScriptsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"3.x, mvnw", "3.9.16, mvnw", "3.10.0, mvn", "4.0.0, mvn"})
+    void makeUsesAnInstalledMavenOnlyIfItIsNewEnough(String version, String expected) throws Exception {
+        fake("path/mvn", "exit 1");
+        Files.createFile(Files.createDirectory(checkout.resolve("lib")).resolve("maven-core-" + version + ".jar"));
+
+        assertThat(run("make fmt").output()).contains("ran " + expected + " -q");
+    }
+
+    @ParameterizedTest
     @CsvSource({"amd64, arm64.tar is missing", "amd64 arm64, 'must contain operator for arm64, but has amd64'"})
     void publishPushesNothingUnlessAllImagesExist(String saved, String message) throws Exception {
         fake("path/git", "case $1 in tag) echo v1.0.0 ;; describe) echo 12345678 ;; esac");
