@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.kvcluster</groupId>
     <artifactId>kvcluster</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
   <artifactId>proto</artifactId>
   <description>The wire contracts and their generated stubs. Depends on nothing of ours.</description>

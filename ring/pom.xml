@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.kvcluster</groupId>
     <artifactId>kvcluster</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
   <artifactId>ring</artifactId>
   <description>Ring logic without I/O: key partitioning, validation, the JSON form, placement and ring changes.</description>
