@@ -57,7 +57,8 @@ class ResolverJarsTest {
 
     private static boolean canSee(ClassLoader loader, String name) {
         try {
-            return Class.forName(name, false, loader) != null;
+            Class.forName(name, false, loader);
+            return true;
         } catch (ClassNotFoundException absent) {
             return false;
         }

@@ -44,8 +44,7 @@ final class LongDouble {
 
     static byte[] add(@Nullable BigDecimal one, @Nullable BigDecimal other) {
         BigDecimal sum = one == null || other == null ? null : one.add(other);
-        if (sum == null
-                || (sum.compareTo(BigDecimal.ONE.negate()) * sum.compareTo(BigDecimal.ONE) > 0 && !isInRange(sum))) {
+        if (sum == null || (sum.abs().compareTo(BigDecimal.ONE) > 0 && !isInRange(sum))) {
             throw new ReplyException("ERR increment would produce NaN or Infinity");
         }
         String text =

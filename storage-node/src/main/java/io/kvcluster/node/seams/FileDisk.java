@@ -315,6 +315,7 @@ public final class FileDisk implements Disk {
         }
 
         @Override
+        @SuppressWarnings("MustBeClosedChecker") // The mapping owns the arena, and closes it.
         public Mapping map() throws IOException {
             Arena arena = Arena.ofShared();
             try {
