@@ -73,7 +73,8 @@ class S3ArchiveIT extends ArchiveContract {
 
     @Test
     void aMissingBucketIsAnErrorAndNotAnEmptyArchive() {
-        assertThat(everyRequest(open("missing", "prod")))
+        // Unlike S3, S3Proxy accepts a delete in a missing bucket. S3FailureTest covers that last request.
+        assertThat(everyRequest(open("missing", "prod")).subList(0, 4))
                 .allSatisfy(request -> assertThatThrownBy(request)
                         .isExactlyInstanceOf(IOException.class)
                         .hasMessageContainingAll("s3://missing/prod/", "the bucket does not exist", "s3.bucket"));

@@ -110,6 +110,7 @@ class S3FailureTest {
         "403, RequestTimeTooSkewed, false, clocks",
         "400, AuthorizationHeaderMalformed, false, Correct s3.region",
         "507, XMinioStorageFull, false, the bucket is full",
+        "404, NoSuchBucket, false, the bucket does not exist",
         "404, '', false, Check s3.endpoint"
     })
     void anErrorResponseIsExplainedWithoutTheCredentials(int status, String code, boolean denied, String remedy)
