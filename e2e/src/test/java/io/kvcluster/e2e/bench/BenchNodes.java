@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 public final class BenchNodes {
     private static final String MARKER = "-Dbench.cluster=";
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
+    private static final Pattern HISTOGRAM_FILLER = Pattern.compile("(\\d+) +\\S*jdk\\.internal\\.vm\\.Filler");
     private static final Duration IDLE_CPU_PER_SECOND = Duration.ofMillis(400);
 
     private BenchNodes() {}
@@ -98,19 +99,29 @@ public final class BenchNodes {
 
     /** Returns the first node's heap usage after a full garbage collection. */
     public static long liveHeapBytes(Cluster cluster) throws IOException {
-        return liveHeapBytes(processes(cluster).getFirst());
+        return liveBytes(heapHistogram(processes(cluster).getFirst()));
     }
 
-    public static long liveHeapBytes(ProcessHandle node) throws IOException {
+    /** Returns the objects that survive a full garbage collection, by class. */
+    public static String heapHistogram(ProcessHandle node) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         Process process = new ProcessBuilder(
                         jcmd, "-J-XX:TieredStopAtLevel=1", Long.toString(node.pid()), "GC.class_histogram")
                 .redirectErrorStream(true)
                 .start();
-        String histogram = new String(process.getInputStream().readAllBytes(), UTF_8);
+        return new String(process.getInputStream().readAllBytes(), UTF_8);
+    }
+
+    /** Omits fillers, which are the gaps that most full collections leave, up to 5% of the old generation. */
+    public static long liveBytes(String histogram) {
         Matcher total = HISTOGRAM_TOTAL.matcher(histogram);
         assertThat(total.find()).as("jcmd: %s", histogram).isTrue();
-        return Long.parseLong(total.group(1));
+        long fillers = HISTOGRAM_FILLER
+                .matcher(histogram)
+                .results()
+                .mapToLong(row -> Long.parseLong(row.group(1)))
+                .sum();
+        return Long.parseLong(total.group(1)) - fillers;
     }
 
     /** Returns the greatest value of the metric on the nodes. */

@@ -23,6 +23,8 @@ import io.kvcluster.e2e.traffic.TxnTraffic;
 import io.kvcluster.e2e.watch.WatchChecker;
 import io.kvcluster.e2e.watch.WatchWorkload;
 import io.kvcluster.history.HistoryChecker;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +59,7 @@ final class SoakE2E {
     private static final Duration DAY = Duration.ofHours(25);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final double MAX_FAILED_SHARE = 0.01;
+    private static final Path RESULTS = Path.of(Settings.text("results").orElse("target/results"));
 
     private static final TrafficPlan SMALL = new TrafficPlan(
                     "small", 4, 4_000, Duration.ofMillis(80), Level.QUORUM, TIMEOUT, 50, 10)
@@ -102,8 +105,7 @@ final class SoakE2E {
                     injectFault(cluster, crashes, round);
                     sampleUntil(beginNanos + ROUND.toNanos() * round, cluster, production, samples);
                     if (round % ROUNDS_PER_COLLECTION == 0) {
-                        samples.addLiveHeap(
-                                cluster.podNames().getFirst(), BenchNodes.liveHeapBytes(oldestNode(cluster)));
+                        sampleHeap(cluster, round, samples);
                     }
                     Backups.applyRetention(cluster, "day-" + round);
                     System.out.printf(
@@ -121,8 +123,7 @@ final class SoakE2E {
                 Map<String, TrafficReport> reports =
                         Map.of("small", small.stop(), "sized", sized.stop(), "redis", redis.stop());
                 reports.forEach((name, report) -> samples.addLatency(name, report.history(), ROUND.dividedBy(4)));
-                System.out.println(
-                        samples.report(faults, Path.of(Settings.text("results").orElse("target/results"))));
+                System.out.println(samples.report(faults, RESULTS));
                 System.out.println("soak: " + transactions + "; " + tokens.size() + " locks");
 
                 reports.forEach(SoakE2E::check);
@@ -138,6 +139,17 @@ final class SoakE2E {
                         .forEach(pod -> target.shiftClock(pod.getMetadata().getName(), Duration.ZERO));
             }
         }
+    }
+
+    /** Also saves the heap's use by component and by class, because the total does not show what has grown. */
+    private static void sampleHeap(Cluster cluster, int round, Samples samples) throws IOException {
+        String pod = cluster.podNames().getFirst();
+        String histogram = BenchNodes.heapHistogram(oldestNode(cluster));
+        samples.addLiveHeap(pod, BenchNodes.liveBytes(histogram));
+        List<String> lines = new ArrayList<>(cluster.node(pod).metrics().lines());
+        lines.removeIf(line -> !line.startsWith("kvstore_memory_used_bytes"));
+        lines.add(histogram);
+        Files.write(Files.createDirectories(RESULTS).resolve("soak-heap-%02d.txt".formatted(round)), lines);
     }
 
     private static ProcessHandle oldestNode(Cluster cluster) {
