@@ -88,7 +88,7 @@ rbac:
   # renewed.
   secrets: true
 
-# -- Resources of the operator container. The defaults are enough for about 45 clusters of three pods (see
+# -- Resources of the operator container. The defaults are enough for about 35 clusters of three pods (see
 # docs/results/scale.md).
 resources:
   requests: {cpu: 50m, memory: 256Mi}
