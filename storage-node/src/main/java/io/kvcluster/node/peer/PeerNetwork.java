@@ -155,15 +155,13 @@ public final class PeerNetwork implements Peers {
     }
 
     /**
-     * Returns true while a peer that may serve clients has not sent its first heartbeat. A peer without a link counts only
-     * until any other has reported, because a connection to a lost machine takes seconds to fail. Thread-safe.
+     * Returns true while a peer that may serve clients has not sent its first heartbeat. A peer without a link counts
+     * until the first attempt to connect has failed, which takes at most the handshake timeout. Thread-safe.
      */
     public boolean awaitsFirstHeartbeat() {
-        boolean anyHasReported = peers.all().stream().anyMatch(peer -> peer.hasReported);
         return peers.all().stream()
                 .filter(peer -> !peer.hasReported)
-                .anyMatch(peer ->
-                        peer.foreground.established != null ? !peer.warmingUp : !anyHasReported && !peer.linkAttempted);
+                .anyMatch(peer -> peer.foreground.established != null ? !peer.warmingUp : !peer.linkAttempted);
     }
 
     /**

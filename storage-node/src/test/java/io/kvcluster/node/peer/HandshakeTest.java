@@ -228,6 +228,38 @@ class HandshakeTest {
     }
 
     @Test
+    void aNodeAwaitsASlowHandshakeAlthoughAnotherPeerHasReported() {
+        Node a = startWithPausedPeer();
+        assertThat(a.peerNetwork.awaitsFirstHeartbeat()).isTrue();
+
+        cluster.get("c").resume();
+        cluster.world.runUntil("the wait ends", 1_000, () -> !a.peerNetwork.awaitsFirstHeartbeat());
+        assertThat(a.report("c").ready()).isTrue();
+    }
+
+    @Test
+    void aNodeAwaitsASilentPeerOnlyUntilTheFirstHandshakeTimesOut() {
+        Node a = startWithPausedPeer();
+
+        cluster.world.runUntil("the wait ends", 3_000, () -> !a.peerNetwork.awaitsFirstHeartbeat());
+        assertThat(a.report("c").linkError()).contains("no Hello received");
+        for (int poll = 0; poll < 100; poll++) {
+            cluster.world.runForMillis(100);
+            assertThat(a.peerNetwork.awaitsFirstHeartbeat()).isFalse();
+        }
+    }
+
+    /** Returns node "a" once "b" has reported to it, while "c" is paused. */
+    private Node startWithPausedPeer() {
+        Node a = cluster.startNode("a", "a", 1);
+        cluster.startNode("b", "b", 1);
+        cluster.startNode("c", "c", 1).pause();
+        cluster.linkAll();
+        cluster.world.runUntil("b has reported", 1_000, () -> a.peerNetwork.isReady(storeIdOf("b")));
+        return a;
+    }
+
+    @Test
     void linksFromNonMembersAreBounded() {
         cluster.start("a");
         List<RawPeer> strangers = new ArrayList<>();
