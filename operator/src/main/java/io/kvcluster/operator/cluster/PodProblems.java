@@ -33,6 +33,9 @@ final class PodProblems {
             Set.of("CreateContainerConfigError", "CreateContainerError", "RunContainerError");
     private static final int MAX_MESSAGE_LENGTH = 400;
 
+    /** The exit code after SIGKILL. A killed process cannot report a cause, so its last output is unrelated. */
+    private static final int KILLED = 137;
+
     /** Leaves space for the image name and the remedy in an event of 1,000 characters. */
     private static final int MAX_PULL_ERROR_LENGTH = 650;
 
@@ -149,11 +152,18 @@ final class PodProblems {
                     "increase spec.resources.limits.memory, or the limit in spec.podTemplate"
                             + (Names.CONTAINER.equals(container.getName()) ? "; a node needs at least 512Mi" : ""));
         }
+        String exit = "container " + container.getName() + " exited with code " + end.getExitCode();
+        if (end.getExitCode() == KILLED) {
+            return new PodProblem(
+                    Check.POD_ENDS,
+                    exit + " (SIGKILL)",
+                    "Kubernetes restarts the container; if it is killed again, run kubectl describe pod " + pod.name()
+                            + " and look for a failed probe or a lack of memory");
+        }
         String last = Optional.ofNullable(end.getMessage()).orElse("").strip();
         return new PodProblem(
                 Check.POD_ENDS,
-                "container " + container.getName() + " exited with code " + end.getExitCode()
-                        + (last.isEmpty() ? "" : ", last output: " + truncate(lastLine(last))),
+                exit + (last.isEmpty() ? "" : ", last output: " + truncate(lastLine(last))),
                 "fix the reported error; for the full log, run kubectl logs " + pod.name() + " --previous");
     }
 

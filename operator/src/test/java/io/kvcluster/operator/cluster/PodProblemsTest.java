@@ -121,6 +121,24 @@ class PodProblemsTest {
     }
 
     @Test
+    void theLastOutputIsNotTheCauseOfAKill() {
+        FakeKubernetes world = container(
+                FakeKubernetes.started(SPEC),
+                "demo-1",
+                new ContainerStatusBuilder()
+                        .withNewLastState()
+                        .withNewTerminated()
+                        .withExitCode(137)
+                        .withMessage("level=INFO event=admin_call\n")
+                        .endTerminated()
+                        .endLastState());
+        assertThat(problems(world)).singleElement().satisfies(wait -> {
+            assertThat(wait.message()).endsWith("exited with code 137 (SIGKILL)");
+            assertThat(wait.remedy()).contains("kubectl describe pod demo-1").doesNotContain("reported error");
+        });
+    }
+
+    @Test
     void anEarlierExitIsNoProblemOnceTheNodeWarmsUp() {
         FakeKubernetes world = container(
                 FakeKubernetes.settled(SPEC),
