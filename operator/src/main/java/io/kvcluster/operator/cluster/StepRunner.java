@@ -440,6 +440,8 @@ final class StepRunner {
                 step.name(),
                 "KvCluster/" + cluster.getMetadata().getName(),
                 "failed to " + step.describe() + ": " + message,
-                "fix the error that the API server reported; the operator retries automatically");
+                message.contains(".nodePort: ")
+                        ? "set a free port of the API server's range in spec.service.nodePorts, or omit it"
+                        : "fix the error that the API server reported; the operator retries automatically");
     }
 }

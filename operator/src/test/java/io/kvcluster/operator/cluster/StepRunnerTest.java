@@ -305,6 +305,24 @@ class StepRunnerTest {
     }
 
     @Test
+    void namesTheFieldOfARejectedNodePort() {
+        world.withSpec("{replicas: 3, service: {type: NodePort, nodePorts: {grpc: 80}}}")
+                .rememberSpec();
+        String rejection = "spec.ports[0].nodePort: Invalid value: 80: provided port is not in the valid range";
+        server.expect()
+                .patch()
+                .withPath("/api/v1/namespaces/ns/services/demo?fieldManager=kvcluster-operator&force=true")
+                .andReturn(
+                        422,
+                        new StatusBuilder().withCode(422).withMessage(rejection).build())
+                .once();
+        assertThat(run(plan()))
+                .filteredOn(wait -> wait.message().endsWith(rejection))
+                .singleElement()
+                .satisfies(wait -> assertThat(wait.remedy()).contains("spec.service.nodePorts"));
+    }
+
+    @Test
     void labelsPvcWithMergePatch() throws InterruptedException {
         expectClaim();
         server.expect()
