@@ -167,10 +167,18 @@ final class StatusCommand implements Callable<Integer> {
                     .string("@|red,bold " + cluster.withoutSpace()
                             + " partitions refuse puts because disks are full; reads and deletes work|@");
         }
-        return cluster.degraded() > 0
-                ? output.ansi()
-                        .string("@|yellow all served at quorum; " + cluster.degraded()
-                                + " partitions have a replica that is down|@")
-                : output.ansi().string("@|green all served, all replicas up|@");
+        String except = cluster.refusesLeaderlessPuts()
+                ? ", except leaderless puts through " + String.join(", ", cluster.fullDisks())
+                : "";
+        if (cluster.degraded() > 0) {
+            return output.ansi()
+                    .string("@|yellow all served at quorum" + except + "; " + cluster.degraded()
+                            + " partitions have a replica that is down|@");
+        }
+        return output.ansi()
+                .string(
+                        except.isEmpty()
+                                ? "@|green all served, all replicas up|@"
+                                : "@|yellow all served" + except + "|@");
     }
 }

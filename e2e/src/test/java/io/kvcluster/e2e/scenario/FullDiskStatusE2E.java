@@ -36,6 +36,7 @@ final class FullDiskStatusE2E {
         try {
             target.fillDisk(pods.get(0));
             awaitStatus(cluster, 0, "full: " + pods.get(0));
+            awaitStatus(cluster, 0, "all served, except leaderless puts through " + pods.get(0));
             target.fillDisk(pods.get(1));
             awaitStatus(cluster, 1, "8 partitions refuse puts");
             for (NodeClient node : cluster.nodes()) {
@@ -49,7 +50,7 @@ final class FullDiskStatusE2E {
         } finally {
             pods.subList(0, 2).forEach(target::freeDisk);
         }
-        awaitStatus(cluster, 0, "all served");
+        awaitStatus(cluster, 0, "all served, all replicas up");
         for (String level : List.of("eventual", "quorum", "strong")) {
             await().atMost(target.patience())
                     .untilAsserted(() -> assertThat(cluster.nodes()
