@@ -75,7 +75,7 @@ final class LeaderErrors {
                         ? "partition " + partition + " has no Raft leader"
                         : "node " + node.name() + " reaches no Raft leader of partition " + partition
                                 + ", and has no connection to " + String.join(" and ", unreachable))
-                + "; the Available condition of the KvCluster gives the cause";
+                + "; if the error persists, the Available condition of the KvCluster gives the cause";
     }
 
     /** Enough replicas have free space to commit: a leader whose own disk is full transfers its leadership to one of them. */

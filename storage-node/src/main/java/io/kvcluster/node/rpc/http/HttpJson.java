@@ -183,8 +183,9 @@ final class HttpJson {
         var location = e.getLocation();
         String at =
                 location == null ? "" : " (line " + location.getLineNr() + ", column " + location.getColumnNr() + ")";
-        String problem =
-                e instanceof JsonEOFException ? "it ends too early" : InvalidRequest.shorten(e.getOriginalMessage());
+        String problem = e instanceof JsonEOFException
+                ? "it ends too early"
+                : InvalidRequest.shorten(e.getOriginalMessage().replaceFirst(": was expecting \\(JSON String.*", ""));
         return problem + at;
     }
 

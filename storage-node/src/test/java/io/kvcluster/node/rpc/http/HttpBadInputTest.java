@@ -532,8 +532,7 @@ class HttpBadInputTest {
                 "value1",
                 Reason.INVALID_BODY,
                 "body",
-                "not valid JSON",
-                "line 1",
+                "not valid JSON: Unrecognized token 'value1' (line 1",
                 "Content-Type: application/octet-stream",
                 "{\"value\":");
         put(table, "form-encoded", "value=value1", Reason.INVALID_BODY, "body", "not valid JSON");
